@@ -160,6 +160,7 @@ test('stuck lists objects with their fixes, for one tenant or all', async () => 
     waitsFor: 'WaitingForProvider',
     since: '2026-06-01T11:55:00.000Z',
     message: 'its provider is offline',
+    actor: 'platform',
     action: 'Wait.',
     forceable: true,
   };
@@ -170,7 +171,7 @@ test('stuck lists objects with their fixes, for one tenant or all', async () => 
     expect(await terminal.run('stuck', ...args)).toBe(0);
     return terminal.stdout.replaceAll(/ {2,}/g, '  ');
   };
-  const rest = 'MachineRequest  shop-cp-1  WaitingForProvider  its provider is offline  Wait.';
+  const rest = 'MachineRequest  shop-cp-1  WaitingForProvider  its provider is offline  platform  Wait.';
   expect(await told('--cluster', 'shop')).toContain(`5m  shop  ${rest}`);
   expect(await told('--all')).toContain(`5m  acme/shop  ${rest}`);
   expect(await terminal.run('stuck', '--all', '--cluster', 'shop')).toBe(2);

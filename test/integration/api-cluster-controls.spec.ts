@@ -270,7 +270,9 @@ describe('actions on a cluster', () => {
           JSON.stringify([{ ...stuck, forceable }]),
         ]);
       await become(false);
-      expect((await get('stuck')).body.items).toEqual([{ cluster: 'stuck', ...stuck, forceable: false }]);
+      // As 0.6.0 stored it, without an actor.
+      const shown = { cluster: 'stuck', ...stuck, actor: 'unknown', command: null, forceable: false };
+      expect((await get('stuck')).body.items).toEqual([shown]);
       expect((await get('stuck?cluster=stuck')).body.items).toHaveLength(1);
       expect((await get('stuck?cluster=none')).body.code).toBe('CLUSTER_NOT_FOUND');
       const { rows } = await api.sql.query('SELECT id FROM providers WHERE name = $1', [HIDDEN_PROVIDER]);
@@ -281,7 +283,7 @@ describe('actions on a cluster', () => {
       const everywhere = await api.send('GET', 'stuck', { token: staff });
       expect(everywhere.body.items).toEqual([
         expect.objectContaining({ tenant: null, cluster: null, name: 'vm-left', waitsFor: 'Owner' }),
-        { tenant: 'acme', cluster: 'stuck', managed: true, ...stuck, forceable: false },
+        { tenant: 'acme', managed: true, ...shown },
       ]);
       expect((await api.send('GET', 'stuck', { token: operator })).status).toBe(403);
 

@@ -88,6 +88,32 @@ test('worker metrics have the fleet counts, without tenant or cluster names', as
   expect(text).not.toMatch(/acme|globex|halved/);
 });
 
+test('clusters are counted and found by the versions that they run, beside those that they want', async () => {
+  const run = (name: string, talos: string[]): Promise<unknown> =>
+    api.sql.query('UPDATE clusters SET running_versions = $2 WHERE name = $1', [
+      name,
+      { talos, kubernetes: [] },
+    ]);
+  await run('well', ['1.8.1']);
+  await run('halved', ['1.8.1', '1.8.2']);
+  await run('bare', []);
+  const { clusters } = (await read('fleet')).body;
+  const counts = (shares: { value: string; count: number }[]): object =>
+    Object.fromEntries(shares.map(({ value, count }) => [value, count]));
+  expect(counts(clusters.runningTalosVersions)).toEqual({ '1.8.1': 2, '1.8.2': 1, unknown: 2 });
+  expect(counts(clusters.talosVersions)).toEqual({ '1.8.2': 4 });
+  expect(await names('runningTalosVersion=v1.8.1')).toEqual(['acme/halved', 'acme/well']);
+  expect(await names('runningTalosVersion=unknown')).toEqual(['globex/asked', 'globex/bare']);
+  expect(await names('runningKubernetesVersion=1.31.1')).toEqual([]);
+  expect(await names('talosVersion=1.8.1')).toEqual([]);
+
+  const token = await api.token('acme', 'viewer');
+  const summary = await api.send('GET', 'tenants/acme/clusters:summary', { token });
+  expect(counts(summary.body.runningTalosVersions)).toEqual({ '1.8.1': 2, '1.8.2': 1 });
+  const found = await api.send('GET', 'tenants/acme/clusters?runningTalosVersion=1.8.2', { token });
+  expect(found.body.items).toMatchObject([{ name: 'halved' }]);
+});
+
 test('each fleet signal count equals the length of its cluster list', async () => {
   const { status, body } = await read('fleet');
   expect([status, body.clusters.total]).toEqual([200, 4]);

@@ -1,6 +1,6 @@
 /** The circuit breaker in PostgreSQL and over REST. */
 import { BreakerRepository } from '../../src/modules/remediation/breaker.repository';
-import { createTestApi, type TestApi } from '../support/api';
+import { createTestApi, HIDDEN_PROVIDER, type TestApi } from '../support/api';
 import { failingMachinesSql } from '../support/failing-machines';
 
 let api: TestApi;
@@ -64,6 +64,10 @@ test('workers agree on the open breakers, and only an operator sees and releases
   await Promise.all([refresh(), refresh()]);
   const rack = { scope: 'provider platform/rack', machines: 4, failingMachines: 4, failingClusters: 4 };
   expect((await list(operator)).body).toMatchObject({ breakers: [rack, { scope: 'the installation' }] });
+  const covering = async (provider: string): Promise<unknown> =>
+    (await api.send('GET', `remediation-breakers?provider=${provider}`, { token: operator })).body.breakers;
+  expect(await covering('rack')).toMatchObject([rack, { scope: 'the installation' }]);
+  expect(await covering(HIDDEN_PROVIDER)).toMatchObject([{ scope: 'the installation' }]);
   expect([(await list(tenant)).status, (await release(tenant)).status]).toEqual([403, 403]);
 
   expect((await release(operator, 'installation')).body).toMatchObject({

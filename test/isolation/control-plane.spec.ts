@@ -66,6 +66,122 @@ test('platform support sees a managed control plane without its workers, and can
   }
 });
 
+describe('a halted rollout', () => {
+  const by = { by: 'token:ann', at: '2026-01-01T00:00:00.000Z', reason };
+  const halt = (actor: string): object => ({
+    kind: 'Machine',
+    name: 'cp-1',
+    waitsFor: 'RolledBack',
+    since: by.at,
+    message: 'the upgrade failed',
+    forceable: false,
+    actor,
+    action: 'Wait.',
+    operatorAction: 'Run: retry --tenant TENANT',
+    operatorCommand: 'retry --tenant TENANT',
+  });
+  const condition = (why: string): object => ({
+    type: 'TalosUpToDate',
+    status: 'False',
+    reason: why,
+    message: '',
+    lastTransitionTime: by.at,
+  });
+  const set = (column: string, value: unknown): Promise<unknown> =>
+    api.sql.query(`UPDATE clusters SET ${column} = $1`, [value === null ? null : JSON.stringify(value)]);
+  const retry = (cluster = 'halted', token = staff): Promise<Answered> =>
+    api.send('POST', `tenants/acme/clusters/${cluster}/upgrade:retry`, { token });
+  const audited = async (): Promise<string[]> => {
+    const { rows } = await api.sql.query<{ action: string }>(
+      `SELECT action FROM audit_events WHERE object = 'cluster/halted' AND actor LIKE 'platform:%' ORDER BY seq`,
+    );
+    return rows.map(({ action }) => action);
+  };
+  beforeAll(() =>
+    api.send('POST', 'tenants/acme/templates:sync', {
+      token: admin,
+      body: { template: managedTemplate('halted') },
+    }),
+  );
+  beforeEach(async () => {
+    await set('stuck', [halt('platform')]);
+    await set('conditions', [condition('RolledBack')]);
+  });
+  afterEach(() =>
+    api.sql.query(
+      `UPDATE clusters SET stuck = '[]', conditions = '[]', pause = NULL, upgrade_hold = NULL, restore = NULL`,
+    ),
+  );
+
+  test("is inspected and retried by a platform admin, audited, without the tenant's data or a way past its window", async () => {
+    await api.sql.query(
+      `INSERT INTO events (id, tenant_id, cluster_id, type, reason, message)
+       SELECT gen_random_uuid(), tenant_id, id, 'Warning', unnest($1::text[]), unnest($2::text[]) FROM clusters WHERE name = 'halted'`,
+      [
+        ['RolledBack', 'DrainBlocked'],
+        ['booted the old image', 'pod shop/secret-pod'],
+      ],
+    );
+    const requests = async (): Promise<unknown> =>
+      (await api.sql.query(`SELECT requested_changes FROM clusters WHERE name = 'halted'`)).rows;
+    const before = await requests();
+    expect((await get('halted/explain')).body.advice).toMatchObject([
+      { actor: 'platform', command: 'retry --tenant acme', retryable: true },
+    ]);
+    expect((await get('halted/explain', admin)).body.advice).toMatchObject([
+      { actor: 'platform', action: 'Wait.', command: null },
+    ]);
+
+    const { status, body } = await retry();
+    const followed = await api.send('GET', `tenants/acme/operations/${String(body.id)}`, { token: staff });
+    expect([status, followed.status, await requests()]).toEqual([202, 200, before]);
+    const running = await api.send('GET', 'tenants/acme/operations?cluster=halted', { token: admin });
+    expect(running.text).not.toContain('Superseded');
+
+    expect((await retry('halted', admin)).status).toBe(202);
+    const { text } = await get('halted/timeline');
+    expect(text).toMatch(/requested by the tenant.*a platform operator retried the halted rollout/);
+    expect(text).toContain('booted the old image');
+    expect(text).not.toMatch(/secret-pod|CreateAsked/);
+    expect((await get('halted/timeline', admin)).text).toContain('secret-pod');
+    expect(await audited()).toEqual(['cluster.explain', 'cluster.retry-upgrade', 'cluster.timeline']);
+  });
+
+  test.each<[string, string, string, unknown]>([
+    ["the tenant's pause", 'FORBIDDEN', 'pause', by],
+    ["the tenant's pause of the rollout", 'FORBIDDEN', 'upgrade_hold', { ...by, kind: 'paused' }],
+    ["a second halt, which is the tenant's", 'FORBIDDEN', 'stuck', [halt('platform'), halt('tenant')]],
+    ['removed APIs that are in use', 'FORBIDDEN', 'conditions', [condition('DroppedApisInUse')]],
+    ['a restore', 'RESTORE_RUNNING', 'restore', { ...by, takenAt: by.at }],
+    ['no halt', 'NOTHING_TO_RETRY', 'stuck', []],
+  ])('is not retried by a platform admin with %s: %s', async (_title, code, column, value) => {
+    await set(column, value);
+    const { body } = await retry();
+    expect([body.code, String(body.help).includes('support open --tenant acme')]).toEqual([
+      code,
+      code === 'FORBIDDEN',
+    ]);
+  });
+
+  test("on the tenant's own control plane, and the tenant's events, need a support session", async () => {
+    const support = await api.token('platform', 'platform-support');
+    const answers = [
+      await retry('own'),
+      await get('own/explain'),
+      await get('own/timeline'),
+      await api.send('GET', 'tenants/acme/events', { token: staff }),
+      await retry('halted', support),
+      await get('halted/timeline', support),
+    ];
+    for (const { body } of answers) {
+      expect(body).toMatchObject({
+        code: 'FORBIDDEN',
+        help: expect.stringContaining('support open') as string,
+      });
+    }
+  });
+});
+
 test('a backup without a reason is refused to an operator, but not to the tenant', async () => {
   const ask = (token: string): Promise<Answered> =>
     api.send('POST', 'tenants/acme/clusters/managed:back-up', { token, body: {} });
@@ -94,7 +210,7 @@ test("each of an operator's actions is in the tenant's timeline and audit log, w
   );
   const { rows } = await api.sql.query<{ entry: string }>(
     `SELECT concat_ws(' ', action, detail ->> 'reason') AS entry FROM audit_events
-     WHERE tenant_id = $1 AND actor LIKE '%platform-admin%' AND outcome = 'allowed' ORDER BY seq`,
+     WHERE tenant_id = $1 AND actor LIKE '%platform-admin%' AND outcome = 'allowed' AND object <> 'cluster/halted' ORDER BY seq`,
     [api.tenantIds.acme],
   );
   expect(rows.map(({ entry }) => entry)).toEqual([

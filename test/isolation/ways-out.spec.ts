@@ -231,11 +231,12 @@ test('each role reads advice for itself in the list of stuck objects', async () 
     since: word.at,
     message: '',
     forceable: false,
+    actor: 'tenant',
   };
   const action = 'quorate backup restore demo b1';
   const stuck = [
     { ...item, action, operatorAction: 'quorate cluster platform restore demo --tenant TENANT' },
-    { ...item, action },
+    { ...item, action, command: action },
   ];
   await api.sql.query('UPDATE clusters SET stuck = $1', [JSON.stringify(stuck)]);
   const read = async (path: string, token: string): Promise<string[]> =>

@@ -11,14 +11,22 @@ export type ClusterListParams = Omit<Query, 'pageSize' | 'pageToken'>;
 
 const PAGE = 50;
 
-export const CLUSTER_FILTERS = ['search', 'state', 'verdict', 'talosVersion', 'kubernetesVersion'] as const;
+const MUTABLE_FILTERS = [
+  'state',
+  'verdict',
+  'talosVersion',
+  'kubernetesVersion',
+  'runningTalosVersion',
+  'runningKubernetesVersion',
+] as const;
+export const CLUSTER_FILTERS = ['search', ...MUTABLE_FILTERS] as const;
 export const clusterListParams = (
   url: Readonly<Partial<Record<keyof ClusterListParams, string>>>,
 ): ClusterListParams => ({ order: 'name', ...url }) as ClusterListParams;
 
 /** With these filters, an update can move a cluster into or out of the list. */
-const hasMutableFilter = ({ state, verdict, talosVersion, kubernetesVersion }: ClusterListParams): boolean =>
-  [state, verdict, talosVersion, kubernetesVersion].some((value) => value !== undefined);
+const hasMutableFilter = (request: ClusterListParams): boolean =>
+  MUTABLE_FILTERS.some((name) => request[name] !== undefined);
 
 export const clustersQuery = (tenant: string, request: ClusterListParams) =>
   pagedQuery(

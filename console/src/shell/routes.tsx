@@ -149,6 +149,10 @@ const ofControlPlane: RouteObject[] = [
     path: 'backups',
     lazy: page(() => import('../pages/clusters/control-plane/backups-page').then((m) => m.PlaneBackupsPage)),
   },
+  {
+    path: 'timeline',
+    lazy: page(() => import('../pages/events/timeline-page').then((m) => m.TimelinePage), ['event', 'list']),
+  },
 ];
 
 const ofPlatform: RouteObject[] = [

@@ -11,10 +11,14 @@ const holdOf = ({ pause, conditions }: api.Cluster): string =>
   pause ? ',Paused' : conditions.some(({ reason }) => reason === 'Paused') ? ',UpgradePaused' : '';
 
 /** The running versions, and the minor version that the template follows. A server of an older release sends neither. */
-export function versionText(cluster: api.Cluster, part: 'talos' | 'kubernetes'): string {
-  const follows = (cluster as Partial<api.Cluster>).follows?.[part];
-  const running = (cluster as Partial<api.Cluster>).runningVersions?.[part] ?? [];
-  return `${describeRunning(running, cluster[`${part}Version`])}${follows ? ` (follows v${follows})` : ''}`;
+export function versionText(
+  cluster: Pick<api.Cluster, 'talosVersion' | 'kubernetesVersion'> &
+    Partial<Pick<api.Cluster, 'follows' | 'runningVersions'>>,
+  part: 'talos' | 'kubernetes',
+): string {
+  const follows = cluster.follows?.[part];
+  const target = cluster[`${part}Version`];
+  return `${describeRunning(cluster.runningVersions?.[part] ?? [target], target)}${follows ? ` (follows v${follows})` : ''}`;
 }
 
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
@@ -140,6 +144,7 @@ export const stuckShape = (now: number): ListShape<api.StuckObject> => ({
     { title: 'NAME', cell: (s) => s.name },
     { title: 'WAITING FOR', cell: (s) => s.waitsFor },
     { title: 'MESSAGE', cell: (s) => s.message },
+    { title: 'WHO ACTS', cell: (s) => s.actor },
     { title: 'ACTION', cell: (s) => s.action },
   ],
 });

@@ -26,7 +26,7 @@ export function declareFleetCommands(program: Command): void {
   const fleet = group(program, 'fleet', 'Monitor the installation across all tenants');
   leaf(fleet, {
     usage: 'status',
-    about: 'Show fleet health: cluster states, wait reasons, signals and sync durations',
+    about: 'Show fleet health: cluster states, wait reasons, signals, versions and sync durations',
     examples: ['quorate fleet status'],
     asOperator: true,
     run: () => load().status,
@@ -35,14 +35,14 @@ export function declareFleetCommands(program: Command): void {
     usage: 'clusters',
     about: 'List clusters of all tenants, longest waiting first',
     examples: [
-      'quorate fleet clusters --signal quorum-lost',
+      'quorate fleet clusters --signal quorum-unconfirmed',
       'quorate fleet clusters --provider rack-1 --failure-domain pve2',
       'quorate fleet clusters --state Degraded,Provisioning --order -createdAt',
     ],
     options: [
       option(
         '--signal <name>',
-        'quorum-lost, no-discovery, not-backed-up, stuck, failing, unpublished, due or reconciling',
+        'quorum-unconfirmed, no-discovery, not-backed-up, stuck, failing, unpublished, due or reconciling',
       ),
       option('--needs-attention', 'only clusters that are unhealthy, stuck, failing or not backed up'),
       option('--state <names>', 'filter by state (comma-separated)'),
@@ -51,6 +51,8 @@ export function declareFleetCommands(program: Command): void {
         'available, at-risk, unavailable, restoring or unknown (comma-separated)',
       ),
       option('--waits-for <reason>', 'wait reason, as shown by fleet status'),
+      option('--talos <version>', 'only clusters in which a machine runs this Talos version, or unknown'),
+      option('--kubernetes <version>', 'the same for Kubernetes'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),
       option('--provider <name>', 'only clusters with a machine on this provider of the platform'),
       option('--failure-domain <name>', 'only clusters with such a machine on this host, or in this zone'),

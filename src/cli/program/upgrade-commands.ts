@@ -87,7 +87,10 @@ export function declareUpgradeCommands(cluster: Command): void {
     usage: 'retry <cluster>',
     formerly: ['retry-upgrade'],
     about: 'Retry a halted or aborted upgrade or config rollout',
-    examples: ['quorate cluster rollout retry shop --wait'],
+    examples: [
+      'quorate cluster rollout retry shop --wait',
+      'quorate cluster rollout retry shop --tenant acme',
+    ],
     options: WAIT(),
     run: () => loadClusters().retryUpgrade,
   });

@@ -101,7 +101,7 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster', verb: 'create', reach: operators },
   { resource: 'cluster', verb: 'list', reach: readers },
   { resource: 'cluster', verb: 'get', reach: readers },
-  { resource: 'cluster', verb: 'explain', reach: readers },
+  { resource: 'cluster', verb: 'explain', reach: readers, managed: { ...readers, ...platformRoles } },
   { resource: 'cluster', verb: 'list-upgrades', reach: readers },
   { resource: 'cluster', verb: 'pause', reach: handlers, managed: { ...handlers, ...managedAdmins } },
   { resource: 'cluster', verb: 'resume', reach: handlers, managed: { ...handlers, ...managedAdmins } },
@@ -112,7 +112,8 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster', verb: 'pause-upgrade', reach: handlers },
   { resource: 'cluster', verb: 'resume-upgrade', reach: handlers },
   { resource: 'cluster', verb: 'abort-upgrade', reach: handlers },
-  { resource: 'cluster', verb: 'retry-upgrade', reach: handlers },
+  // Platform admins retry only the platform's own halts: see operator-retry.ts.
+  { resource: 'cluster', verb: 'retry-upgrade', reach: handlers, managed: { ...handlers, ...managedAdmins } },
   { resource: 'cluster', verb: 'scale', reach: clusterOperators },
   { resource: 'cluster', verb: 'rotate-ca', reach: clusterOperators },
   // A check creates pods in the cluster.
@@ -230,7 +231,8 @@ export const ACCESS_MATRIX = [
   { resource: 'operation', verb: 'acknowledge', reach: clusterOperators },
   // Of a tenant's operations, platform admins may read only those that one of them requested.
   { resource: 'operation', verb: 'get', reach: readers, managed: { ...readers, ...managedAdmins } },
-  { resource: 'event', verb: 'list', reach: readers },
+  // Platform admins read only the part of a cluster's timeline that concerns its machines: see operator-events.ts.
+  { resource: 'event', verb: 'list', reach: readers, managed: { ...readers, ...managedAdmins } },
   // Only the tenant's admins and the platform can read the audit log.
   { resource: 'audit', verb: 'list', reach: { ...admins, ...auditors } },
   { resource: 'audit', verb: 'export', reach: { ...admins, ...auditors } },

@@ -27,16 +27,40 @@ describe('explainRefusal', () => {
         help,
         [],
       ]);
-      expect(help.includes('--tenant')).toBe(
+      expect(help.includes('pass --tenant')).toBe(
         isPlatformRole(role) && named.length > 0 && !named.some(isPlatformRole),
       );
     }
   });
 
+  test.each(['platform-support', 'platform-admin'] as const)(
+    'a denial names support open to %s exactly where a session is allowed',
+    (role) => {
+      const denied = refusals.filter(
+        (one) => one.role === role && !one.ownTenant && decideAccess(one) === 'forbidden',
+      );
+      for (const { access } of denied) {
+        const allows = (as: AccessRole): boolean =>
+          decideAccess({ role: as, ownTenant: true, access, managed: false }) === 'allowed';
+        const { help } = explainRefusal({ role, access, ownTenant: false, tenantName: 'acme' });
+        expect([access, help.includes('support open'), help.includes('support elevate')]).toEqual([
+          access,
+          allows('support-operator'),
+          allows('support-operator') && !allows('support-viewer'),
+        ]);
+      }
+    },
+  );
+
   test.each([
     {
       name: 'a platform operator inside a tenant',
       refusal: { role: 'platform-admin', ownTenant: false, access: { resource: 'cluster', verb: 'list' } },
+      help: 'Open a support session, and pass its --context: quorate support open --tenant acme --cluster NAME --reason WHY.',
+    },
+    {
+      name: 'a platform operator who asks for what no support session gets',
+      refusal: { role: 'platform-admin', ownTenant: false, access: { resource: 'backup', verb: 'list' } },
       help: 'Use a token of tenant acme with the role viewer, operator or admin: pass --tenant acme or set QUORATE_TENANT, and put the token in QUORATE_TOKEN (over HTTP, in Authorization: Bearer).',
     },
     {

@@ -1,5 +1,6 @@
 /** Explains which token a denied request needs and how to send it, based on the access matrix. */
 import { findAccessRow, type AccessKey, type AccessRow } from './access-matrix';
+import { decideAccess } from './decide-access';
 import {
   isClusterRole,
   isPlatformRole,
@@ -44,7 +45,33 @@ function needsPlatformRole({ role, access }: AccessRefusal): boolean {
   return !isPlatformRole(role) && roles.length > 0 && roles.every(isPlatformRole);
 }
 
-function helpFor({ role, access, tenantName, ownTenant }: AccessRefusal): string {
+/** How platform staff get a support session that may do this. Undefined if none may, or if they cannot open one. */
+function adviseSupportSession({ role, access, tenantName, ownTenant }: AccessRefusal): string | undefined {
+  const { reach = {} } = findAccessRow(access) ?? {};
+  const mayOpen =
+    decideAccess({ role, ownTenant, access: { resource: 'support-session', verb: 'open' } }) === 'allowed';
+  if (ownTenant || !mayOpen || reach['support-operator'] === undefined) {
+    return undefined;
+  }
+  const open = `Open a support session, and pass its --context: quorate support open --tenant ${tenantName} --cluster NAME --reason WHY.`;
+  return reach['support-viewer'] === undefined
+    ? `${open} A platform admin must also elevate it: quorate support elevate SESSION --tenant ${tenantName} --cluster NAME --reason WHY.`
+    : open;
+}
+
+function helpFor(refusal: AccessRefusal): string {
+  const session = adviseSupportSession(refusal);
+  if (session === undefined) {
+    return adviseToken(refusal);
+  }
+  const { managed } = findAccessRow(refusal.access) ?? {};
+  const isForAdmins = refusal.role !== 'platform-admin' && managed?.['platform-admin'] !== undefined;
+  return isForAdmins
+    ? `${session} On a managed control plane, the role platform-admin needs no session.`
+    : session;
+}
+
+function adviseToken({ role, access, tenantName, ownTenant }: AccessRefusal): string {
   const reach = reachOf(access);
   if (isSupportRole(role)) {
     return reach['support-operator'] === undefined
@@ -54,6 +81,9 @@ function helpFor({ role, access, tenantName, ownTenant }: AccessRefusal): string
   const tenantRoles = TENANT_ROLES.filter((one) => reach[one] !== undefined);
   if (tenantRoles.length === 0) {
     const platformRoles = PLATFORM_ROLES.filter((one) => reach[one] !== undefined);
+    if (!ownTenant && reach[role] === 'any') {
+      return "Operators can do this only on the platform's own machines; ask the tenant.";
+    }
     return platformRoles.length === 0
       ? 'Only a support session can do this: run quorate support open as a platform operator, then pass its --context.'
       : `Use a platform token with the role ${listed(platformRoles)}.`;

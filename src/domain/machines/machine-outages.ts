@@ -55,6 +55,8 @@ const CHECKS = {
   node: (facts) => facts.nodeReady === false || lacksNode(facts),
   /** The boot waits for nothing but an extension service. */
   extension: waitsForExtension,
+  /** Talos did not list the machine's volumes. */
+  volumes: ({ volumesUnknown }) => volumesUnknown === true,
   /** Any check fails that the cluster's users cannot make fail through Kubernetes. */
   machine: hasMachineFault,
 } satisfies Readonly<Record<string, Check>>;

@@ -5,7 +5,7 @@ import { DELETION_DECISION } from '../planner/status/stuck-requests';
 import { DomainError } from '../shared/errors';
 
 interface Cluster {
-  readonly stuck: readonly Omit<StuckObject, 'since'>[];
+  readonly stuck: readonly Omit<StuckObject, 'since' | 'actor'>[];
 }
 
 interface Machine {

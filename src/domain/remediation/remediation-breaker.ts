@@ -70,6 +70,10 @@ export const breakerIdsOf = ({ providerId, failureDomain }: Placement): readonly
   ...(failureDomain === null ? [] : [`${providerId}/${failureDomain}`]),
 ];
 
+/** Whether the breaker pauses remediation for any machine of the provider. */
+export const coversProvider = ({ id }: Breaker, providerId: string): boolean =>
+  id === INSTALLATION || id.split('/')[0] === providerId;
+
 /** Computes the next state of the circuit breakers. A breaker missing from the result is closed. */
 export function nextBreakers(
   groups: readonly MachineGroup[],

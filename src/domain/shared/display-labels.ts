@@ -71,7 +71,7 @@ export const describeSet = (name: string): string =>
 
 /** The versions that run, and the target unless all have reached it: `1.34.3 → 1.35.12`. */
 export function describeRunning(running: readonly string[], target: string): string {
-  const others = running.filter((version) => version !== target);
+  const others = running.length === 0 ? ['unknown'] : running.filter((version) => version !== target);
   return others.length === 0 ? target : `${others.join(', ')} → ${target}`;
 }
 

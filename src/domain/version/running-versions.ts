@@ -6,6 +6,15 @@ export type RunningVersions = Readonly<Record<'talos' | 'kubernetes', readonly s
 
 export const NONE_RUNNING: RunningVersions = { talos: [], kubernetes: [] };
 
+/** Stands for the version of a cluster whose machines have reported none. */
+export const UNKNOWN_VERSION = 'unknown';
+
+/** Selects the clusters in which any machine runs the version. */
+export interface RunningFilter {
+  readonly runningTalosVersion?: string | undefined;
+  readonly runningKubernetesVersion?: string | undefined;
+}
+
 interface Versioned {
   readonly talosVersion?: string;
   readonly kubernetesVersion?: string;

@@ -58,6 +58,17 @@ export class ClusterOperations {
     return this.create(tx, cluster, kinds, requestedBy);
   }
 
+  /** Starts the operations of an upgrade in place of its earlier ones, and leaves all others running. */
+  async restartUpgrade(
+    tx: TenantTx,
+    cluster: ClusterRow,
+    kinds: readonly [OperationKind, ...OperationKind[]],
+    requestedBy: string,
+  ): Promise<OperationRow> {
+    await this.supersede(tx, cluster, { kinds: ['upgrade', 'upgrade-kubernetes'] }, 'upgrade retry');
+    return this.create(tx, cluster, kinds, requestedBy);
+  }
+
   /** Starts the operation of a machine's replacement, in place of the operations with the IDs in `supersedes`. */
   async startReplacement(
     tx: TenantTx,

@@ -6,6 +6,7 @@ import type { TenantReader } from '../../database/tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { partOfName } from '../../database/prisma/part-of-name';
 import { readRows } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { runsVersions } from '../../database/statements/runs-versions';
 import { currentVerdict, VERDICT_STATUS } from '../../database/statements/verdict-status';
 
 const { sql } = Prisma;
@@ -68,14 +69,14 @@ export async function findOverviews(
 export async function listOverviews(
   reader: TenantReader,
   { size, after }: PageRequest,
-  { order = 'name', search, states, verdicts, talosVersion, kubernetesVersion }: ClusterFilter,
+  { order = 'name', search, states, verdicts, talosVersion, kubernetesVersion, ...running }: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
   // Cluster IDs are time-ordered, so sorting by ID also sorts by creation time.
   const key = order.endsWith('name') ? 'name' : 'id';
   const column = Prisma.raw(key);
   const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];
   const filters = [
-    sql`true`,
+    runsVersions(sql`running_versions`, running),
     after !== undefined && sql`${column} ${follows} ${after[0] ?? ''}`,
     search !== undefined && sql`name ILIKE ${`%${partOfName(search).contains}%`}`,
     states !== undefined &&

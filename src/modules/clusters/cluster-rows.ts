@@ -11,7 +11,8 @@ import type { UpgradeHold } from '../../domain/planner/model/cluster-view';
 import type { Condition } from '../../domain/shared/condition';
 import type { Hold } from '../../domain/shared/hold';
 import type { StoredVerdict, VerdictStatus } from '../../domain/planner/model/verdict';
-import type { RunningVersions } from '../../domain/version/running-versions';
+import type { StoredRemedy } from '../../domain/planner/model/remedy';
+import type { RunningFilter, RunningVersions } from '../../domain/version/running-versions';
 
 /** What the API shows of a cluster. It omits the template, patches and manifests, which can take megabytes. */
 export interface ClusterOverview {
@@ -92,7 +93,7 @@ export type StoredCaRotation = StoredHold & {
 
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };
 
-export type StoredStuck = Omit<StuckObject, 'since'> & { readonly since: string };
+export type StoredStuck = Omit<StuckObject, 'since' | 'actor'> & StoredRemedy & { readonly since: string };
 
 export interface ClusterMachineRow {
   readonly id: string;
@@ -127,7 +128,7 @@ export interface ReplacementRow {
 export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as const;
 
 /** The filters and order of a cluster list. The default is all clusters by name. */
-export interface ClusterFilter {
+export interface ClusterFilter extends RunningFilter {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
   /** A substring of the cluster name. */
   readonly search?: string | undefined;
@@ -144,5 +145,6 @@ export interface ClusterGroup {
   readonly state: string;
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
+  readonly runningVersions: RunningVersions | null;
   readonly count: number;
 }

@@ -108,9 +108,9 @@ export class ClusterRepository {
     return clientOf(tx).$queryRaw<ClusterGroup[]>`
       SELECT CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END AS state,
              spec->>'talosVersion' AS "talosVersion", spec->>'kubernetesVersion' AS "kubernetesVersion",
-             ${VERDICT_STATUS} AS verdict, ${IS_PLANNED} AS planned, count(*)::int AS count
-      FROM (SELECT state, delete_requested_at, spec, ${currentVerdict()} AS verdict FROM clusters OFFSET 0) clusters
-      GROUP BY 1, 2, 3, 4, 5`;
+             ${VERDICT_STATUS} AS verdict, ${IS_PLANNED} AS planned, running_versions AS "runningVersions", count(*)::int AS count
+      FROM (SELECT state, delete_requested_at, spec, running_versions, ${currentVerdict()} AS verdict FROM clusters OFFSET 0) clusters
+      GROUP BY 1, 2, 3, 4, 5, 6`;
   }
 
   async listStuck(tx: TenantTx, { size, after }: PageRequest): Promise<Page<ClusterRow>> {
@@ -197,12 +197,17 @@ export class ClusterRepository {
   }
 
   /** Lets a halted upgrade continue, by clearing its earlier failures and any abort. */
-  async retryUpgrade(tx: TenantTx, id: string, upgradeRetriedAt: Date): Promise<void> {
+  async retryUpgrade(tx: TenantTx, id: string, at: Date): Promise<void> {
+    await this.liftHalts(tx, id, at);
+    await this.requestChanges(tx, id);
+  }
+
+  /** Unlike a retry, this lets no work pass the maintenance window that had to wait for it. */
+  async liftHalts(tx: TenantTx, id: string, upgradeRetriedAt: Date): Promise<void> {
     const hold = await clientOf(tx).cluster.findFirst({ where: { id }, select: { upgradeHold: true } });
     const isAborted = (hold?.upgradeHold as { kind?: string } | null)?.kind === 'aborted';
     const data = { upgradeRetriedAt, ...(isAborted && { upgradeHold: Prisma.DbNull }) };
     await clientOf(tx).cluster.update({ where: { id }, data });
-    await this.requestChanges(tx, id);
   }
 
   async setMaintenance(tx: TenantTx, id: string, record: MaintenanceRecord): Promise<void> {

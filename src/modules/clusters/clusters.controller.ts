@@ -17,12 +17,12 @@ import {
   listClusters,
   presentCluster,
   presentClusterMachine,
-  presentClusterSummary,
-  summarizeClusters,
 } from './clusters.schemas';
+import { presentClusterSummary, summarizeClusters } from './cluster-summary.schemas';
 import { DeleteCluster } from './commands/delete-cluster.command';
 import { IssueKubeconfig } from './commands/issue-kubeconfig.command';
 import { explainCluster, presentExplain } from './explain.schemas';
+import { callerOf } from './machines/admit-to-machine';
 import {
   CountClusters,
   ExplainCluster,
@@ -91,7 +91,7 @@ export class ClustersController {
   @Route(explainCluster)
   async explain(@Checked() call: Call<typeof explainCluster>): Promise<ResponseOf<typeof explainCluster>> {
     return presentExplain(
-      await this.queries.execute(new ExplainCluster(call.tenant.id, call.params.cluster)),
+      await this.queries.execute(new ExplainCluster(invocationOf(call), callerOf(call), call.params.cluster)),
       call,
     );
   }

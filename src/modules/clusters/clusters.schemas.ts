@@ -10,7 +10,6 @@ import { declareRoute } from '../../platform/http/route';
 import { OperationView } from '../operations/operations.schemas';
 import {
   CLUSTER_ORDERS,
-  type ClusterGroup,
   type ClusterMachineRow,
   type ClusterOverview,
   type StoredHold,
@@ -266,6 +265,18 @@ export function presentClusterMachine(
 
 export const ClusterParams = z.strictObject({ tenant: PathName, cluster: PathName });
 
+const VersionFilter = z.string().max(128).optional();
+const TargetFilter = VersionFilter.describe("The template's version, which the machines may not run yet.");
+const RunningFilter = VersionFilter.describe(
+  'A version that any machine of the cluster runs, or `unknown` if none has reported one.',
+);
+export const VersionFilters = {
+  talosVersion: TargetFilter,
+  kubernetesVersion: TargetFilter,
+  runningTalosVersion: RunningFilter,
+  runningKubernetesVersion: RunningFilter,
+};
+
 export const listClusters = declareRoute({
   id: 'listClusters',
   method: 'GET',
@@ -285,53 +296,10 @@ export const listClusters = declareRoute({
       .optional()
       .describe('Comma-separated: clusters in any of these states.'),
     verdict: VerdictFilter,
-    talosVersion: z.string().max(128).optional(),
-    kubernetesVersion: z.string().max(128).optional(),
+    ...VersionFilters,
   }),
   status: 200,
   response: pageOf(ClusterView),
-});
-
-const Share = z.strictObject({ value: z.string(), count: Count });
-export const ClusterSummaryView = z
-  .strictObject({
-    total: Count,
-    states: z.array(Share),
-    verdicts: z.array(Share),
-    talosVersions: z.array(Share),
-    kubernetesVersions: z.array(Share),
-  })
-  .meta({ id: 'ClusterSummary' });
-
-export function presentClusterSummary(groups: readonly ClusterGroup[]): z.output<typeof ClusterSummaryView> {
-  const by = (
-    field: 'state' | 'verdict' | 'talosVersion' | 'kubernetesVersion',
-  ): z.output<typeof Share>[] => {
-    const counts = new Map<string, number>();
-    for (const group of groups) {
-      counts.set(group[field], (counts.get(group[field]) ?? 0) + group.count);
-    }
-    return [...counts].map(([value, count]) => ({ value, count })).sort((a, b) => b.count - a.count);
-  };
-  return {
-    total: groups.reduce((sum, { count }) => sum + count, 0),
-    states: by('state'),
-    verdicts: by('verdict'),
-    talosVersions: by('talosVersion'),
-    kubernetesVersions: by('kubernetesVersion'),
-  };
-}
-
-export const summarizeClusters = declareRoute({
-  id: 'summarizeClusters',
-  method: 'GET',
-  path: 'tenants/{tenant}/clusters:summary',
-  tag: 'Clusters',
-  summary: 'Counts clusters by filter value',
-  access: { resource: 'cluster', verb: 'list' },
-  params: TenantParams,
-  status: 200,
-  response: ClusterSummaryView,
 });
 
 export const getCluster = declareRoute({

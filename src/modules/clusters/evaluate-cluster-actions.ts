@@ -5,11 +5,13 @@ import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
 import { isOperatorPause, mayChangePause, PLATFORM_OPERATOR } from '../../domain/access/pause-owner';
 import { roleOn, type Principal, type TenantRef } from '../../domain/access/principal';
+import { isPlatformRole } from '../../domain/access/roles';
+import { refuseOperatorRetry } from '../../domain/planner/status/operator-retry';
 import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
 import { whyKeepDiscoveryIdentity } from '../../domain/rotation/rotation-scope';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import { DomainError } from '../../domain/shared/errors';
-import type { ClusterMachineRow, ClusterOverview } from './cluster-rows';
+import type { ClusterMachineRow, ClusterOverview, ClusterRow } from './cluster-rows';
 import { isHalted, isUpgradeOpen, upgradeHoldOf } from './upgrade-run';
 import type { Refusal } from '../../domain/shared/refusal';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
@@ -58,7 +60,14 @@ export function refuseOthersPause(
     : { code: 'FORBIDDEN', reason: `cluster ${name} was paused by ${owner}` };
 }
 
-export function refuseUpgradeRetry(cluster: ClusterOverview): Refusal | undefined {
+/** A platform operator is judged by the cluster's stuck objects, which an overview lacks. */
+export function refuseUpgradeRetry(
+  cluster: ClusterOverview & Partial<Pick<ClusterRow, 'stuck'>>,
+  role: Principal['role'],
+): Refusal | undefined {
+  if (isPlatformRole(role) && cluster.deleteRequestedAt === null) {
+    return refuseOperatorRetry({ ...cluster, hold: upgradeHoldOf(cluster), halts: cluster.stuck ?? [] });
+  }
   // A machine that rejected its first config halts no rollout, so only this condition shows it.
   const isRejected = cluster.conditions.some(
     ({ type, status }) => type === 'ConfigAccepted' && status === 'False',

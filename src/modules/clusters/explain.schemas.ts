@@ -1,11 +1,17 @@
 import { z } from 'zod';
+import { roleOn } from '../../domain/access/principal';
+import { isPlatformRole } from '../../domain/access/roles';
+import { haltsInConditions } from '../../domain/planner/status/condition-halts';
+import { isRetryable } from '../../domain/planner/status/operator-retry';
+import { readAsOperator, readAsTenant } from '../../domain/planner/status/remedies';
 import { Count, optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { MaintenanceView, presentMaintenance } from '../maintenance/maintenance.schemas';
-import type { ReplacementRow } from './cluster-rows';
+import type { ClusterRow, ReplacementRow } from './cluster-rows';
 import { ClusterParams, ConditionView, presentCondition, stateOf } from './clusters.schemas';
-import { seesSuspension, type Viewer } from './evaluate-cluster-actions';
+import { refuseRole, seesSuspension, type Viewer } from './evaluate-cluster-actions';
 import type { ExplainedCluster } from './queries/clusters.query';
+import { RemedyFields } from './remedy.schemas';
 import { presentVerdict, VerdictView } from './verdict.schemas';
 
 const Replacement = z
@@ -23,6 +29,16 @@ const Replacement = z
   })
   .meta({ id: 'Replacement' });
 
+const AdviceView = z
+  .strictObject({
+    on: z.string().describe('The cluster or the machine.'),
+    waitsFor: z.string(),
+    message: z.string(),
+    ...RemedyFields,
+    retryable: z.boolean().describe('A rollout has halted on it, until upgrade:retry.'),
+  })
+  .meta({ id: 'Advice' });
+
 export const Explain = z
   .strictObject({
     cluster: z.string(),
@@ -31,6 +47,7 @@ export const Explain = z
     summary: z.string(),
     next: z.array(z.strictObject({ type: z.string(), target: z.string(), because: z.string() })),
     waiting: z.array(z.strictObject({ on: z.string(), message: z.string() })),
+    advice: z.array(AdviceView).describe('The waits that are stuck or halted, with who must act and how.'),
     refused: z.array(
       z.strictObject({
         action: z.string(),
@@ -58,6 +75,7 @@ export function presentExplain(
     summary,
     next: next.map(({ type, target, because }) => ({ type, target, because })),
     waiting: waiting.map(({ on, message }) => ({ on, message })),
+    advice: presentAdvice(row, viewer),
     refused: refused.map(({ action, target, reason, arithmetic }) => ({
       action,
       target,
@@ -68,6 +86,18 @@ export function presentExplain(
     conditions,
     maintenance: presentMaintenance(maintenance, viewer),
   };
+}
+
+function presentAdvice(row: ClusterRow, viewer: Viewer): z.output<typeof AdviceView>[] {
+  const role = roleOn(viewer.principal, row);
+  const mayChange = refuseRole(viewer, role, { resource: 'cluster', verb: 'resume' }) === undefined;
+  return [...row.stuck, ...haltsInConditions(row.name, row.conditions)].map((one) => ({
+    on: one.name,
+    waitsFor: one.waitsFor,
+    message: one.message,
+    ...(isPlatformRole(role) ? readAsOperator(one, viewer.tenant.name) : readAsTenant(one, mayChange)),
+    retryable: isRetryable(one.waitsFor),
+  }));
 }
 
 function presentReplacement(row: ReplacementRow): z.output<typeof Replacement> {
@@ -90,6 +120,7 @@ export const explainCluster = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}/explain',
   tag: 'Clusters',
   summary: 'Shows the next steps, pending waits and blocked actions, with their safety calculations',
+  description: 'A platform operator can read it for a managed control plane, which is audited.',
   access: { resource: 'cluster', verb: 'explain' },
   params: ClusterParams,
   status: 200,

@@ -9,7 +9,8 @@ import {
   checkMachineAction,
   checkOperatorRestore,
 } from '../../domain/planner/status/check-actions';
-import { findWaysOut, withTenant } from '../../domain/planner/status/ways-out';
+import { withTenant } from '../../domain/planner/status/advised-commands';
+import { findWaysOut } from '../../domain/planner/status/ways-out';
 import type { PowerState } from '../../domain/providers/power';
 import { headcount } from '../../domain/quorum/etcd-membership';
 import { optionalTimeOf } from '../../platform/http/names';

@@ -2,6 +2,9 @@ import { Controller } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { isPlatformRole } from '../../domain/access/roles';
+import { belongsToTenant, callerOf } from '../clusters/machines/admit-to-machine';
+import { invocationOf } from '../tenancy/invocation-of';
 import { listEvents, presentEvent } from './events.schemas';
 import { ListEvents } from './list-events.query';
 import { ReadTimeline } from './read-timeline.query';
@@ -16,6 +19,13 @@ export class EventsController {
 
   @Route(listEvents)
   async list(@Checked() call: Call<typeof listEvents>): Promise<ResponseOf<typeof listEvents>> {
+    if (isPlatformRole(call.principal.role)) {
+      throw belongsToTenant(
+        callerOf(call),
+        { resource: 'event', verb: 'list' },
+        'the events belong to the tenant',
+      );
+    }
     const scope = [call.tenant.id, 'events', call.query.cluster];
     const query = new ListEvents(call.tenant.id, call.query.cluster, this.pages.read(scope, call.query));
     const page = await this.queries.execute(query);
@@ -26,7 +36,12 @@ export class EventsController {
   async timeline(@Checked() call: Call<typeof readTimeline>): Promise<ResponseOf<typeof readTimeline>> {
     const { cluster } = call.params;
     const scope = [call.tenant.id, 'timeline', cluster];
-    const query = new ReadTimeline(call.tenant.id, cluster, this.pages.read(scope, call.query));
+    const query = new ReadTimeline(
+      invocationOf(call),
+      callerOf(call),
+      cluster,
+      this.pages.read(scope, call.query),
+    );
     const page = await this.queries.execute(query);
     return this.pages.write(scope, { ...page, items: page.items.map(presentTimelineEntry) });
   }

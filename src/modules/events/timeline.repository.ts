@@ -2,6 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { Prisma } from '../../generated/prisma/client';
+import { OPERATOR_EVENTS, OPERATOR_OPERATIONS } from './operator-events';
 
 export const TIMELINE_KINDS = ['event', 'operation'] as const;
 
@@ -21,38 +23,54 @@ export interface TimelineRow {
 /** A timeline row with its paging cursor, which keeps the microseconds that a Date drops. */
 type Stored = TimelineRow & { readonly cursor: string; readonly key: string };
 
+interface FoundCluster {
+  readonly id: string;
+  /** Null for a deleted cluster. */
+  readonly managed: boolean | null;
+}
+
 @Injectable()
 export class TimelineRepository {
   /** Finds a cluster by name, including the last deleted one. */
-  async findCluster(tx: TenantTx, name: string): Promise<string | undefined> {
-    const [row] = await clientOf(tx).$queryRaw<{ id: string }[]>`
-      (SELECT id FROM clusters WHERE name = ${name})
+  async findCluster(tx: TenantTx, name: string): Promise<FoundCluster | undefined> {
+    const [row] = await clientOf(tx).$queryRaw<FoundCluster[]>`
+      (SELECT id, managed FROM clusters WHERE name = ${name})
       UNION ALL
-      (SELECT cluster_id FROM operations WHERE cluster_name = ${name} AND cluster_id IS NOT NULL
+      (SELECT cluster_id, NULL FROM operations WHERE cluster_name = ${name} AND cluster_id IS NOT NULL
        ORDER BY created_at DESC LIMIT 1)
       LIMIT 1`;
-    return row?.id;
+    return row;
   }
 
   /**
-   * Lists a cluster's timeline, newest first. Lists a cluster's timeline from both tables in one statement, because
+   * Lists a cluster's timeline, newest first. It reads both tables in one statement, because
    * two paged lists cannot be merged efficiently.
    */
-  async list(tx: TenantTx, clusterId: string, { size, after }: PageRequest): Promise<Page<TimelineRow>> {
+  async list(
+    tx: TenantTx,
+    clusterId: string,
+    { size, after }: PageRequest,
+    reader: 'tenant' | 'operator',
+  ): Promise<Page<TimelineRow>> {
+    const isAll = reader === 'tenant';
+    const events = isAll ? Prisma.sql`true` : Prisma.sql`reason = ANY(${OPERATOR_EVENTS}::text[])`;
+    const operations = isAll ? Prisma.sql`true` : Prisma.sql`kind = ANY(${OPERATOR_OPERATIONS}::text[])`;
     const [at = 'infinity', key = ''] = after ?? [];
     const rows = await clientOf(tx).$queryRaw<Stored[]>`
       SELECT *, to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS cursor
       FROM (
         SELECT 'event' AS kind, id, last_at AS at, type, reason, message, count, first_at AS "firstAt", id::text AS key
-        FROM events WHERE cluster_id = ${clusterId}::uuid
+        FROM events WHERE cluster_id = ${clusterId}::uuid AND ${events}
         UNION ALL
         SELECT 'operation', id, created_at, 'Normal', replace(initcap(kind), '-', '') || 'Asked',
-               'requested by ' || regexp_replace(requested_by, '^token:', ''), 1, created_at, id || 'a'
-        FROM operations WHERE cluster_id = ${clusterId}::uuid
+               'requested by ' || CASE WHEN ${isAll} THEN regexp_replace(requested_by, '^token:', '')
+                                       ELSE regexp_replace(requested_by, '^(token|user):.*', 'the tenant') END,
+               1, created_at, id || 'a'
+        FROM operations WHERE cluster_id = ${clusterId}::uuid AND ${operations}
         UNION ALL
         SELECT 'operation', id, finished_at, CASE state WHEN 'Failed' THEN 'Warning' ELSE 'Normal' END,
                replace(initcap(kind), '-', '') || state, coalesce(error ->> 'message', message), 1, finished_at, id || 'b'
-        FROM operations WHERE cluster_id = ${clusterId}::uuid AND finished_at IS NOT NULL
+        FROM operations WHERE cluster_id = ${clusterId}::uuid AND ${operations} AND finished_at IS NOT NULL
       ) AS timeline
       WHERE (at, key) < (${at}::timestamptz, ${key})
       ORDER BY at DESC, key DESC

@@ -34,7 +34,8 @@ export const readTimeline = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}/timeline',
   tag: 'Clusters',
   summary: "Lists a cluster's events, condition changes and operations, newest first",
-  description: 'Also works for a deleted cluster, until its name is reused.',
+  description:
+    'Also works for a deleted cluster, until its name is reused. For a managed control plane, a platform admin reads the entries about machines, upgrades and repairs, which is audited.',
   access: { resource: 'event', verb: 'list' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   query: z.strictObject(PageQuery),

@@ -9,13 +9,21 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
-import type { RunningVersions } from '../../domain/version/running-versions';
+import type { RunningFilter, RunningVersions } from '../../domain/version/running-versions';
+import { runsVersions } from '../../database/statements/runs-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import { BOOT_BLOCKED } from '../../domain/planner/observe/health/unhealthy-machines';
-import { VOLUME_FAILED } from '../../domain/planner/status/volume-status';
+import { VOLUME_FAILED, VOLUMES_UNKNOWN } from '../../domain/planner/status/volume-status';
 
 /** A JSON path filter for the stuck objects that do not wait for their tenant. */
-const CONCERNS_OPERATOR = [NOT_MACHINE_FAULT, OVERLOADED, BOOT_BLOCKED, VOLUME_FAILED, ...TENANT_WAITS]
+const CONCERNS_OPERATOR = [
+  NOT_MACHINE_FAULT,
+  OVERLOADED,
+  BOOT_BLOCKED,
+  VOLUME_FAILED,
+  VOLUMES_UNKNOWN,
+  ...TENANT_WAITS,
+]
   .map((wait) => `@.waitsFor != "${wait}"`)
   .join(' && ');
 
@@ -92,7 +100,7 @@ const ORDERS = ['name', 'waitsSince', 'passedAt', 'createdAt'] as const;
 /** A leading minus reverses the sort order. */
 export const FLEET_ORDERS = [...ORDERS, ...ORDERS.map((order) => `-${order}` as const)] as const;
 
-export interface FleetFilter {
+export interface FleetFilter extends RunningFilter {
   readonly order: (typeof FLEET_ORDERS)[number];
   /** A substring of the tenant or cluster name. */
   readonly search?: string | undefined;
@@ -220,8 +228,9 @@ export class FleetRepository {
       WITH fleet AS MATERIALIZED (${FLEET})
       SELECT now() AS at,
         ${list(Prisma.sql`
-          SELECT state, "talosVersion", "kubernetesVersion", ${VERDICT_STATUS} AS verdict, ${IS_PLANNED} AS planned, count(*)
-          FROM fleet GROUP BY 1, 2, 3, 4, 5`)} AS groups,
+          SELECT state, "talosVersion", "kubernetesVersion", ${VERDICT_STATUS} AS verdict, ${IS_PLANNED} AS planned,
+                 "runningVersions", count(*)
+          FROM fleet GROUP BY 1, 2, 3, 4, 5, 6`)} AS groups,
         ${list(Prisma.sql`
           SELECT "waitsFor" AS value, count(*), min("waitsSince") AS since FROM fleet
           WHERE "waitsFor" IS NOT NULL GROUP BY 1 ORDER BY 2 DESC, 1`)} AS waits,
@@ -320,6 +329,7 @@ function wanted(input: FleetFilter): Prisma.Sql {
   return Prisma.join(
     [
       placedAt(input),
+      runsVersions(Prisma.sql`"runningVersions"`, input),
       ...(search === undefined
         ? []
         : [Prisma.sql`position(lower(${search}) IN lower(tenant || '/' || name)) > 0`]),

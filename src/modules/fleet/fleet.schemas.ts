@@ -3,12 +3,8 @@ import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/providers/evalu
 import { Count, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import {
-  ClusterSummaryView,
-  presentClusterSummary,
-  presentRunning,
-  RunningVersionsView,
-} from '../clusters/clusters.schemas';
+import { ClusterSummaryView, presentClusterSummary } from '../clusters/cluster-summary.schemas';
+import { presentRunning, RunningVersionsView, VersionFilters } from '../clusters/clusters.schemas';
 import {
   FLEET_ORDERS,
   FLEET_SIGNALS,
@@ -196,8 +192,7 @@ export const listFleetClusters = declareRoute({
       .describe(
         'Only clusters that are at risk, unavailable or Degraded without planned work, or have the signal inquorate, not-backed-up, stuck or failing.',
       ),
-    talosVersion: z.string().max(128).optional(),
-    kubernetesVersion: z.string().max(128).optional(),
+    ...VersionFilters,
     provider: z
       .string()
       .max(63)

@@ -54,7 +54,7 @@ export interface OperationRow {
 
 /** Platform operators see only what one of them requested. Tenants can request neither repairs nor defragmentations. */
 export const isVisibleToStaff = ({ kind, requestedBy }: OperationRow): boolean =>
-  kind === 'remediate' || kind === 'delete' || kind === 'restore'
+  ['remediate', 'delete', 'restore', 'upgrade', 'upgrade-kubernetes'].includes(kind)
     ? isStaff(requestedBy)
     : kind === 'repair' || kind === 'defragment';
 

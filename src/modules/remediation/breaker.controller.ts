@@ -14,8 +14,8 @@ export class BreakerController {
   ) {}
 
   @Route(listBreakers)
-  async list(@Checked() _call: Call<typeof listBreakers>): Promise<ResponseOf<typeof listBreakers>> {
-    return presentBreakers(await this.queries.execute(new ListBreakers()));
+  async list(@Checked() call: Call<typeof listBreakers>): Promise<ResponseOf<typeof listBreakers>> {
+    return presentBreakers(await this.queries.execute(new ListBreakers(call.query.provider)));
   }
 
   @Route(releaseBreakers)

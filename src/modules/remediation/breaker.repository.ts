@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import {
+  coversProvider,
   nextBreakers,
   type Breaker,
   type MachineFailure,
@@ -39,12 +40,17 @@ export class BreakerRepository {
     });
   }
 
-  /** Lists the breakers that currently pause remediation, oldest first. */
-  listOpen(): Promise<readonly Breaker[]> {
-    return this.prisma.remediationBreaker.findMany({
+  /** Lists the breakers that currently pause remediation, oldest first. `provider` names one of the platform's. */
+  async listOpen(provider?: string): Promise<readonly Breaker[]> {
+    const open = await this.prisma.remediationBreaker.findMany({
       where: { releasedAt: null },
       orderBy: [{ openedAt: 'asc' }, { scope: 'asc' }],
     });
+    if (provider === undefined || open.length === 0) {
+      return open;
+    }
+    const found = await this.prisma.provider.findFirst({ where: { name: provider, hidden: true } });
+    return found === null ? [] : open.filter((breaker) => coversProvider(breaker, found.id));
   }
 
   /** Releases one open breaker, or all of them. @returns those that were released. */

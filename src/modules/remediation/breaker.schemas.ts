@@ -41,6 +41,13 @@ export const listBreakers = declareRoute({
   tag: 'Platform',
   summary: 'Lists the circuit breakers that pause automatic repair and replacement',
   access: { resource: 'fleet', verb: 'get' },
+  query: z.strictObject({
+    provider: z
+      .string()
+      .max(63)
+      .optional()
+      .describe('Only those that cover machines of this platform provider.'),
+  }),
   status: 200,
   response: BreakerList,
 });

@@ -3,19 +3,7 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { inMs } from '../../database/statements/machine-request-statements';
 import { RETURN_VALID_MS } from '../../domain/link/removed-machine';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-
-/** A stuck object. `since` is ISO 8601. */
-export interface StuckRow {
-  readonly kind: string;
-  readonly name: string;
-  readonly waitsFor: string;
-  readonly since: string;
-  readonly message: string;
-  readonly action: string;
-  readonly operatorAction?: string;
-  readonly forceable: boolean;
-  readonly ofPlatform?: true;
-}
+import type { StoredStuck } from '../clusters/cluster-rows';
 
 export interface StuckCluster {
   readonly tenantName: string;
@@ -24,7 +12,7 @@ export interface StuckCluster {
   readonly isStandby: boolean;
   /** The names of the cluster's machines that belong to the tenant. */
   readonly tenantMachines: readonly string[];
-  readonly stuck: readonly StuckRow[];
+  readonly stuck: readonly StoredStuck[];
 }
 
 /** A machine at a platform provider that has no request, for example after a forced removal. */

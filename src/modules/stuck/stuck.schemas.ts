@@ -1,9 +1,12 @@
 import { z } from 'zod';
-import { withTenant } from '../../domain/planner/status/ways-out';
+import { OPERATOR_COMMANDS } from '../../domain/planner/status/advised-commands';
+import { platformActs, readAsOperator, readAsTenant } from '../../domain/planner/status/remedies';
 import { TenantParams, Time, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
-import type { StuckCluster, StuckRow, UnownedMachine } from './stuck.repository';
+import type { StoredStuck } from '../clusters/cluster-rows';
+import { RemedyFields } from '../clusters/remedy.schemas';
+import type { StuckCluster, UnownedMachine } from './stuck.repository';
 
 const fields = {
   kind: z.string().describe('Cluster, Machine or MachineRequest; more kinds may be added.'),
@@ -11,7 +14,7 @@ const fields = {
   waitsFor: z.string(),
   since: Time,
   message: z.string(),
-  action: z.string().describe("Safe ways to fix the problem, for the caller's role."),
+  ...RemedyFields,
   forceable: z.boolean().describe('Removal can be forced with machines/{name}:force-end.'),
 };
 
@@ -25,45 +28,33 @@ export const StuckAnywhereView = z
   })
   .meta({ id: 'StuckAnywhere' });
 
-const present = (row: StuckRow): Omit<z.output<typeof StuckView>, 'cluster'> => {
-  const { kind, name, waitsFor, since, message, action, forceable } = row;
-  return { kind, name, waitsFor, since, message, action, forceable };
+const present = (
+  row: StoredStuck,
+): Omit<z.output<typeof StuckView>, 'cluster' | keyof typeof RemedyFields> => {
+  const { kind, name, waitsFor, since, message, forceable } = row;
+  return { kind, name, waitsFor, since, message, forceable };
 };
-
-/** Matches a command that changes something. */
-const CHANGE = /\bquorate (?!cluster explain|backup list)/;
 
 export const presentStuck = (
   cluster: string,
-  row: StuckRow,
+  row: StoredStuck,
   mayAct: boolean,
-): z.output<typeof StuckView> => ({
-  cluster,
-  ...present(row),
-  ...(!mayAct &&
-    CHANGE.test(row.action) && { action: `This needs a member who can change the cluster. ${row.action}` }),
-});
-
-function adviseOperator({ action, operatorAction }: StuckRow, tenant: string): string {
-  if (operatorAction !== undefined) {
-    return withTenant(operatorAction, tenant);
-  }
-  return /\bquorate /.test(action) ? `The tenant must act, and has this advice: ${action}` : action;
-}
+): z.output<typeof StuckView> => ({ cluster, ...present(row), ...readAsTenant(row, mayAct) });
 
 export const presentStuckAnywhere = (
   { tenantName: tenant, clusterName: cluster, managed, tenantMachines }: StuckCluster,
-  row: StuckRow,
+  row: StoredStuck,
 ): z.output<typeof StuckAnywhereView> => ({
   tenant,
   cluster,
   managed: row.ofPlatform ?? (managed && !tenantMachines.includes(row.name)),
   ...present(row),
-  action: adviseOperator(row, tenant),
+  ...readAsOperator(row, tenant),
 });
 
 /** A standby is replaced and never repaired, so only a machine that cannot be deleted needs an operator. */
 export const presentStuckStandby = ({
+  tenantName,
   clusterName,
   stuck,
 }: StuckCluster): z.output<typeof StuckAnywhereView>[] =>
@@ -74,7 +65,13 @@ export const presentStuckStandby = ({
       cluster: null,
       managed: false,
       ...present(row),
-      action: `The machine belongs to a standby. To stop waiting: quorate platform standby force-delete ${clusterName} ${row.name} --reason WHY`,
+      ...readAsOperator(
+        platformActs(
+          'The machine belongs to a standby. To stop waiting:',
+          OPERATOR_COMMANDS.forceDeleteStandby(clusterName, row.name),
+        ),
+        tenantName,
+      ),
     }));
 
 function describeUnowned({ providerName, isWiped }: UnownedMachine): string {
@@ -94,6 +91,8 @@ export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAn
   waitsFor: 'Owner',
   since: timeOf(machine.firstSeenAt),
   message: describeUnowned(machine),
+  actor: 'platform',
+  command: null,
   action:
     'Find out what runs on it. After a platform restore or a database failover it may belong to a cluster, which "quorate-admin platform adopt" checks. Destroy it at the provider only if it is unused.',
   forceable: false,

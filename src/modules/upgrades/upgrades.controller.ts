@@ -2,6 +2,7 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { callerOf } from '../clusters/machines/admit-to-machine';
 import { GetCluster } from '../clusters/queries/clusters.query';
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
@@ -74,7 +75,8 @@ export class UpgradesController {
   async retryUpgrade(
     @Checked() call: Call<typeof retryUpgrade>,
   ): Promise<HttpResponse<ResponseOf<typeof retryUpgrade>>> {
-    const operation = await this.commands.execute(new RetryUpgrade(invocationOf(call), call.params.cluster));
+    const command = new RetryUpgrade(invocationOf(call), callerOf(call), call.params.cluster);
+    const operation = await this.commands.execute(command);
     return new HttpResponse(presentOperation(operation), {
       headers: operationHeaders(call.tenant, operation),
     });

@@ -97,6 +97,8 @@ export const retryUpgrade = declareRoute({
   tag: 'Clusters',
   summary:
     'Retries an upgrade that was aborted, or halted because a machine rolled back or did not come back',
+  description:
+    'A platform admin can retry a halt of a managed control plane, unless the tenant has paused the cluster or its rollout, or has a halt of its own to resolve.',
   access: { resource: 'cluster', verb: 'retry-upgrade' },
   params: ClusterParams,
   status: 202,

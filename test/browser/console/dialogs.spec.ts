@@ -247,17 +247,25 @@ test("no dialog of the platform's rare states shows an error", async () => {
     waitsFor: 'DeletionDecision',
     since: NOW,
     message: '',
+    actor: 'platform',
     action: '',
+    command: null,
     forceable: true,
   };
   await pretend(page, '/remediation-breakers', (body) => ({ ...body, breakers: [breaker] }));
   await pretend(page, '/stuck', (body) => ({ ...body, items: [stuck] }));
   await pretend(page, `/fleet/upgrades/${examples['upgrade']}`, (body) => ({ ...body, state: 'Running' }));
-  await pretend(page, '/tenants/demo/clusters/shop/control-plane', ({ machines = [], ...body }) => ({
-    ...body,
-    allowedActions: ['restore'],
-    machines: (machines as object[]).map((machine) => ({ ...machine, mayOverride: true })),
-  }));
+  await pretend(
+    page,
+    '/tenants/demo/clusters/shop/control-plane',
+    ({ machines = [], cluster = {}, explain = {}, ...body }) => ({
+      ...body,
+      allowedActions: ['restore'],
+      cluster: { ...cluster, allowedActions: ['retry-upgrade'], refusedActions: [] },
+      explain: { ...explain, advice: [{ ...stuck, on: 'old', retryable: true }] },
+      machines: (machines as object[]).map((machine) => ({ ...machine, mayOverride: true })),
+    }),
+  );
   await page.route(/:(power-cycle|force-end|restore)\?dryRun=true/, (route) =>
     route.fulfill({ json: { consequences: [] } }),
   );

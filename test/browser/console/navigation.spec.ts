@@ -30,7 +30,7 @@ describe('navigation in the console', () => {
     // A saved view can outlive the version that it filters by.
     await page.goto(`${installation.quickstart.url}/t/demo/clusters?talosVersion=1.2.3`);
     await page.getByText('No clusters match the filters').waitFor();
-    expect(await page.getByRole('combobox', { name: 'Talos version' }).inputValue()).toBe('1.2.3');
+    expect(await page.getByRole('combobox', { name: 'Wanted Talos version' }).inputValue()).toBe('1.2.3');
   });
 
   test('a disabled action explains itself on keyboard focus and cannot be triggered', async () => {

@@ -3,7 +3,7 @@ import { READY_MS, until } from '../../e2e/support/installation';
 import { barriers, barriersBehind, cutOff } from '../support/browser';
 import { collisions, faultsOf } from '../support/pages';
 import { failingMachinesSql } from '../../support/failing-machines';
-import { enter, installation, LONG, order, startConsole } from './fixture';
+import { enter, goTo, installation, LONG, order, startConsole } from './fixture';
 
 startConsole();
 
@@ -75,7 +75,7 @@ describe('the platform in the console', () => {
     await page.getByRole('row').filter({ hasText: 'counted' }).waitFor(LONG);
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('link', { name: 'Fleet' }).first().click();
-    await page.getByRole('link', { name: 'Kubernetes 1.36.3' }).click();
+    await page.getByRole('row').filter({ hasText: 'Kubernetes 1.36.3' }).getByRole('link').last().click();
     await page.getByRole('row').filter({ hasText: 'counted' }).waitFor();
     await page.getByRole('combobox', { name: 'Signal' }).selectOption('Quorum not confirmed');
     await page.getByText('No clusters match the filters').waitFor();
@@ -191,7 +191,12 @@ describe('the platform in the console', () => {
       READY_MS,
       async () => /provider platform\/rack +3 of 3/.exec(await breakers()) ?? undefined,
     );
-    await operator.reload();
+    await operator.goto(`${installation.quickstart.url}/platform/providers/rack`);
+    await operator.getByText('provider platform/rack').waitFor();
+    const shown = await installation.cli('provider', 'get', 'rack', '--tenant', 'platform');
+    expect(shown.stdout).toContain('Automatic remediation is paused for provider platform/rack');
+    await operator.getByRole('link', { name: 'All circuit breakers' }).click();
+    await operator.getByRole('heading', { name: 'Fleet' }).waitFor();
     await operator.getByText('provider platform/rack').waitFor();
     expect(await barriers(operator)).toEqual([]);
     await operator.getByRole('button', { name: 'Resume remediation…' }).click();
@@ -334,6 +339,62 @@ describe('the platform in the console', () => {
       const { body } = await installation.api('/tenants/demo/clusters/older/upgrade');
       return (body as { state: string }).state === 'Idle' ? true : undefined;
     });
+  });
+
+  test('after a rollback, Fleet shows the running version, the tenant is told that the platform acts, and an operator retries', async () => {
+    const { url, operatorToken } = installation.quickstart;
+    const path = '/tenants/demo/clusters/rolled';
+    const reaches = (part: string, state: string): Promise<true> =>
+      until(`rolled${part} is ${state}`, READY_MS, async () => {
+        const { body } = await installation.api(path + part);
+        return (body as { state: string }).state === state ? true : undefined;
+      });
+    await order('rolled');
+    await reaches('', 'Ready');
+    const [{ name }] = ((await installation.api(`${path}/machines`)).body as { items: [{ name: string }] })
+      .items;
+    const machine = (await installation.cloudMachines('platform')).find(({ ref }) =>
+      ref.startsWith(name),
+    )?.ref;
+    await installation.simulator('PUT', '/faults', { machine: machine ?? name, kind: 'roll-back' });
+    const body = JSON.stringify({ talosVersion: 'v1.14.7', allowUnprotected: true });
+    expect((await installation.api(`${path}/upgrade:start`, { method: 'POST', body })).status).toBe(202);
+    await reaches('/upgrade', 'Halted');
+    // After its reboot the machine must be healthy again, or the retry would wait for it.
+    await reaches('', 'Ready');
+
+    const halt = { name: 'Halted rollout' };
+    const tenant = await enter();
+    await tenant.goto(`${url}/t/demo/clusters/rolled`);
+    await tenant.getByRole('group', halt).getByText('The platform will resolve this halt').waitFor();
+    expect(await tenant.getByRole('main').innerText()).not.toContain('Check the machine');
+    expect(await faultsOf(tenant, '/t/demo/clusters/rolled/upgrades')).toEqual([]);
+
+    const page = await enter(operatorToken);
+    const row = (text: string) => page.getByRole('row').filter({ hasText: text });
+    await row('Talos 1.14.7').getByRole('link').waitFor();
+    expect(await row('Talos 1.14.7').getByRole('cell').allInnerTexts()).toEqual([
+      'Talos 1.14.7',
+      'None',
+      '1 cluster',
+    ]);
+    await row('Talos 1.13.9').getByRole('link').first().click();
+    await row('demo / rolled').getByText('1.13.9 → 1.14.7').waitFor();
+    await page.getByRole('link', { name: 'demo / rolled' }).click();
+    await goTo(page, 'Timeline');
+    await page
+      .getByText('rebooted into Talos v1.13.9 instead of 1.14.7')
+      .or(page.getByText('rebooted into Talos 1.13.9 instead of 1.14.7'))
+      .waitFor();
+    expect(await barriers(page)).toEqual([]);
+
+    await installation.simulator('PUT', '/faults', { machine: machine ?? name, kind: 'none' });
+    await page.getByRole('group', halt).getByRole('button', { name: 'Retry…' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Retry', exact: true }).click();
+    await page.getByRole('group', halt).waitFor({ ...LONG, state: 'detached' });
+    await page.getByText('Talos 1.14.7', { exact: true }).waitFor(LONG);
+    await tenant.goto(`${url}/t/demo/clusters/rolled/timeline`);
+    await tenant.getByText('a platform operator retried the halted rollout').waitFor();
   });
 
   test('an operator chooses the size, provider and versions of a standby pool from lists', async () => {

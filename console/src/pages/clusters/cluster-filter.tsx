@@ -1,11 +1,13 @@
 import { NativeSelect, UnstyledButton } from '@mantine/core';
 import type { Schemas } from '../../api/client';
+import type { CLUSTER_FILTERS } from '../../api/clusters';
 import { Search } from '../../ui/lists/search';
 import { Glyph, toneOf } from '../../ui/state';
 import { displayLabel, grouped } from '../../ui/format';
+import { VERSION_FILTERS } from './running-version';
 import classes from './cluster-filter.module.css';
 
-type Filter = 'search' | 'state' | 'verdict' | 'talosVersion' | 'kubernetesVersion';
+type Filter = (typeof CLUSTER_FILTERS)[number];
 
 interface ClusterFilterProps {
   readonly summary: Schemas['ClusterSummary'] | undefined;
@@ -14,7 +16,7 @@ interface ClusterFilterProps {
 }
 
 export function ClusterFilter({ summary, chosen, choose }: ClusterFilterProps) {
-  const { verdicts = [], talosVersions = [], kubernetesVersions = [], total } = summary ?? {};
+  const { verdicts = [], total } = summary ?? {};
   return (
     <div className={classes.filter} role="search">
       <Search
@@ -45,18 +47,18 @@ export function ClusterFilter({ summary, chosen, choose }: ClusterFilterProps) {
           <Choice label={chosen.state} count={undefined} isOn press={() => choose({ state: undefined })} />
         )}
       </div>
-      <Version
-        name="Talos"
-        versions={talosVersions}
-        value={chosen.talosVersion}
-        choose={(talosVersion) => choose({ talosVersion })}
-      />
-      <Version
-        name="Kubernetes"
-        versions={kubernetesVersions}
-        value={chosen.kubernetesVersion}
-        choose={(kubernetesVersion) => choose({ kubernetesVersion })}
-      />
+      {/* A saved view or a link may filter by the wanted version. */}
+      {VERSION_FILTERS.filter(({ field, isWanted }) => !isWanted || chosen[field] !== undefined).map(
+        ({ name, field }) => (
+          <Version
+            key={field}
+            name={name}
+            versions={summary?.[`${field}s`] ?? []}
+            value={chosen[field]}
+            choose={(version) => choose({ [field]: version })}
+          />
+        ),
+      )}
     </div>
   );
 }

@@ -38,10 +38,10 @@ const columns: readonly Column<Cluster>[] = [
       managed ? <Tag>managed {size}</Tag> : <span className="q-dim">self-hosted</span>,
   },
   { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
-  { title: 'Talos', width: '132px', room: 'most', cell: (cluster) => runningVersion(cluster, 'talos') },
+  { title: 'Talos', width: '156px', room: 'most', cell: (cluster) => runningVersion(cluster, 'talos') },
   {
     title: 'Kubernetes',
-    width: '140px',
+    width: '156px',
     room: 'much',
     cell: (cluster) => runningVersion(cluster, 'kubernetes'),
   },

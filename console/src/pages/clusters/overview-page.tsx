@@ -14,6 +14,7 @@ import { OperationSteps } from '../operations/operation-steps';
 import { ServiceAddresses } from '../service-addresses/service-addresses';
 import { useCluster } from './cluster-context';
 import { Diagnostics } from './diagnostics';
+import { TenantHalts } from './halts';
 import { QuorumRing } from './machines/quorum-ring';
 import { Workers } from './machines/workers';
 import { Summary } from './summary';
@@ -29,6 +30,7 @@ export function OverviewPage() {
     <div className={classes.columns}>
       <div className={classes.column}>
         <VerdictBanner verdict={found.verdict} reader="tenant" action={needsBackup(found) && <WayOut />} />
+        {found.conditions.some(isUnfinishedRollout) && <TenantHalts />}
         {shown !== undefined && <Running operation={shown} />}
         <Workers />
         <ServiceAddresses />
@@ -54,6 +56,9 @@ export function OverviewPage() {
     </div>
   );
 }
+
+const isUnfinishedRollout = ({ type, status }: Cluster['conditions'][number]): boolean =>
+  status === 'False' && /^(Talos|Kubernetes|Config)UpToDate$|^ConfigAccepted$/.test(type);
 
 const needsBackup = ({ verdict, backup, state }: Cluster): boolean =>
   state !== 'Deleting' &&

@@ -21,7 +21,7 @@ import { useUrlState } from '../../ui/use-url-state';
 import { causeOf, PROBLEMS, SIGNAL_NAMES, SIGNALS } from './signals';
 import classes from './fleet.module.css';
 import { readyWorkers, ClusterHealth } from '../../ui/verdict';
-import { runningVersion } from '../clusters/running-version';
+import { runningVersion, VERSION_FILTERS } from '../clusters/running-version';
 
 const FILTERS = [
   'needsAttention',
@@ -32,6 +32,8 @@ const FILTERS = [
   'signal',
   'talosVersion',
   'kubernetesVersion',
+  'runningTalosVersion',
+  'runningKubernetesVersion',
   'provider',
   'failureDomain',
 ] as const;
@@ -55,7 +57,7 @@ const columns: readonly Column<FleetCluster>[] = [
     },
   },
   { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
-  { title: 'Talos', width: '132px', room: 'much', cell: (cluster) => runningVersion(cluster, 'talos') },
+  { title: 'Talos', width: '156px', room: 'much', cell: (cluster) => runningVersion(cluster, 'talos') },
 ];
 
 function Cause({ cluster }: { cluster: FleetCluster }) {
@@ -129,8 +131,12 @@ export function FleetClustersPage() {
             label: SIGNALS[value].label,
           })),
         )}
-        {choice('Talos', 'talosVersion', shares(fleet?.clusters.talosVersions))}
-        {choice('Kubernetes', 'kubernetesVersion', shares(fleet?.clusters.kubernetesVersions))}
+        {/* A link may filter by the wanted version. */}
+        {VERSION_FILTERS.filter(({ field, isWanted }) => !isWanted || url[field] !== undefined).map(
+          ({ name, field }) => (
+            <Fragment key={field}>{choice(name, field, shares(fleet?.clusters[`${field}s`]))}</Fragment>
+          ),
+        )}
         {choice('Provider', 'provider', named(providers.map(({ name }) => name)))}
         {(domains.length > 0 || url.failureDomain !== undefined) &&
           choice('Failure domain', 'failureDomain', named(domains))}

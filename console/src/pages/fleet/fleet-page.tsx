@@ -6,7 +6,7 @@ import { fleetAgentsQuery, fleetQuery } from '../../api/fleet';
 import { counted } from '../../ui/format';
 import { HealthBar } from '../../ui/health-bar';
 import { ListTable } from '../../ui/lists/listing';
-import { Note } from '../../ui/lists/plain-table';
+import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Empty, Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph, ProviderHealth } from '../../ui/state';
@@ -130,28 +130,35 @@ function Agents() {
   );
 }
 
+const COMPONENTS = [
+  { name: 'Talos', running: 'runningTalosVersion', wanted: 'talosVersion' },
+  { name: 'Kubernetes', running: 'runningKubernetesVersion', wanted: 'kubernetesVersion' },
+] as const;
+
 function Versions({ fleet: { clusters } }: { fleet: Fleet }) {
-  const kinds = [
-    { name: 'Talos', field: 'talosVersion', shares: clusters.talosVersions },
-    { name: 'Kubernetes', field: 'kubernetesVersion', shares: clusters.kubernetesVersions },
-  ] as const;
+  const rows = COMPONENTS.flatMap((kind) => {
+    const shares = [...clusters[`${kind.running}s`], ...clusters[`${kind.wanted}s`]];
+    return [...new Set(shares.map(({ value }) => value))].map((version) => ({ ...kind, version }));
+  });
+  const link = (filter: (typeof rows)[number]['running' | 'wanted'], version: string) => {
+    const count = clusters[`${filter}s`].find(({ value }) => value === version)?.count;
+    return count === undefined ? (
+      <span className="q-dim">None</span>
+    ) : (
+      <Link to={`${CLUSTERS}?${filter}=${version}`}>{counted(count, 'cluster')}</Link>
+    );
+  };
   return clusters.total === 0 ? null : (
-    <Section title="Versions in use" aside={<Link to="/platform/versions">Releases</Link>}>
-      <ul className={list.list}>
-        {kinds.flatMap(({ name, field, shares }) =>
-          shares.map(({ value, count }) => (
-            <li key={name + value}>
-              <Glyph tone="idle" />
-              <div className={list.description}>
-                <Link to={`${CLUSTERS}?${field}=${value}`}>
-                  {name} {value}
-                </Link>
-              </div>
-              <span className="q-dim">{counted(count, 'cluster')}</span>
-            </li>
-          )),
-        )}
-      </ul>
+    <Section title="Versions" aside={<Link to="/platform/versions">Releases</Link>}>
+      <PlainTable
+        rows={rows}
+        idOf={({ name, version }) => name + version}
+        cells={{
+          Version: ({ name, version }) => `${name} ${version}`,
+          'Running in': ({ running, version }) => link(running, version),
+          'Wanted by': ({ wanted, version }) => link(wanted, version),
+        }}
+      />
     </Section>
   );
 }

@@ -19,6 +19,7 @@ import { ProviderAgents } from './provider-agents';
 import { LossNotice } from '../moves/provider-loss';
 import { DrainNotice } from '../moves/provider-drain';
 import { CapacityWarnings, ProviderCapacity } from '../capacity/capacity';
+import { BreakersSection } from '../remediation/breakers-section';
 import { ProviderClusters } from './provider-clusters';
 
 type Provider = Schemas['ProviderDetails'];
@@ -40,6 +41,7 @@ export function ProviderPage() {
         <>
           <LossNotice provider={data} />
           <DrainNotice provider={data} />
+          <BreakersSection provider={name} />
           <CapacityWarnings provider={name} />
           <Overview provider={data} />
           {data.health === 'NeverSeen' && <AddAgent provider={data} />}

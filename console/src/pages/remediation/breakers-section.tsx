@@ -1,4 +1,5 @@
 import { queryOptions, useQuery } from '@tanstack/react-query';
+import { Link } from 'react-router';
 import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
@@ -10,15 +11,22 @@ import { Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age } from '../../ui/time';
 
-const breakersQuery = queryOptions({
-  queryKey: [PLATFORM, 'RemediationBreaker'],
-  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/remediation-breakers', { signal })),
-  refetchInterval: 10_000,
-});
+const breakersQuery = (provider: string | undefined) =>
+  queryOptions({
+    queryKey: [PLATFORM, 'RemediationBreaker', provider],
+    queryFn: ({ signal }) =>
+      unwrap(
+        api.GET('/api/v1/remediation-breakers', {
+          params: { query: provider === undefined ? {} : { provider } },
+          signal,
+        }),
+      ),
+    refetchInterval: 10_000,
+  });
 
-/** The section is shown only while a circuit breaker is open. */
-export function BreakersSection() {
-  const { data, error, refetch } = useQuery(breakersQuery);
+/** The section is shown only while a circuit breaker is open. With `provider`, the breaker must cover that one. */
+export function BreakersSection({ provider }: { provider?: string }) {
+  const { data, error, refetch } = useQuery(breakersQuery(provider));
   const refused = useRefusals(PLATFORM);
   if (data === undefined || data.breakers.length === 0) {
     return error === null ? null : <ProblemNotice error={error} retry={refetch} />;
@@ -27,27 +35,32 @@ export function BreakersSection() {
     <Section
       title="Automatic remediation is paused"
       aside={
-        <ConfirmButton
-          look="section"
-          text="Resume remediation…"
-          refused={refused('remediation-breaker', 'release')}
-          title="Resume automatic remediation"
-          label="Resume"
-          isDanger
-          needsReason
-          act={({ reason }) => api.POST('/api/v1/remediation-breakers:release', { body: { reason } })}
-        >
-          <p>
-            The failing machines will be rebooted, power-cycled and replaced. Resume only if they are really
-            broken. The last copy of a cluster&apos;s etcd data stays protected.
-          </p>
-          <Command>quorate platform release-breakers --reason WHY --tenant platform</Command>
-        </ConfirmButton>
+        // The button releases every breaker, so it is only beside the whole list.
+        provider !== undefined ? (
+          <Link to="/platform">All circuit breakers</Link>
+        ) : (
+          <ConfirmButton
+            look="section"
+            text="Resume remediation…"
+            refused={refused('remediation-breaker', 'release')}
+            title="Resume automatic remediation"
+            label="Resume"
+            isDanger
+            needsReason
+            act={({ reason }) => api.POST('/api/v1/remediation-breakers:release', { body: { reason } })}
+          >
+            <p>
+              The failing machines will be rebooted, power-cycled and replaced. Resume only if they are really
+              broken. The last copy of a cluster&apos;s etcd data stays protected.
+            </p>
+            <Command>quorate platform release-breakers --reason WHY --tenant platform</Command>
+          </ConfirmButton>
+        )
       }
     >
       <Notice tone="bad">
         Many machines failed at once. Check the network and the provider. Remediation resumes 10 minutes after
-        the machines recover.
+        the failures fall below the threshold.
       </Notice>
       <PlainTable
         rows={data.breakers}
@@ -55,7 +68,7 @@ export function BreakersSection() {
         cells={{
           Scope: ({ scope }) => scope,
           'Failing machines': ({ failingMachines, machines, recoveredAt }) =>
-            `${failingMachines} of ${machines}${recoveredAt === null ? '' : ' (recovering)'}`,
+            `${failingMachines} of ${machines}${recoveredAt === null ? '' : ' (below the threshold)'}`,
           Clusters: ({ failingClusters }) => failingClusters,
           Opened: ({ openedAt }) => <Age at={openedAt} ago />,
         }}

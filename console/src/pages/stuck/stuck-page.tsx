@@ -16,6 +16,7 @@ import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 
 type Stuck = Schemas['StuckAnywhere'];
+const ACTORS = { platform: 'Platform', tenant: 'Tenant', nobody: 'Nobody', unknown: 'Unknown' } as const;
 const FORCE_END = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}:force-end';
 
 /** Stuck resources across tenants, with suggested actions. */
@@ -49,6 +50,7 @@ export function StuckPage() {
               </>
             ),
             Since: ({ since }) => <Age at={since} />,
+            'Who acts': ({ actor }) => ACTORS[actor],
             'Suggested action': ({ action }) => action,
           }}
           actions={(row) => (row.forceable && row.managed ? <Decisions row={row} /> : <NextStep row={row} />)}

@@ -9,6 +9,7 @@ import { State, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { nameOfOperation } from '../../ui/format';
 import { useCluster } from '../clusters/cluster-context';
+import { TenantHalts } from '../clusters/halts';
 import { Maintenance } from '../maintenance/maintenance';
 import { Rollout } from './rollout';
 import { HoldUpgrade, UpgradeActions, type Hold } from './upgrade-actions';
@@ -40,6 +41,7 @@ export function UpgradesPage() {
   const { state, hold, conditions } = run.data;
   return (
     <>
+      {state === 'Halted' && <TenantHalts />}
       {state !== 'Idle' && (
         <Section title={titleOf(kinds)} aside={<State state={state} tone={TONES[state] ?? 'idle'} />}>
           <div className={classes.summary}>

@@ -403,3 +403,27 @@ describe('machine force-delete --destroy', () => {
     expect(changes()).toEqual([{ reason: 'seen', destroy: true }]);
   });
 });
+
+test('explain shows a halt once, with who must act', async () => {
+  const advice = { on: 'cp-1', message: 'the upgrade failed', actor: 'platform', action: 'Retry it.' };
+  server.on('GET tenants/acme/clusters/shop/explain', {
+    body: {
+      cluster: 'shop',
+      state: 'Ready',
+      summary: 'ready',
+      next: [],
+      advice: [advice],
+      waiting: [
+        { on: 'cp-1', message: 'the upgrade failed. Wait.' },
+        { on: 'w-1', message: 'booting' },
+      ],
+      refused: [],
+      replacements: [],
+      conditions: [],
+    },
+  });
+  expect(await terminal.run('cluster', 'explain', 'shop')).toBe(0);
+  expect(terminal.stdout).toContain(
+    'Stuck\n  cp-1: the upgrade failed\n    [platform] Retry it.\nWaiting\n  w-1: booting\n',
+  );
+});

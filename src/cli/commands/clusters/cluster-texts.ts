@@ -152,18 +152,29 @@ function replacementLine(done: Replacement, now: number): string {
 export const explainText = (explain: Explain, now: number): string =>
   `${[...healthLines(explain, explain.cluster, now), ...explainLines(explain, now)].join('\n')}\n`;
 
+const ACTORS = { tenant: '[tenant] ', platform: '[platform] ', nobody: '', unknown: '' } as const;
+
 export function explainLines(explain: Explain, now: number): string[] {
-  // A server of an older release does not send it.
-  const { maintenance } = explain as Partial<Explain>;
+  // A server of an older release does not send them.
+  const { maintenance, advice = [] } = explain as Partial<Explain>;
+  const isAdvised = (wait: Explain['waiting'][number]): boolean =>
+    advice.some(({ on, message }) => on === wait.on && wait.message.startsWith(message.replace(/\.$/, '')));
   return [
     ...(incidentOf(explain) === undefined ? [`Progress: ${explain.summary}`] : []),
+    ...section(
+      'Stuck',
+      advice.flatMap(({ on, message, actor, action }) => [
+        `${on}: ${message}`,
+        `  ${ACTORS[actor]}${action}`,
+      ]),
+    ),
     ...section(
       'Next',
       explain.next.map((step) => `${displayLabel(step.type)} ${step.target}: ${step.because}`),
     ),
     ...section(
       'Waiting',
-      explain.waiting.map((wait) => `${wait.on}: ${wait.message}`),
+      explain.waiting.filter((wait) => !isAdvised(wait)).map((wait) => `${wait.on}: ${wait.message}`),
     ),
     ...section(
       'Refused',

@@ -1,6 +1,7 @@
 import type { ControlPlane } from '../../api/api-types';
 import { printOne } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
+import { versionText } from '../../output/shapes';
 import { healthLines } from '../../output/verdict-text';
 import { backupLines, explainLines, holdText, section } from './cluster-texts';
 import type { Session } from '../session';
@@ -45,7 +46,7 @@ function controlPlaneText(plane: ControlPlane, now: number): string {
   const { waysOut = [], move = null } = plane as Partial<ControlPlane>;
   const lines = [
     ...healthLines(cluster, cluster.name, now),
-    `Tenant ${tenant}, size ${cluster.size ?? ''}, Talos ${cluster.talosVersion}, Kubernetes ${cluster.kubernetesVersion}`,
+    `Tenant ${tenant}, size ${cluster.size ?? ''}, Talos ${versionText(cluster, 'talos')}, Kubernetes ${versionText(cluster, 'kubernetes')}`,
     ...(cluster.pause === null ? [] : [`Paused ${holdText(cluster.pause, now)}`]),
     ...(move === null
       ? []

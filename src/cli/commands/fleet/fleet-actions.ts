@@ -2,6 +2,7 @@ import { printList, printOne, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import { type Session, countFlag } from '../session';
 import type { Fleet, FleetCluster, FleetOperation, FleetAgent, LoggedMachine } from '../../api/api-types';
+import { versionText } from '../../output/shapes';
 import { healthCell, incidentOf, workersCell } from '../../output/verdict-text';
 import { displayLabel } from '../../../domain/shared/display-labels';
 
@@ -9,10 +10,25 @@ const took = (seconds: number | null): string => (seconds === null ? '-' : durat
 
 /** The CLI's names for two of the API's signals. It accepts both. */
 const SIGNAL_NAMES = new Map([
-  ['inquorate', 'quorum-lost'],
+  ['inquorate', 'quorum-unconfirmed'],
   ['in-pass', 'reconciling'],
 ]);
+/** `quorum-lost` is an earlier name. The signal also covers an etcd whose state is unknown. */
+const SIGNAL_FLAGS: readonly (readonly [string, string])[] = [...SIGNAL_NAMES, ['inquorate', 'quorum-lost']];
 const nameOfSignal = (signal: string): string => SIGNAL_NAMES.get(signal) ?? signal;
+
+/** A server of an older release does not count the running versions. */
+function versionLines(clusters: Partial<Fleet['clusters']>): string[] {
+  const text = (shares: Fleet['clusters']['states'] = []): string =>
+    shares.map(({ value, count }) => `${value} (${count})`).join(', ');
+  return (clusters.runningTalosVersions ?? []).length === 0
+    ? []
+    : [
+        'Versions, with their number of clusters',
+        `  Talos: running ${text(clusters.runningTalosVersions)}; wanted ${text(clusters.talosVersions)}`,
+        `  Kubernetes: running ${text(clusters.runningKubernetesVersions)}; wanted ${text(clusters.kubernetesVersions)}`,
+      ];
+}
 
 function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): string {
   const counted = ({ value, count, since }: Fleet['waits'][number]): string =>
@@ -29,6 +45,7 @@ function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): str
           'Signals (quorate fleet clusters --signal NAME)',
           ...signals.map((one) => counted({ ...one, value: nameOfSignal(one.value) })),
         ]),
+    ...versionLines(clusters),
     ...(syncs.length === 0 ? [] : ['Time to Ready (last 24 hours)']),
     ...syncs.map(
       (s) =>
@@ -64,6 +81,8 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
     { title: 'LAST RECONCILE', cell: (c) => relativeAge(c.passedAt, now), wide: true },
     { title: 'SIGNALS', cell: (c) => c.signals.map(nameOfSignal).join(', ') },
     { title: 'WORKERS', cell: workersCell },
+    { title: 'TALOS', cell: (c) => versionText(c, 'talos'), wide: true },
+    { title: 'KUBERNETES', cell: (c) => versionText(c, 'kubernetes'), wide: true },
     { title: 'PLACEMENT', cell: placementCell, wide: true },
     { title: 'MESSAGE', cell: (c) => incidentOf(c)?.message ?? c.message },
   ],
@@ -78,12 +97,14 @@ interface ClusterFlags {
   readonly search?: string;
   readonly provider?: string;
   readonly failureDomain?: string;
+  readonly talos?: string;
+  readonly kubernetes?: string;
   readonly order: string;
 }
 
 export async function clusters(session: Session, flags: ClusterFlags): Promise<void> {
   const { state, waitsFor, search, provider, failureDomain, order } = flags;
-  const signal = [...SIGNAL_NAMES].find(([, name]) => name === flags.signal)?.[0] ?? flags.signal;
+  const signal = SIGNAL_FLAGS.find(([, name]) => name === flags.signal)?.[0] ?? flags.signal;
   const found = await session.api.list('/fleet/clusters', {
     query: {
       signal,
@@ -93,6 +114,8 @@ export async function clusters(session: Session, flags: ClusterFlags): Promise<v
       search,
       provider,
       failureDomain,
+      runningTalosVersion: flags.talos,
+      runningKubernetesVersion: flags.kubernetes,
       order,
       needsAttention: flags.needsAttention === true ? 'true' : undefined,
     },

@@ -326,6 +326,7 @@ describe('ways out of an outage', () => {
     previews(path, blocked('QuorumAtRisk'));
     expect([await run(words), sent()]).toEqual([8, []]);
     expect(terminal.stderr).toContain('etcd needs it');
+    expect([await run(`${words} --dry-run`), sent()]).toEqual([8, []]);
   });
 
   test.each<[string, string, Reply]>([
@@ -395,4 +396,21 @@ test('platform standby set --count 0 removes the pool, and an empty count is ref
   expect(await terminal.run('platform', 'standby', 'set', '--size', 'xs', '--count', '0')).toBe(0);
   expect(server.asked.at(-1)?.body).toEqual({ size: 'xs', count: 0 });
   expect(await terminal.run('platform', 'standby', 'set', '--size', 'xs', '--count', '')).toBe(2);
+});
+
+test('fleet status shows running versions beside wanted ones, and fleet clusters filters by the running', async () => {
+  const one = (value: string): object[] => [{ value, count: 1 }];
+  const clusters = {
+    total: 1,
+    states: one('Ready'),
+    talosVersions: one('1.8.4'),
+    runningTalosVersions: one('1.8.1'),
+  };
+  server
+    .on('GET fleet', { body: { clusters, waits: [], signals: [], syncs: [] } })
+    .on('GET fleet/clusters', { body: { items: [] } });
+  await terminal.run('fleet', 'status');
+  expect(terminal.stdout).toContain('Talos: running 1.8.1 (1); wanted 1.8.4 (1)');
+  await terminal.run('fleet', 'clusters', '--talos', '1.8.1', '--signal', 'quorum-lost');
+  expect(server.asked.at(-1)?.path).toMatch(/signal=inquorate.*runningTalosVersion=1.8.1/);
 });

@@ -6,6 +6,7 @@ import { printOne, printList, type ListShape } from '../../output/print-result';
 import type { JoinToken, ProviderDetails } from '../../api/api-types';
 import { relativeAge } from '../../output/relative-age';
 import { usageError } from '../../cli-error';
+import { ApiError } from '../../api/read-problem';
 import { unlessMissing } from '../../api/unless-missing';
 import { providerCapacityLines } from '../capacity/capacity-actions';
 import { printPreview } from '../moves/provider-preview';
@@ -32,6 +33,27 @@ function rangeLines({
     : [];
 }
 
+/** Only the platform's operators see circuit breakers. */
+async function breakerLines({ api }: Session, { name, hidden }: ProviderDetails): Promise<string[]> {
+  if (!hidden) {
+    return [];
+  }
+  const open = await api
+    .get('/remediation-breakers', { query: { provider: name } })
+    .catch((error: unknown) => {
+      // A server of an older release does not know the filter.
+      if (
+        !(error instanceof ApiError) ||
+        !['REQUEST_INVALID', 'ROUTE_NOT_FOUND'].includes(error.problem.code ?? '')
+      ) {
+        throw error;
+      }
+    });
+  return (open?.breakers ?? []).map(
+    ({ scope }) => `Automatic remediation is paused for ${scope}; see quorate platform breakers`,
+  );
+}
+
 export async function getProvider(session: Session, name: string): Promise<void> {
   const provider = await session.api.get('providers/{name}', { name });
   const { loss, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } = provider;
@@ -44,6 +66,7 @@ export async function getProvider(session: Session, name: string): Promise<void>
   );
   const lines = [
     `${name}: ${providerStateText(provider)}`,
+    ...(await breakerLines(session, provider)),
     ...(loss === null ? [] : [`Declared lost by ${loss.by}, and succeeded by ${loss.to}: ${loss.reason}`]),
     ...(rollout === null
       ? []

@@ -13,7 +13,8 @@ const tableOf = ({ breakers }: BreakerList, now: number): string =>
     { title: 'SCOPE', cell: ({ scope }) => scope },
     {
       title: 'FAILING MACHINES',
-      cell: (b) => `${b.failingMachines} of ${b.machines}${b.recoveredAt === null ? '' : ' (recovering)'}`,
+      cell: (b) =>
+        `${b.failingMachines} of ${b.machines}${b.recoveredAt === null ? '' : ' (below the threshold)'}`,
     },
     { title: 'CLUSTERS', cell: ({ failingClusters }) => String(failingClusters) },
     { title: 'AGE', cell: ({ openedAt }) => relativeAge(openedAt, now) },

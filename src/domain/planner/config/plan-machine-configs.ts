@@ -12,6 +12,7 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
+import { waitsForExtension } from '../../machines/boot-waits';
 import { describeUnready } from '../../machines/describe-unready';
 import { step } from '../model/cluster-step';
 import {
@@ -189,6 +190,7 @@ const adviseOnCni = ({ machines }: ClusterSnapshot, { facts }: MachineView): str
     : '';
 
 function describeStage({ facts }: MachineView): string {
-  const cause = facts && describeUnready(facts);
+  // The waiting extension is the whole cause, and is named next.
+  const cause = facts === undefined || waitsForExtension(facts) ? undefined : describeUnready(facts);
   return `the machine is ${facts?.stage ?? 'unknown'}${cause === undefined ? '' : `, ${cause}`}`;
 }

@@ -2,6 +2,7 @@
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterStep } from './cluster-step';
 import type { Explain, Plan } from './plan';
+import type { Remedy } from './remedy';
 import type { Verdict } from './verdict';
 
 export const CLUSTER_STATES = [
@@ -66,17 +67,13 @@ export const joinContributions = (parts: readonly Contribution[]): Contribution 
   refused: parts.flatMap((p) => p.refused ?? []),
 });
 
-export interface StuckObject {
+export interface StuckObject extends Remedy {
   readonly kind: 'Cluster' | 'Machine' | 'MachineRequest';
   readonly name: string;
   /** A stable CamelCase name for what the stuck object waits for. */
   readonly waitsFor: string;
   readonly since: Date;
   readonly message: string;
-  /** The fix that is suggested to the tenant, including any data loss. */
-  readonly action: string;
-  /** The fix that is suggested to platform operators, if they can do something. */
-  readonly operatorAction?: string;
   /** A user can force the stuck machine's deletion without waiting for its provider. */
   readonly forceable: boolean;
   /** Only a platform operator can force it, even if the machine is a tenant's worker. */

@@ -35,6 +35,18 @@ describe('a new worker', () => {
     expect(verdict.workers).toEqual({ ready: 2, wanted: 3 });
   });
 
+  it.each([60, HOUR_S])(
+    'that has waited %i seconds for an extension service is listed once by explain',
+    (seconds) => {
+      const { waiting } = planCluster(
+        withNew([{ ...WAITING, unmetConditions: ['services'] }, seconds]).build(),
+      ).explain;
+      expect(waiting.filter(({ on }) => on === 'z')).toEqual([
+        { on: 'z', message: expect.stringContaining('ext-tailscale') },
+      ]);
+    },
+  );
+
   it('that runs pods while it waits counts as one that may hold data', () => {
     const z = withNew([WAITING, 60]).build().machines.at(-1);
     expect(z?.history).toMatchObject({ healthyAt: expect.any(Date), disk: 'booted' });
@@ -158,6 +170,13 @@ describe('a roll of x and y, whose first new worker z', () => {
     );
   });
 
+  it.each([
+    [30, []],
+    [600, ['z VolumesUnknown false']],
+  ])('has not listed its volumes for %i seconds is stuck as %j', (seconds, expected) => {
+    expect(stuckOf(probed(rolling({}), 'z', [{ volumesUnknown: true }, seconds]))).toEqual(expected);
+  });
+
   it('lacks a volume that both of them lack too goes on', () => {
     const lacking = { failedVolumes: [NO_DISK] };
     expect(leaves(rolling(lacking).seen('x', lacking))).toBe(false);
@@ -195,7 +214,11 @@ describe('what a tenant reads', () => {
     const shown = stuck.map(({ operatorAction: _, ...rest }) => rest);
     expect(JSON.stringify([shown, conditions, machines, explain, verdict])).not.toContain('qemu');
     expect(stuck).toMatchObject([
-      { waitsFor: 'ManagedBootBlocked', operatorAction: expect.stringContaining(agent.message) },
+      {
+        waitsFor: 'ManagedBootBlocked',
+        operatorAction: expect.stringContaining(agent.message),
+        operatorCommand: 'quorate cluster machine replace demo c --reason WHY --tenant TENANT',
+      },
     ]);
   });
 });

@@ -32,7 +32,9 @@ test.each<[string, string, SnapshotBuilder]>([
   [
     'a rejected config',
     'quorate template sync',
-    living(3).marked('a', { desiredConfigHash: 'new', configRejection: rejection }),
+    living(3)
+      .set({ id: 'cps', name: 'control-planes', replicas: 3, sourceKind: 'class' })
+      .marked('a', { desiredConfigHash: 'new', configRejection: rejection }),
   ],
   [
     'a failed Talos upgrade',

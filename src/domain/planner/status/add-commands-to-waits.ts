@@ -1,11 +1,9 @@
 /** Some waits end only when a person acts. This adds the command that they must run to `quorate cluster explain`. */
 import type { ConditionDraft } from '../../shared/condition';
-import type { ConditionReason } from '../../shared/condition-names';
 import type { StuckObject } from '../model/cluster-plan';
 import type { Explain } from '../model/plan';
-
-/** An object that waits for a person, with the reason and what the person should do. */
-type Halt = Pick<StuckObject, 'name' | 'message' | 'action'>;
+import { TENANT_COMMANDS } from './advised-commands';
+import { haltsInConditions } from './condition-halts';
 
 export function addCommandsToWaits(
   explain: Explain,
@@ -13,6 +11,9 @@ export function addCommandsToWaits(
   stuck: readonly StuckObject[],
   conditions: readonly ConditionDraft[],
 ): Explain {
+  // The advice to run `cluster explain` does not count, because its reader has just run it.
+  const advisesCommand = ({ command }: StuckObject): boolean =>
+    command?.startsWith('quorate ') === true && command !== TENANT_COMMANDS.explain(cluster);
   const halts = [...stuck.filter(advisesCommand), ...haltsInConditions(cluster, conditions)];
   // A halt replaces the wait that has the same message without the command.
   const otherWaits = explain.waiting.filter(
@@ -22,25 +23,20 @@ export function addCommandsToWaits(
     on: name,
     message: `${message.replace(/\.$/, '')}. ${action}`,
   }));
-  return { ...explain, waiting: [...otherWaits, ...waitsWithCommands] };
+  return { ...explain, waiting: withoutRepeats([...otherWaits, ...waitsWithCommands]) };
 }
 
-/** The advice to run `cluster explain` does not count, because its reader has just run it. */
-function advisesCommand({ action }: StuckObject): boolean {
-  return /\bquorate (?!cluster explain)/.test(action);
-}
-
-/** Lists the halts that have no stuck object, and show only as the reason of a condition. */
-function haltsInConditions(cluster: string, conditions: readonly ConditionDraft[]): Halt[] {
-  const actionByReason: Partial<Record<ConditionReason, string>> = {
-    Aborted: `To continue the upgrade, run: quorate cluster rollout retry ${cluster}`,
-    DroppedApisInUse: `Update those clients, or upgrade anyway: quorate cluster rollout retry ${cluster}`,
-    Locked: `Remove the lock from the template, or run: quorate cluster machine unlock ${cluster} MACHINE`,
-    ManifestRefused: 'Fix the manifest, then run: quorate template sync',
-    VersionAhead: 'Set that version in the template, then run: quorate template sync',
-  };
-  return Object.entries(actionByReason).flatMap(([reason, action]) => {
-    const condition = conditions.find((one) => one.reason === reason);
-    return condition === undefined ? [] : [{ name: cluster, message: condition.message, action }];
+/** Several planners describe the same machine. Of a wait and another that only continues it, the longer one stays. */
+function withoutRepeats(waiting: Explain['waiting']): Explain['waiting'] {
+  const messages = new Map<string, string[]>();
+  for (const { on, message } of waiting) {
+    messages.set(on, [...(messages.get(on) ?? []), message]);
+  }
+  const seen = new Set<string>();
+  return waiting.filter(({ on, message }) => {
+    const isRepeat =
+      seen.has(`${on} ${message}`) || messages.get(on)?.some((other) => other.startsWith(`${message}; `));
+    seen.add(`${on} ${message}`);
+    return isRepeat !== true;
   });
 }

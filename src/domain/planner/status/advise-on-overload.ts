@@ -5,26 +5,33 @@ import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { Advice } from '../model/verdict';
 import { OUT_OF_MEMORY, OVERLOADED, overloadedMachines } from '../observe/health/observe-overload';
+import type { Remedy } from '../model/remedy';
+import { TENANT_COMMANDS } from './advised-commands';
+import { tellTenant, tenantActs } from './remedies';
 
 export function adviseOnOverload(snapshot: ClusterSnapshot): Advice {
+  const { actor, action: next } = remedyForOverload(snapshot);
+  return { actor, next };
+}
+
+function remedyForOverload(snapshot: ClusterSnapshot): Remedy {
   const { cluster, sizes = BUILT_IN_TIERS } = snapshot;
   const { source } = cluster.spec.controlPlane;
   const tier = source.kind === 'managed' ? resourcesOf(source) : undefined;
   if (source.kind !== 'managed' || tier === undefined) {
-    return { actor: 'tenant', next: 'Give the control-plane machines more memory, or reduce the load.' };
+    return tenantActs('Give the control-plane machines more memory, or reduce the load.');
   }
   const { memoryBytes: wanted } = tier.shape;
   if (overloadedMachines(snapshot).every(({ memoryBytes = wanted }) => memoryBytes < wanted)) {
-    return { actor: 'platform', next: `The platform is resizing the control plane to ${source.size}.` };
+    return tellTenant('platform', `The platform is resizing the control plane to ${source.size}.`);
   }
   const larger = largerSize(tier, sizes, ({ shape }) => shape.memoryBytes);
-  return {
-    actor: 'tenant',
-    next:
-      larger === undefined
-        ? 'No size has more memory. Reduce the load, or ask a platform operator for a larger size.'
-        : `Size ${larger.name} has more memory, and a resize keeps the data: quorate cluster resize ${cluster.name} ${larger.name}`,
-  };
+  return larger === undefined
+    ? tenantActs('No size has more memory. Reduce the load, or ask a platform operator for a larger size.')
+    : tenantActs(
+        `Size ${larger.name} has more memory, and a resize keeps the data:`,
+        TENANT_COMMANDS.resize(cluster.name, larger.name),
+      );
 }
 
 /** Lists the cluster while an overloaded API server is down. The verdict also names one that serves between its kills. */
@@ -34,8 +41,16 @@ export function stuckOverload(snapshot: ClusterSnapshot): StuckObject[] {
   if (since === undefined || deleteRequestedAt !== undefined) {
     return [];
   }
-  const { next: action } = adviseOnOverload(snapshot);
+  const remedy = remedyForOverload(snapshot);
   return [
-    { kind: 'Cluster', name, waitsFor: OVERLOADED, since, message: OUT_OF_MEMORY, action, forceable: false },
+    {
+      kind: 'Cluster',
+      name,
+      waitsFor: OVERLOADED,
+      since,
+      message: OUT_OF_MEMORY,
+      ...remedy,
+      forceable: false,
+    },
   ];
 }

@@ -1,4 +1,5 @@
 /** Builds a cluster's conditions. They are `Unknown` until observed, and `Ready` summarizes the control plane's. */
+import { isTalosDown, servesKubernetes } from '../../machines/machine-outages';
 import { isQuorate, headcount, learnersOf } from '../../quorum/etcd-membership';
 import type { ConditionDraft, ConditionStatus } from '../../shared/condition';
 import { counted } from '../../shared/counted';
@@ -181,6 +182,16 @@ function bootstrappedCondition(snapshot: ClusterSnapshot): ConditionDraft {
     : draft('Bootstrapped', 'False', 'Bootstrapping', 'bootstrapping etcd on the first machine');
 }
 
+function describeUnknownEtcd(snapshot: ClusterSnapshot, reason: string): string {
+  if (reason !== 'no-answer') {
+    return 'the members do not agree on the member list';
+  }
+  const { machines } = controlPlaneMachines(snapshot);
+  return machines.length > 0 && machines.every(({ facts }) => facts !== undefined && isTalosDown(facts))
+    ? "the Talos API does not answer, so etcd's state is unknown"
+    : 'no etcd member is reachable';
+}
+
 function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'EtcdHealthy';
   const membership = observeMembership(snapshot);
@@ -194,20 +205,15 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
   if (!membership.known) {
     return snapshot.cluster.bootstrappedAt === undefined
       ? draft(type, 'False', 'NotBootstrapped', 'etcd is not bootstrapped')
-      : draft(
-          type,
-          'Unknown',
-          'MembershipUnknown',
-          membership.reason === 'no-answer'
-            ? 'no etcd member is reachable'
-            : 'the members do not agree on the member list',
-        );
+      : draft(type, 'Unknown', 'MembershipUnknown', describeUnknownEtcd(snapshot, membership.reason));
   }
   const { replicas } = controlPlaneMachines(snapshot);
   const { n, healthy, quorum } = headcount(membership.members);
   const learners = learnersOf(membership.members).length;
+  const unknown = membership.members.filter((one) => !one.isLearner && one.health === 'unknown').length;
   const message = [
     `${healthy}/${n} members healthy`,
+    ...(unknown > 0 ? [`${unknown} unknown`] : []),
     ...(healthy < n ? [`${quorum} needed for quorum`] : []),
     ...(learners > 0 ? [`${learners} joining`] : []),
     ...(n === replicas ? [] : [`${replicas} desired`]),
@@ -225,10 +231,18 @@ function etcdCondition(snapshot: ClusterSnapshot): ConditionDraft {
 
 function apiServerCondition(snapshot: ClusterSnapshot): ConditionDraft {
   const { machines, replicas } = controlPlaneMachines(snapshot);
-  const answering = machines.filter((m) => m.facts?.kubernetesReady === true).length;
+  const answering = machines.filter(({ facts }) => facts !== undefined && servesKubernetes(facts)).length;
   const message = `the Kubernetes API is available on ${answering} of ${counted(replicas, 'machine')}`;
   if (answering >= replicas && replicas > 0) {
     return draft('APIServerAvailable', 'True', 'Answers', message);
+  }
+  // While the SideroLink server is down, a probe says nothing about its machine.
+  const unobserved = machines.filter(
+    ({ facts }) => facts?.link === 'Unknown' && !servesKubernetes(facts),
+  ).length;
+  if (unobserved > 0 && answering + unobserved >= replicas) {
+    const unknown = `the state of the Kubernetes API is unknown on ${unobserved} of ${counted(replicas, 'machine')}`;
+    return draft('APIServerAvailable', 'Unknown', 'NotSeenYet', unknown);
   }
   return overloadedMachines(snapshot).length > 0
     ? draft('APIServerAvailable', 'False', OVERLOADED, `${message}: ${OUT_OF_MEMORY}`)

@@ -2,17 +2,13 @@
 import { isOperatorPause } from '../../access/pause-owner';
 import type { ConditionDraft } from '../../shared/condition';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
-import { describeComponentFailure } from '../upgrades/kubernetes-condition';
 import { detectQuorumLoss, describeLoss } from '../observe/etcd/quorum-loss';
 import { QUORUM_MESSAGES } from '../disruption/membership-change';
 import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-machines';
 import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/health/observe-discovery';
-import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { observeMembership } from '../observe/etcd/observe-membership';
-import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/changes/platform-work';
 import { AWAITS_WIPE } from '../disruption/plan-machine-teardown';
-import { describeRejection, finalRejection, finalReverts } from '../observe/changes/config-status';
 import { planRemediation } from '../remediation/plan-remediation';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { healthProblems } from '../observe/health/unhealthy-machines';
@@ -21,7 +17,6 @@ import {
   adviseForcing,
   adviseOnLoss,
   adviseOnMachine,
-  adviseOnOlderTalos,
   adviseOnUnreplaced,
   adviseReplacement,
 } from './stuck-advice';
@@ -31,7 +26,9 @@ import { stuckInstallations } from './stuck-installations';
 import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
 import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
-import { TENANT_FLAG } from './ways-out';
+import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
+import { tellOperators, tellTenant, tenantActs } from './remedies';
+import { stuckRollouts } from './stuck-rollouts';
 import { stuckRotation } from './stuck-rotation';
 import { stuckVolumes } from './volume-status';
 
@@ -50,12 +47,10 @@ export function findStuck(
     ...held(snapshot, conditions),
     ...loss,
     ...restoring(snapshot),
-    ...halted(snapshot),
+    ...stuckRollouts(snapshot, conditions),
     ...blocked(snapshot),
-    ...refusing(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),
-    ...reverted(snapshot),
     ...resetting(snapshot),
     // The advice on a lost quorum covers its machines, except those that a person has excluded from replacement.
     ...blockedMachines.filter(({ waitsFor }) => loss.length === 0 || ['Kept', 'Locked'].includes(waitsFor)),
@@ -87,11 +82,12 @@ function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[
             since: pause.at,
             message: `paused by ${pause.by}: ${pause.reason}`,
             ...(isOperatorPause(pause)
-              ? {
-                  action: 'Only a platform operator can resume it.',
-                  operatorAction: `quorate cluster resume ${name} ${TENANT_FLAG}`,
-                }
-              : { action: `quorate cluster resume ${name}` }),
+              ? tellOperators(
+                  tellTenant('platform', 'Only a platform operator can resume it.'),
+                  '',
+                  OPERATOR_COMMANDS.resume(name),
+                )
+              : tenantActs('', TENANT_COMMANDS.resume(name))),
           } as const,
         ]),
     ...(paused === undefined || upgradeHold === undefined
@@ -103,7 +99,7 @@ function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[
             waitsFor: 'ResumeUpgrade',
             since: upgradeHold.at,
             message: paused.message,
-            action: `quorate cluster rollout resume ${name}`,
+            ...tenantActs('', TENANT_COMMANDS.resumeRollout(name)),
           } as const,
         ]),
   ];
@@ -138,7 +134,8 @@ function restoring({
   ) {
     return [];
   }
-  const action = `See what is blocking it: quorate cluster explain ${name}`;
+  const see = 'See what is blocking it:';
+  const remedy = tellTenant(managed ? 'platform' : 'tenant', see, TENANT_COMMANDS.explain(name));
   return [
     {
       kind: 'Cluster',
@@ -146,54 +143,19 @@ function restoring({
       waitsFor: 'RestoreRunning',
       since: restore.at,
       message: 'the restore has not finished',
-      action,
-      ...(managed && {
-        operatorAction: `See what is blocking it: quorate fleet control-plane ${name} ${TENANT_FLAG}`,
-      }),
+      ...(managed ? tellOperators(remedy, see, OPERATOR_COMMANDS.inspect(name)) : remedy),
     },
   ];
-}
-
-function halted(snapshot: ClusterSnapshot): Draft[] {
-  const { name } = snapshot.cluster;
-  const action = `Check the machine, then run: quorate cluster rollout retry ${name}`;
-  const ofKubernetes = observeKubernetes(snapshot).failed.flatMap((machine) => {
-    const { sent } = machine.kubernetes;
-    const { hostname } = machine;
-    return sent?.failure === undefined
-      ? []
-      : [
-          {
-            kind: 'Machine',
-            name: hostname,
-            waitsFor: sent.failure,
-            since: sent.sentAt,
-            message: `${describeComponentFailure(machine)}; the upgrade is halted`,
-            action,
-          } as const,
-        ];
-  });
-  const ofTalos = observeRollout(snapshot).failed.flatMap(({ hostname, upgrade }) =>
-    upgrade?.failure === undefined
-      ? []
-      : [
-          {
-            kind: 'Machine',
-            name: hostname,
-            waitsFor: upgrade.failure,
-            since: upgrade.sentAt,
-            message: `${upgrade.successorFault ?? `the upgrade to ${upgrade.target} failed`}; the rollout is halted`,
-            action,
-          } as const,
-        ],
-  );
-  return [...ofTalos, ...ofKubernetes];
 }
 
 function blocked(snapshot: ClusterSnapshot): Draft[] {
   const { name, managed, deleteRequestedAt } = snapshot.cluster;
   const hold = deleteRequestedAt === undefined ? blockedWork(snapshot) : undefined;
-  const operatorAction = `Ask the tenant to let the budget allow an eviction, or override it: quorate cluster platform override-window ${name} ${TENANT_FLAG} --reason WHY`;
+  const remedy = tenantActs(
+    'Let the budget allow an eviction, then wait or run:',
+    TENANT_COMMANDS.startWindow(name),
+  );
+  const ask = 'Ask the tenant to let the budget allow an eviction, or override it:';
   return hold === undefined
     ? []
     : [
@@ -203,32 +165,9 @@ function blocked(snapshot: ClusterSnapshot): Draft[] {
           waitsFor: DISRUPTION_BUDGET,
           since: hold.block.since,
           message: `the platform's maintenance is ${describeBudgetHold(hold)}`,
-          action: `Let the budget allow an eviction, then wait or run: quorate cluster window start ${name}`,
-          ...(managed && { operatorAction }),
+          ...(managed ? tellOperators(remedy, ask, OPERATOR_COMMANDS.overrideWindow(name)) : remedy),
         },
       ];
-}
-
-const fixConfig = (cluster: string): string =>
-  `Fix the patch and run quorate template sync, or try the same config again: quorate cluster rollout retry ${cluster}`;
-
-function refusing(snapshot: ClusterSnapshot): Draft[] {
-  return snapshot.machines.flatMap((machine) => {
-    const rejection = finalRejection(snapshot, machine);
-    const isExplained = rejection?.failedInstalls !== undefined && machine.installFailure !== undefined;
-    return rejection === undefined || isExplained
-      ? []
-      : [
-          {
-            kind: 'Machine',
-            name: machine.hostname,
-            waitsFor: 'ConfigRejected',
-            since: rejection.at,
-            message: `the machine ${describeRejection(rejection)}`,
-            ...(adviseOnOlderTalos(snapshot, machine) ?? { action: fixConfig(snapshot.cluster.name) }),
-          } as const,
-        ];
-  });
 }
 
 /** Only reports the machine: it works for now, and may hold the only copy of etcd. */
@@ -260,23 +199,13 @@ function undiscovered(snapshot: ClusterSnapshot): Draft[] {
           waitsFor: WAITS_FOR_DISCOVERY,
           since: outage.since,
           message: NO_DISCOVERY,
-          action: "A platform operator must fix the discovery service, or the machines' path to it.",
+          ...tellTenant(
+            'platform',
+            "A platform operator must fix the discovery service, or the machines' path to it.",
+          ),
         }
       : [];
   });
-}
-
-function reverted(snapshot: ClusterSnapshot): Draft[] {
-  const { name } = snapshot.cluster;
-  const action = fixConfig(name);
-  return finalReverts(snapshot).map(({ at: since, message, rejectedAtOnce }) => ({
-    kind: 'Cluster',
-    name,
-    waitsFor: rejectedAtOnce ? 'ConfigRejected' : 'ConfigRolledBack',
-    since,
-    message,
-    action,
-  }));
 }
 
 /** Reports machine resets that are slow. They need no action, because they time out soon. */
@@ -295,7 +224,7 @@ function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
             waitsFor: 'ResetNotConfirmed',
             since: resetSentAt,
             message: 'the machine has not come back from a reset',
-            action: 'No action needed: the reset times out after five minutes.',
+            ...tellTenant('nobody', 'No action needed: the reset times out after five minutes.'),
           } as const,
         ],
   );

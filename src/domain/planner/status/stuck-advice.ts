@@ -2,34 +2,33 @@
 import { formatTime } from '../../shared/format-time';
 import { oncePer } from '../../shared/once-per';
 import { compareVersions, minorOf, readVersion } from '../../version/parse-version';
-import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { mayServe } from '../observe/health/is-available';
 import { MANAGED_BOOT_BLOCKED, NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { checkMachineAction } from './check-actions';
 import { adviseOnDoubtfulLoss } from './advise-on-doubtful-loss';
 import { adviseStarting, mayBeStopped } from './advise-starting';
-import { findWaysOut, TENANT_FLAG, type WayOut } from './ways-out';
+import { KUBECTL_COMMANDS, OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
+import { platformActs, tellOperators, tellTenant, tenantActs } from './remedies';
+import type { Remedy } from '../model/remedy';
+import { findWaysOut, type WayOut } from './ways-out';
 import { isManaged } from '../observe/supply/is-run-by-platform';
 import { withWaits } from '../observe/health/describe-waits';
 import { BOOT_BLOCKED } from '../observe/health/unhealthy-machines';
 
-type Advice = Pick<StuckObject, 'action' | 'operatorAction'>;
+/** A command that both sides have, each for its own machines. */
+type MachineCommand = readonly [verb: 'replace' | 'forceDelete' | 'unprotect', machine: string];
 
-export const PLATFORM_ACTS =
-  'No action needed: the platform runs this machine, and its operators see the problem.';
-
-/** `command` follows `quorate cluster machine`. */
 export function adviseOnMachine(
   snapshot: ClusterSnapshot,
   machine: { readonly setId: string },
   advice: string,
-  command?: string,
-): Advice {
-  const text = command === undefined ? advice : `${advice} quorate cluster machine ${command}`;
+  command?: MachineCommand,
+): Remedy {
+  const { name } = snapshot.cluster;
   return isManaged(snapshot, machine)
-    ? { action: PLATFORM_ACTS, operatorAction: command === undefined ? text : `${text} ${TENANT_FLAG}` }
-    : { action: text };
+    ? platformActs(advice, command && OPERATOR_COMMANDS[command[0]](name, command[1]))
+    : tenantActs(advice, command && TENANT_COMMANDS[command[0]](name, command[1]));
 }
 
 export const adviseForcing = (
@@ -37,13 +36,7 @@ export const adviseForcing = (
   request: MachineRequestView,
   name: string,
   advice: string,
-): Advice =>
-  adviseOnMachine(
-    snapshot,
-    request,
-    `${advice} To stop waiting:`,
-    `force-delete ${snapshot.cluster.name} ${name} --reason WHY`,
-  );
+): Remedy => adviseOnMachine(snapshot, request, `${advice} To stop waiting:`, ['forceDelete', name]);
 
 /** Checking a replacement reads the machine's whole set, so only a few are checked when many machines fail at once. */
 const MAX_CHECKS = 10;
@@ -57,15 +50,14 @@ function mayReplace(snapshot: ClusterSnapshot, { hostname }: MachineView): boole
   return checks.get(hostname) === true;
 }
 
-export function adviseReplacement(snapshot: ClusterSnapshot, machine: MachineView, advice: string): Advice {
-  const command = `replace ${snapshot.cluster.name} ${machine.hostname} --reason WHY`;
+export function adviseReplacement(snapshot: ClusterSnapshot, machine: MachineView, advice: string): Remedy {
   return mayReplace(snapshot, machine)
-    ? adviseOnMachine(snapshot, machine, `${advice} To replace it:`, command)
+    ? adviseOnMachine(snapshot, machine, `${advice} To replace it:`, ['replace', machine.hostname])
     : adviseOnMachine(snapshot, machine, advice);
 }
 
 /** A machine reads its first config with the Talos that it booted, which knows no documents of a later version. */
-export function adviseOnOlderTalos(snapshot: ClusterSnapshot, machine: MachineView): Advice | undefined {
+export function adviseOnOlderTalos(snapshot: ClusterSnapshot, machine: MachineView): Remedy | undefined {
   const { contact, talosVersion = '' } = machine.facts ?? {};
   const wanted = minorOf(snapshot.cluster.spec.talosVersion);
   const isOlder =
@@ -74,33 +66,45 @@ export function adviseOnOlderTalos(snapshot: ClusterSnapshot, machine: MachineVi
   return contact === 'maintenance' && isOlder ? adviseOnMachine(snapshot, machine, advice) : undefined;
 }
 
-const describeWay = ({ message, command }: WayOut): string => `${message} Run: ${command}`;
+const withWay = (remedy: Remedy, { message, command }: WayOut, first = ''): Remedy =>
+  tellOperators(remedy, `${first}${message} Run:`, command);
 
-export function adviseOnLoss(snapshot: ClusterSnapshot): Advice {
+export function adviseOnLoss(snapshot: ClusterSnapshot): Remedy {
+  const { name, managed, backup } = snapshot.cluster;
   const doubtful = adviseOnDoubtfulLoss(snapshot);
   if (doubtful !== undefined) {
-    return { action: doubtful };
+    return tellTenant(managed ? 'platform' : 'tenant', doubtful);
   }
-  const { name, managed, backup } = snapshot.cluster;
   const { newest } = backup ?? {};
+  const first = `${managed ? '' : 'Recover the machines if you can. '}${adviseStarting(snapshot)}`;
   const restore =
     newest === undefined
-      ? `The cluster has no current verified backup. Look for another: quorate backup list --cluster ${name}`
-      : `To restore the newest verified backup, and lose the changes since ${formatTime(newest.takenAt)}: quorate backup restore ${name} ${newest.id} --reason rebuild`;
-  if (!managed) {
-    return { action: `Recover the machines if you can. ${adviseStarting(snapshot)}${restore}` };
-  }
+      ? tellTenant(
+          managed ? 'platform' : 'tenant',
+          `${first}The cluster has no current verified backup. Look for another:`,
+          TENANT_COMMANDS.listBackups(name),
+        )
+      : tenantActs(
+          `${first}To restore the newest verified backup, and lose the changes since ${formatTime(newest.takenAt)}:`,
+          TENANT_COMMANDS.restore(name, newest.id),
+        );
+  return managed ? withWayOutOfLoss(snapshot, restore) : restore;
+}
+
+function withWayOutOfLoss(snapshot: ClusterSnapshot, remedy: Remedy): Remedy {
   const ways = findWaysOut(snapshot);
   const way = ways.find(({ action }) => action === 'restore') ?? ways[0];
-  const otherwise = `See which actions are available: quorate fleet control-plane ${name} ${TENANT_FLAG}`;
   const recover = way !== ways[0] ? 'Power-cycle the machines first, which keeps their data. ' : '';
   const start = mayBeStopped(snapshot)
     ? 'If a VM is only stopped, first start it at its provider, which keeps its data. '
     : '';
-  return {
-    action: adviseStarting(snapshot) + restore,
-    operatorAction: start + (way === undefined ? otherwise : recover + describeWay(way)),
-  };
+  return way === undefined
+    ? tellOperators(
+        remedy,
+        `${start}See which actions are available:`,
+        OPERATOR_COMMANDS.inspect(snapshot.cluster.name),
+      )
+    : withWay(remedy, way, start + recover);
 }
 
 const ADVICE: Readonly<Record<string, string>> = {
@@ -118,25 +122,29 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 /** Advises on an unhealthy machine whose automatic replacement is refused for `reason`. */
-export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineView, reason: string): Advice {
+export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineView, reason: string): Remedy {
   const { name } = snapshot.cluster;
   const { hostname } = machine;
   if (reason === NOT_MACHINE_FAULT) {
-    const action =
-      'Look for an admission webhook that rejects Nodes, changed RBAC rules or a broken CNI: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations';
-    return { action, operatorAction: 'The cause is probably inside the cluster, so the tenant must act.' };
+    const look = 'Look for an admission webhook that rejects Nodes, changed RBAC rules or a broken CNI:';
+    const remedy = tenantActs(look, KUBECTL_COMMANDS.listWebhooks());
+    return tellOperators(remedy, 'The cause is probably inside the cluster, so the tenant must act.');
   }
   if (reason === MANAGED_BOOT_BLOCKED) {
     const cause = withWaits('The machine is booting', snapshot, machine, 'operator');
-    return adviseOnMachine(
+    return adviseReplacement(
       snapshot,
       machine,
       `${cause}. Correct the provider's image or the operator's patch.`,
     );
   }
-  if (reason === 'Kept' || reason === 'Locked') {
-    const command = `${reason === 'Kept' ? 'unprotect' : 'unlock'} ${name} ${hostname}`;
-    return adviseOnMachine(snapshot, machine, 'Fix the machine, or allow its replacement:', command);
+  const allow = 'Fix the machine, or allow its replacement:';
+  if (reason === 'Kept') {
+    return adviseOnMachine(snapshot, machine, allow, ['unprotect', hostname]);
+  }
+  // A managed machine cannot be locked.
+  if (reason === 'Locked') {
+    return tenantActs(allow, TENANT_COMMANDS.unlock(name, hostname));
   }
   const advice =
     reason === 'NotLost' && !mayServe(snapshot)
@@ -147,12 +155,13 @@ export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineVi
           ADVICE[reason] ?? 'Fix the machine, or wait for its replacement.',
         );
   if (reason === 'RemediationPaused') {
-    return {
-      ...advice,
-      operatorAction: 'Wait for the outage to end, or inspect it: quorate platform breakers',
-    };
+    return tellOperators(
+      advice,
+      'Wait for the outage to end, or inspect it:',
+      OPERATOR_COMMANDS.listBreakers(),
+    );
   }
   const ways = isManaged(snapshot, machine) ? findWaysOut(snapshot) : [];
   const way = ways.find((one) => one.machine === hostname) ?? ways.find(({ action }) => action === 'restore');
-  return way === undefined ? advice : { ...advice, operatorAction: describeWay(way) };
+  return way === undefined ? advice : withWay(advice, way);
 }

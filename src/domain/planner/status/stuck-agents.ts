@@ -3,6 +3,9 @@ import { AGENT } from '../../konnectivity/konnectivity';
 import type { ConditionDraft } from '../../shared/condition';
 import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { Remedy } from '../model/remedy';
+import { KUBECTL_COMMANDS, TENANT_COMMANDS } from './advised-commands';
+import { tenantActs } from './remedies';
 
 /** At 20 seconds for each Node, a restart of 150 agents takes less than this. */
 const AGENT_RESTART_LIMIT_MS = 60 * 60_000;
@@ -17,15 +20,24 @@ export function stuckAgents(snapshot: ClusterSnapshot, conditions: readonly Cond
   if (reason === 'OutsideWindow' || snapshot.now.getTime() - since.getTime() < AGENT_RESTART_LIMIT_MS) {
     return [];
   }
-  const action = adviseOn(reason, name);
-  return [{ kind: 'Cluster', name, waitsFor: 'AgentRestart', since, message, action, forceable: false }];
+  return [
+    {
+      kind: 'Cluster',
+      name,
+      waitsFor: 'AgentRestart',
+      since,
+      message,
+      ...adviseOn(reason, name),
+      forceable: false,
+    },
+  ];
 }
 
-function adviseOn(reason: string, cluster: string): string {
+function adviseOn(reason: string, cluster: string): Remedy {
   if (reason === 'WebhookCanBlock') {
-    return `Exclude ${AGENT.namespace} from the webhook. The restart then begins by itself.`;
+    return tenantActs(`Exclude ${AGENT.namespace} from the webhook. The restart then begins by itself.`);
   }
   return reason === 'Applying'
-    ? `Find the agent that is not ready: kubectl get pods -n ${AGENT.namespace} -l k8s-app=${AGENT.name} -o wide`
-    : `See what is blocking it: quorate cluster explain ${cluster}`;
+    ? tenantActs('Find the agent that is not ready:', KUBECTL_COMMANDS.listPods(AGENT.namespace, AGENT.name))
+    : tenantActs('See what is blocking it:', TENANT_COMMANDS.explain(cluster));
 }

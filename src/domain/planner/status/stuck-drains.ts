@@ -9,6 +9,9 @@ import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
 import { describeStranding } from '../observe/supply/held-data';
 import { currentDeparture, leavesWithData } from '../observe/supply/observe-data-disks';
 import { poolRequests } from '../observe/supply/observe-turnover';
+import type { Remedy } from '../model/remedy';
+import { TENANT_COMMANDS } from './advised-commands';
+import { tenantActs } from './remedies';
 import { adviseOnMachine } from './stuck-advice';
 
 const KUBERNETES_API = 'KubernetesApi';
@@ -86,8 +89,11 @@ export const offerForce = (
   { cluster }: ClusterSnapshot,
   { hostname, hasDataDisk }: MachineView,
   advice: string,
-): Pick<StuckObject, 'action' | 'forceable'> => ({
-  action: `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now: quorate cluster machine force-delete ${cluster.name} ${hostname} --reason WHY`,
+): Remedy & Pick<StuckObject, 'forceable'> => ({
+  ...tenantActs(
+    `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now:`,
+    TENANT_COMMANDS.forceDelete(cluster.name, hostname),
+  ),
   forceable: true,
 });
 
@@ -124,7 +130,7 @@ const forceable = (
     snapshot,
     machine,
     'The removal goes on when the API accepts the drain. To remove the machine now, whatever pods it runs:',
-    `force-delete ${snapshot.cluster.name} ${machine.hostname} --reason WHY`,
+    ['forceDelete', machine.hostname],
   ),
   forceable: true,
 });

@@ -3,7 +3,8 @@ import type { StuckObject } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { describeInstallTrouble, isForOperators } from '../observe/health/describe-installation';
 import { currentInstallFailure } from '../observe/health/observe-installation';
-import { PLATFORM_ACTS } from './stuck-advice';
+import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
+import { platformActs, tenantActs } from './remedies';
 
 export function stuckInstallations(snapshot: ClusterSnapshot): StuckObject[] {
   return activeMachines(snapshot).flatMap((machine): StuckObject[] => {
@@ -12,12 +13,10 @@ export function stuckInstallations(snapshot: ClusterSnapshot): StuckObject[] {
     if (failure === undefined) {
       return [];
     }
+    const fix = 'Fix the cause. To read the kernel log:';
     const advice = isForOperators(snapshot, machine)
-      ? {
-          action: PLATFORM_ACTS,
-          operatorAction: `Talos reports: ${failure.message}. Fix the cause. To read the kernel log: quorate fleet kernel-log ${hostname}`,
-        }
-      : { action: `Fix the cause. To read the kernel log: quorate machine logs ${id}` };
+      ? platformActs(`Talos reports: ${failure.message}. ${fix}`, OPERATOR_COMMANDS.kernelLog(hostname))
+      : tenantActs(fix, TENANT_COMMANDS.kernelLog(id));
     return [
       {
         kind: 'Machine',

@@ -5,21 +5,17 @@ import { AWAITS_DECISION } from '../disruption/plan-machine-teardown';
 import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView } from '../model/cluster-snapshot';
 import { isProviderOffline } from '../observe/supply/observe-requests';
-import { adviseForcing, PLATFORM_ACTS } from './stuck-advice';
-import { TENANT_FLAG } from './ways-out';
-import { isManaged } from '../observe/supply/is-run-by-platform';
+import type { Remedy } from '../model/remedy';
+import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
+import { platformActs, tellOperators, tellTenant, tenantActs } from './remedies';
+import { adviseForcing } from './stuck-advice';
+import { isManaged, isRunByPlatform } from '../observe/supply/is-run-by-platform';
 
 /** A machine request counts as stuck after waiting this long for its provider. */
 export const PROVIDER_LIMIT_MS = 15 * MINUTE_MS;
 
 /** What a stuck object waits for if its deletion can be approved. */
 export const DELETION_DECISION = 'DeletionDecision';
-
-const NO_ROOM = {
-  message: 'the provider has no room; waiting to create the machine',
-  action:
-    "Provisioning resumes when the provider has room. Contact the provider's operator, or choose a smaller size.",
-};
 
 export const stuckRequestOf = (
   snapshot: ClusterSnapshot,
@@ -36,12 +32,11 @@ function awaitingDecision(
   if (undecided === undefined || isAnswering(machine?.facts?.contact)) {
     return undefined;
   }
-  const command = `quorate cluster machine force-delete ${cluster.name} ${machine?.hostname ?? name} --reason WHY`;
-  const advise = (flags: string): string =>
-    `Look for the VM ${name} at its provider. If it is only stopped, start it. If it exists but cannot run, approve its deletion with --destroy. If it is gone, its ID may be another VM's by now, so only forget it: ${command}${flags}`;
+  const shown = machine?.hostname ?? name;
+  const advice = `Look for the VM ${name} at its provider. If it is only stopped, start it. If it exists but cannot run, approve its deletion with --destroy. If it is gone, its ID may be another VM's by now, so only forget it:`;
   return {
     kind: 'MachineRequest',
-    name: machine?.hostname ?? name,
+    name: shown,
     waitsFor: DELETION_DECISION,
     since: gateOpenedAt ?? createdAt,
     message:
@@ -50,12 +45,8 @@ function awaitingDecision(
         : AWAITS_DECISION,
     forceable: true,
     ...(undecided.ofPlatform
-      ? {
-          action: PLATFORM_ACTS,
-          operatorAction: advise(` ${TENANT_FLAG}`),
-          ofPlatform: true,
-        }
-      : { action: advise('') }),
+      ? { ...platformActs(advice, OPERATOR_COMMANDS.forceDelete(cluster.name, shown)), ofPlatform: true }
+      : tenantActs(advice, TENANT_COMMANDS.forceDelete(cluster.name, shown))),
   };
 }
 
@@ -65,6 +56,7 @@ function awaitingProvider(snapshot: ClusterSnapshot, request: MachineRequestView
   const isOffline = isProviderOffline(request);
   const isLong = (since: Date): boolean => isOffline || now.getTime() - since.getTime() >= PROVIDER_LIMIT_MS;
   const base = { kind: 'MachineRequest', name, waitsFor: 'WaitingForProvider' } as const;
+  const actor = isRunByPlatform(snapshot, request) ? 'platform' : 'tenant';
   const who = isOffline ? 'the provider is offline' : 'the provider is slow';
   if (gateOpenedAt !== undefined && phase !== 'Deprovisioned' && isLong(gateOpenedAt)) {
     return {
@@ -73,42 +65,53 @@ function awaitingProvider(snapshot: ClusterSnapshot, request: MachineRequestView
       message: `${who}; waiting to destroy the machine`,
       ...(isOffline
         ? adviseForcing(snapshot, request, name, 'Removal resumes when the provider reconnects.')
-        : { action: "Wait, or contact the provider's operator." }),
+        : tellTenant(actor, "Wait, or contact the provider's operator.")),
       forceable: isOffline,
     };
   }
   if (gateOpenedAt !== undefined || machineId !== undefined) {
     return undefined;
   }
-  const move = isManaged(snapshot, request)
-    ? ` To get the machine from another provider: quorate fleet move ${snapshot.cluster.name} ${TENANT_FLAG} --to PROVIDER --reason WHY`
-    : '';
   if (request.givenUp) {
-    const message = 'the provider cannot create this machine';
-    const action = "Contact the provider's operator, or choose another size and run: quorate template sync";
-    const operatorAction = `Read the provider agent's log, and fix the cause.${move}`;
+    const fix = "Contact the provider's operator, or choose another size and run:";
+    const remedy = tellTenant(actor, fix, TENANT_COMMANDS.sync());
     return {
       ...base,
       waitsFor: 'ProvisioningFailed',
       since: createdAt,
-      message,
-      action,
-      operatorAction,
+      message: 'the provider cannot create this machine',
+      ...withMove(snapshot, request, remedy, "Read the provider agent's log, and fix the cause."),
       forceable: false,
     };
   }
+  const isFull = request.lacksCapacity === true && !isOffline;
+  const remedy = tellTenant(
+    actor,
+    isFull
+      ? "Provisioning resumes when the provider has room. Contact the provider's operator, or choose a smaller size."
+      : 'Provisioning resumes when the provider reconnects.',
+  );
   return isLong(createdAt)
     ? {
         ...base,
         since: createdAt,
-        ...(request.lacksCapacity && !isOffline
-          ? NO_ROOM
-          : {
-              message: `${who}; waiting to create the machine`,
-              action: 'Provisioning resumes when the provider reconnects.',
-            }),
-        ...(move !== '' && { operatorAction: `Check the provider's agent and its capacity.${move}` }),
+        message: `${isFull ? 'the provider has no room' : who}; waiting to create the machine`,
+        ...withMove(snapshot, request, remedy, "Check the provider's agent and its capacity."),
         forceable: false,
       }
     : undefined;
+}
+
+/** Adds the advice for operators if the provider is theirs. They can move only a managed control plane. */
+function withMove(
+  snapshot: ClusterSnapshot,
+  request: MachineRequestView,
+  remedy: Remedy,
+  advice: string,
+): Remedy {
+  if (!isManaged(snapshot, request)) {
+    return remedy.actor === 'platform' ? tellOperators(remedy, advice) : remedy;
+  }
+  const move = OPERATOR_COMMANDS.move(snapshot.cluster.name);
+  return tellOperators(remedy, `${advice} To get the machine from another provider:`, move);
 }

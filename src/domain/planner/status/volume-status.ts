@@ -5,8 +5,12 @@ import type { Contribution, StuckObject } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { describeVolumes } from '../observe/health/describe-waits';
 import { lackingVolumes } from '../observe/supply/observe-turnover';
+import { TENANT_COMMANDS } from './advised-commands';
+import { tenantActs } from './remedies';
+import { adviseReplacement } from './stuck-advice';
 
 export const VOLUME_FAILED = 'VolumeFailed';
+export const VOLUMES_UNKNOWN = 'VolumesUnknown';
 
 export const volumesCondition = (message: string): ConditionDraft => ({
   type: 'VolumesReady',
@@ -36,15 +40,31 @@ export const explainVolumes = (snapshot: ClusterSnapshot): Contribution => ({
 });
 
 export function stuckVolumes(snapshot: ClusterSnapshot): StuckObject[] {
-  return (snapshot.cluster.deleteRequestedAt === undefined ? haltingWorkers(snapshot) : [])
-    .filter(({ facts }) => facts?.failedVolumes !== undefined)
-    .map((machine) => ({
-      kind: 'Machine',
-      name: machine.hostname,
-      waitsFor: VOLUME_FAILED,
-      since: machine.history.healthyAt ?? machine.firstSeenAt,
-      message: describeHalt(snapshot, machine),
-      action: "Choose a class that can hold the volume, or correct or remove the volume's patch.",
-      forceable: false,
-    }));
+  return (snapshot.cluster.deleteRequestedAt === undefined ? haltingWorkers(snapshot) : []).flatMap(
+    (machine) => {
+      const { hostname: name, facts, history, firstSeenAt } = machine;
+      const base = {
+        kind: 'Machine',
+        name,
+        message: describeHalt(snapshot, machine),
+        forceable: false,
+      } as const;
+      if (facts?.failedVolumes !== undefined) {
+        const fix =
+          "Choose a class that can hold the volume, or correct or remove the volume's patch, and run:";
+        const since = history.healthyAt ?? firstSeenAt;
+        return { ...base, waitsFor: VOLUME_FAILED, since, ...tenantActs(fix, TENANT_COMMANDS.sync()) };
+      }
+      const outage = history.outages?.volumes;
+      const fix = 'Find out why Talos does not list its volumes.';
+      return outage?.confirmed === true
+        ? {
+            ...base,
+            waitsFor: VOLUMES_UNKNOWN,
+            since: outage.since,
+            ...adviseReplacement(snapshot, machine, fix),
+          }
+        : [];
+    },
+  );
 }

@@ -6,15 +6,10 @@ import { activeMachines, type ClusterSnapshot, type MachineView } from '../model
 import { hasConfig } from '../observe/health/machine-health';
 import { detectQuorumLoss, doubtLoss } from '../observe/etcd/quorum-loss';
 import { restartingMachine } from '../remediation/plan-repair';
+import { OPERATOR_COMMANDS, type OperatorCommand } from './advised-commands';
 import { checkMachineAction, checkOperatorRestore } from './check-actions';
 
 export const WAYS_OUT = ['power-cycle', 'override-power-cycle', 'restore'] as const;
-
-/** The planner does not know the tenant's name, so the API fills it in. */
-export const TENANT_FLAG = '--tenant TENANT';
-
-export const withTenant = (text: string, tenant: string): string =>
-  text.replaceAll(TENANT_FLAG, () => `--tenant ${tenant}`);
 
 export interface WayOut {
   readonly action: (typeof WAYS_OUT)[number];
@@ -22,7 +17,7 @@ export interface WayOut {
   readonly backup?: string;
   /** Whole sentences, which say what the action risks or loses. */
   readonly message: string;
-  readonly command: string;
+  readonly command: OperatorCommand;
 }
 
 /** A power cycle comes first, because it keeps the data. */
@@ -49,18 +44,27 @@ export function findWaysOut(snapshot: ClusterSnapshot): readonly WayOut[] {
 
 function powerCycle(snapshot: ClusterSnapshot, view: MachineView): WayOut[] {
   const { hostname: machine } = view;
-  const command = `quorate cluster platform power-cycle ${snapshot.cluster.name} ${machine} ${TENANT_FLAG} --reason WHY`;
+  const { name } = snapshot.cluster;
   const no = checkMachineAction(snapshot, machine, 'power-cycle');
   if (no === undefined) {
     const message =
       confirmedPower(view) === 'stopped'
         ? `${machine} is stopped. Starting it keeps its data.`
         : `${machine} does not respond. A power cycle keeps its data.`;
-    return [{ action: 'power-cycle', machine, message, command }];
+    return [
+      { action: 'power-cycle', machine, message, command: OPERATOR_COMMANDS.powerCycle(name, machine) },
+    ];
   }
   const message = `${machine} does not respond, but the Kubernetes API may still depend on it. A power cycle keeps its data, and may interrupt the API.`;
   return no.isOverridable === true
-    ? [{ action: 'override-power-cycle', machine, message, command: `${command} --override` }]
+    ? [
+        {
+          action: 'override-power-cycle',
+          machine,
+          message,
+          command: OPERATOR_COMMANDS.overridePowerCycle(name, machine),
+        },
+      ]
     : [];
 }
 
@@ -74,7 +78,7 @@ function restore(snapshot: ClusterSnapshot): WayOut[] {
           action: 'restore',
           backup: newest.id,
           message: `etcd has lost its quorum. Restoring the newest verified backup loses the changes since ${formatTime(newest.takenAt)}.`,
-          command: `quorate cluster platform restore ${name} ${TENANT_FLAG} --reason WHY`,
+          command: OPERATOR_COMMANDS.restore(name),
         },
       ];
 }

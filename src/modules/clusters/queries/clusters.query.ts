@@ -15,6 +15,10 @@ import type {
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing } from '../existing-cluster';
+import { admitToCluster, type Caller } from '../machines/admit-to-machine';
+import { AuditLog } from '../../../database/audit-log';
+import { isPlatformRole } from '../../../domain/access/roles';
+import type { Invocation } from '../../tenancy/invocation';
 
 const findCluster = async (
   clusters: ClusterRepository,
@@ -120,7 +124,8 @@ export interface ExplainedCluster {
 
 export class ExplainCluster extends Query<ExplainedCluster> {
   constructor(
-    readonly tenantId: string,
+    readonly invocation: Invocation,
+    readonly caller: Caller,
     readonly name: string,
   ) {
     super();
@@ -133,10 +138,22 @@ export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly machines: ClusterMachineRepository,
+    private readonly audit: AuditLog,
     private readonly queries: QueryBus,
   ) {}
 
-  async execute({ tenantId, name }: ExplainCluster): Promise<ExplainedCluster> {
+  async execute({ invocation, caller, name }: ExplainCluster): Promise<ExplainedCluster> {
+    const { tenantId } = invocation;
+    if (isPlatformRole(caller.role)) {
+      await this.work.run(tenantId, async (tx) => {
+        admitToCluster(
+          caller,
+          { resource: 'cluster', verb: 'explain' },
+          await findCluster(this.clusters, tx, name),
+        );
+        await this.audit.allowed(tx, invocation, 'cluster.explain', `cluster/${name}`);
+      });
+    }
     const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
     return this.work.run(tenantId, async (tx) => ({
       row: await this.clusters.withCurrentVerdict(tx, maintenance.cluster),

@@ -287,6 +287,7 @@ describe('while a budget holds the worker x', () => {
     waitsFor: 'DisruptionBudget',
     since: T0,
     message: '',
+    actor: 'tenant',
     action: '',
     forceable: true,
   } as const;

@@ -3,6 +3,8 @@ import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useOutletContext, useParams } from 'react-router';
 import { controlPlaneQuery, type ControlPlane } from '../../../api/control-plane';
+import { useOffered } from '../../../api/permissions';
+import { PLATFORM } from '../../../api/platform';
 import { asProblem } from '../../../api/problem';
 import { supportPath } from '../../../ui/cluster-link';
 import { Notice } from '../../../ui/notice';
@@ -11,11 +13,18 @@ import { ProblemNotice } from '../../../ui/problem-notice';
 import { Age } from '../../../ui/time';
 import type { ClusterContext } from '../cluster-context';
 import { Lead, Tabs } from '../cluster-heading';
-import { PlaneButton } from './plane-actions';
+import { HaltNotices } from '../halts';
+import { PlaneButton, RetryButton } from './plane-actions';
 import { PlaneWaysOut } from './ways-out';
 import { VerdictBanner } from '../../../ui/verdict';
 
-const TABS = { '': 'Overview', monitoring: 'Monitoring', logs: 'Logs', backups: 'Backups' } as const;
+const WITHOUT_TIMELINE = {
+  '': 'Overview',
+  monitoring: 'Monitoring',
+  logs: 'Logs',
+  backups: 'Backups',
+} as const;
+const TABS = { ...WITHOUT_TIMELINE, timeline: 'Timeline' } as const;
 
 /** Extends the tenant's context, so that the monitoring and log pages serve both. */
 export const usePlane = (): ControlPlane => useOutletContext<{ plane: ControlPlane }>().plane;
@@ -23,6 +32,7 @@ export const usePlane = (): ControlPlane => useOutletContext<{ plane: ControlPla
 export function ControlPlaneFrame() {
   const { account: tenant = '', cluster = '' } = useParams();
   const { data: plane, error, refetch } = useQuery(controlPlaneQuery({ tenant, cluster }));
+  const { isOffered } = useOffered(PLATFORM);
   const status = error === null ? undefined : asProblem(error).status;
   const back = (
     <>
@@ -81,7 +91,12 @@ export function ControlPlaneFrame() {
       {plane && (
         <>
           <PlaneWaysOut plane={plane} />
-          <Tabs cluster={cluster} tabs={TABS} />
+          <HaltNotices
+            advice={plane.explain.advice}
+            reader="operator"
+            action={<RetryButton plane={plane} />}
+          />
+          <Tabs cluster={cluster} tabs={isOffered(['event', 'list']) ? TABS : WITHOUT_TIMELINE} />
           <Outlet
             context={{ ...({ tenant, cluster, found: plane.cluster } satisfies ClusterContext), plane }}
           />

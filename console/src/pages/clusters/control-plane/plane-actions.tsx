@@ -96,6 +96,22 @@ export const PlaneRestoreButton = ({ plane }: { plane: ControlPlane }) => (
   />
 );
 
+export const RetryButton = ({ plane: { tenant, cluster } }: { plane: ControlPlane }) => (
+  <ConfirmButton
+    look="section"
+    refused={refusalOf(cluster, 'retry-upgrade')}
+    title={`Retry the rollout: ${cluster.name}`}
+    label="Retry"
+    act={() => api.POST(`${CLUSTER}/upgrade:retry`, { params: { path: { tenant, cluster: cluster.name } } })}
+  >
+    <p>
+      The failed step runs again, and may reboot or replace a machine. Work that the tenant did not request
+      waits for its maintenance window.
+    </p>
+    <Visibility hasReason={false} />
+  </ConfirmButton>
+);
+
 export function PlaneButton({
   plane,
   action,

@@ -1,7 +1,7 @@
-import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 
 /** A tenant cannot reach the hardware or network of a managed or offered machine, so it gets no advice about them. */
-export const isRunByPlatform = ({ sets }: ClusterSnapshot, { setId }: MachineView): boolean =>
+export const isRunByPlatform = ({ sets }: ClusterSnapshot, { setId }: { readonly setId: string }): boolean =>
   sets.some(
     (set) => set.id === setId && (set.sourceKind === 'managed' || set.supply?.offeredClass !== undefined),
   );

@@ -1,0 +1,20 @@
+import {
+  UNKNOWN_VERSION,
+  type RunningFilter,
+  type RunningVersions,
+} from '../../domain/version/running-versions';
+import { Prisma } from '../../generated/prisma/client';
+
+/** The condition for a filter on running versions. `column` holds a cluster's `running_versions`. */
+export function runsVersions(column: Prisma.Sql, filter: RunningFilter): Prisma.Sql {
+  const runs = (part: keyof RunningVersions, version: string | undefined): Prisma.Sql => {
+    if (version === undefined) {
+      return Prisma.sql`true`;
+    }
+    const running = Prisma.sql`coalesce(${column} -> ${part}::text, '[]')`;
+    return version === UNKNOWN_VERSION
+      ? Prisma.sql`${running} = '[]'`
+      : Prisma.sql`${running} @> to_jsonb(${version.replace(/^v/, '')}::text)`;
+  };
+  return Prisma.sql`${runs('talos', filter.runningTalosVersion)} AND ${runs('kubernetes', filter.runningKubernetesVersion)}`;
+}

@@ -1,0 +1,72 @@
+import { A_SPEC, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { ago, LATE, living, word } from '../../../../test/support/a-running-control-plane';
+import { PLATFORM_OPERATOR } from '../../access/pause-owner';
+import type { PatchSpec } from '../../clusters/cluster-spec';
+import { planCluster } from '../plan-cluster';
+import { isRetryable } from './operator-retry';
+
+const spec = { ...A_SPEC, talosVersion: '1.13.10' };
+const upgrade = {
+  kind: 'upgrade',
+  target: '1.13.10',
+  sentAt: ago(1000),
+  bootId: '',
+  failure: 'RolledBack',
+} as const;
+const configRejection = { hash: 'new', message: 'no', at: LATE };
+const patched = { ...spec, patches: [{} as PatchSpec] };
+const hold = { ...word, talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
+const OWN = { id: 'cps', name: 'control-planes', replicas: 3, sourceKind: 'class' } as const;
+
+const rolledBack = (): SnapshotBuilder => living(3).with({ spec }).marked('a', { upgrade });
+const rejected = (goodConfigHash: string): SnapshotBuilder =>
+  living(3).marked('a', { desiredConfigHash: 'new', goodConfigHash, configRejection });
+
+const RETRY = 'quorate cluster rollout retry demo --tenant TENANT';
+const INSPECT = 'quorate cluster timeline demo --tenant TENANT';
+
+test.each<[string, string, string | undefined, SnapshotBuilder]>([
+  ['a rollback of a managed machine', 'platform', RETRY, rolledBack()],
+  ["a rollback of the tenant's machine", 'tenant', undefined, rolledBack().set(OWN)],
+  [
+    "a rollback during an operator's pause",
+    'platform',
+    RETRY,
+    rolledBack().with({ pause: { ...word, by: PLATFORM_OPERATOR } }),
+  ],
+  ["a rollback during the tenant's pause", 'platform', INSPECT, rolledBack().with({ pause: word })],
+  [
+    'a rollback in an aborted upgrade',
+    'platform',
+    INSPECT,
+    rolledBack().with({ upgradeHold: { ...hold, kind: 'aborted' } }),
+  ],
+  [
+    "a rollback beside a rejection of the tenant's patch",
+    'platform',
+    INSPECT,
+    rolledBack().with({ spec: patched }).marked('b', { desiredConfigHash: 'new', configRejection }),
+  ],
+  ['a rejected config without patches of the tenant', 'platform', RETRY, rejected('old')],
+  [
+    'a rejected config with the patches that last worked',
+    'platform',
+    RETRY,
+    rejected('new').with({ spec: patched }),
+  ],
+  [
+    'a rejected config with a new patch of the tenant',
+    'tenant',
+    undefined,
+    rejected('old').with({ spec: patched }),
+  ],
+])('%s is for the %s to resolve, and operators are advised: %s', (_title, actor, command, given) => {
+  const halt = planCluster(given.build()).stuck.find(
+    ({ name, waitsFor }) => name === 'a' && isRetryable(waitsFor),
+  );
+  expect([halt?.actor, halt?.operatorCommand, halt?.command]).toEqual([
+    actor,
+    command,
+    'quorate cluster rollout retry demo',
+  ]);
+});

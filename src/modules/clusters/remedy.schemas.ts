@@ -1,0 +1,15 @@
+import { z } from 'zod';
+import { VERDICT_ACTORS } from '../../domain/planner/model/verdict';
+
+export const RemedyFields = {
+  actor: z
+    .enum([...VERDICT_ACTORS, 'unknown'])
+    .describe('Who must act. It is unknown until a worker of this release has reconciled the cluster.'),
+  action: z.string().describe("Safe ways to fix the problem, for the caller's role."),
+  command: z
+    .string()
+    .nullable()
+    .describe(
+      "The command at the end of `action`, for a tenant's operator or a platform admin, whichever side the caller is on. Replace its words in capitals. Null if no command of that side helps.",
+    ),
+};
