@@ -373,11 +373,7 @@ describe('the platform in the console', () => {
     const page = await enter(operatorToken);
     const row = (text: string) => page.getByRole('row').filter({ hasText: text });
     await row('Talos 1.14.7').getByRole('link').waitFor();
-    expect(await row('Talos 1.14.7').getByRole('cell').allInnerTexts()).toEqual([
-      'Talos 1.14.7',
-      'None',
-      '1 cluster',
-    ]);
+    expect(await row('Talos 1.14.7').getByRole('cell').allInnerTexts()).toEqual(['None', '1 cluster']);
     await row('Talos 1.13.9').getByRole('link').first().click();
     await row('demo / rolled').getByText('1.13.9 → 1.14.7').waitFor();
     await page.getByRole('link', { name: 'demo / rolled' }).click();

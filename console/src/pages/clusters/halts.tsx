@@ -3,7 +3,6 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import type { Schemas } from '../../api/client';
 import { explainQuery } from '../../api/cluster';
-import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { useCluster } from './cluster-context';
 
@@ -40,8 +39,10 @@ export function HaltNotices({
           <p>
             {on}: {message}
           </p>
-          <p className="q-dim">{action.replace(command ?? '', '')}</p>
-          {command !== null && <Command>{command}</Command>}
+          <p className="q-dim">
+            {action.replace(command ?? '', '')}
+            {command !== null && <code>{command}</code>}
+          </p>
         </Notice>
       </div>
     ));
