@@ -25,7 +25,8 @@ import {
 } from '../support/api';
 import { connectAdmin, createTestDatabase, type TestDatabase } from '../support/database';
 import { platformAdmin } from '../support/platform-admin';
-import { temporaryDirectory, until } from '../support/simulated-cloud';
+import { poll } from '../support/poll';
+import { temporaryDirectory } from '../support/simulated-cloud';
 
 const PROVIDER = 'secret-worker-fleet';
 const SHAPE = {
@@ -367,23 +368,26 @@ describe('the last address', () => {
   test('goes to the waiting tenant if the server of the first dies before its commit', async () => {
     const blocker = await connectAdmin(api.database);
     cleanups.push(() => blocker.end());
-    const waiting = async (count: number): Promise<number[]> => {
-      const pids = async (): Promise<number[]> =>
-        (
-          await sql.query(
-            `SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`,
-          )
-        ).rows.map(({ pid }) => pid);
-      await until(`${count} syncs wait`, async () => (await pids()).length === count);
-      return pids();
+    /** Waits for a sync that `pid` blocks, and returns the ID of its database process. */
+    const blockedBy = async (pid: number): Promise<number> => {
+      const blocked = `SELECT pid FROM pg_stat_activity
+                       WHERE backend_type = 'client backend' AND wait_event <> 'extend' AND $1 = ANY (pg_blocking_pids(pid))`;
+      return poll('a sync waits', async () => (await sql.query(blocked, [pid])).rows[0]?.pid, {
+        withinMs: 60_000,
+        everyMs: 20,
+        retriesErrors: false,
+      });
     };
+    const { rows } = await blocker.query('SELECT pg_backend_pid() AS pid');
     // A sync writes its audit row last.
     await blocker.query('BEGIN; LOCK audit_events IN EXCLUSIVE MODE');
     const first = sync('acme', 'shop', 1);
-    const [doomed] = await waiting(1);
+    const doomed = await blockedBy(rows[0].pid);
     const second = sync('globex', 'mail', 1);
-    await waiting(2);
-    await sql.query('SELECT pg_terminate_backend($1)', [doomed]);
+    await blockedBy(doomed);
+    // With a timeout, the function returns only when the process has ended.
+    const ended = await sql.query('SELECT pg_terminate_backend($1, 60000) AS ended', [doomed]);
+    expect(ended.rows).toEqual([{ ended: true }]);
     await blocker.query('COMMIT');
     expect([await first, await second]).toEqual([expect.not.stringMatching(/^accepted/), 'accepted']);
     expect([await sync('acme', 'shop', 1), await addressesOf('globex', 'mail')]).toEqual([NONE_FREE, [ONE]]);

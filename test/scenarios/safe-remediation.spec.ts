@@ -35,7 +35,17 @@ const explains = (text: string) =>
 async function hang(): Promise<void> {
   await world.cloud.setFault(machine, { kind: 'hang' });
   await world.operate(id, 'update');
-  await explains('Degraded');
+  await eventually(
+    'its outage is recorded',
+    async () => {
+      await world.hint(id);
+      const recorded = await world.sql.query(
+        `SELECT FROM machines WHERE history #> '{outages,machine}' IS NOT NULL`,
+      );
+      return recorded.rowCount === 1;
+    },
+    LIMIT_MS,
+  );
   await world.restartWorker(async () => {
     await world.sql.query(
       `UPDATE machines SET history = jsonb_set(history, '{outages,machine,since}', to_jsonb(now() - interval '20 minutes'))
