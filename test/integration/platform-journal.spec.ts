@@ -10,6 +10,7 @@ import {
   PgPlatformRecords,
 } from '../../src/infrastructure/prisma/platform-backups/export-platform-records';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { isIdentityConfirmed } from '../../src/domain/providers/confirm-identity';
 import { loadConfig } from '../../src/platform/config/config';
 import { PgJournalChecks } from '../../src/infrastructure/prisma/platform-backups/pg-journal-checks';
@@ -265,6 +266,32 @@ test('a change that commits while a record is written goes into the next one', a
   await writer.flush();
   expect((await restore()).clusters).toEqual(['renamed']);
 });
+
+test.each(['journal', 'journal-markers'])(
+  'a record that a worker appends just after a restore has listed %s is no gap',
+  async (folder) => {
+    const { create } = await install();
+    await create('first');
+    const { list } = DirectoryBackupStore.prototype;
+    const listing = jest.spyOn(DirectoryBackupStore.prototype, 'list');
+    cleanups.push(() => listing.mockRestore());
+    let isAppending = false;
+    let appended = 0;
+    listing.mockImplementation(async function (this: DirectoryBackupStore, name) {
+      const ids = await list.call(this, name);
+      if (name === folder && !isAppending && appended < 5) {
+        isAppending = true;
+        appended += 1;
+        await create(`later-${appended}`);
+        isAppending = false;
+      }
+      return ids;
+    });
+    const { output, clusters } = await restore();
+    expect(output).not.toMatch(/failed|missing/);
+    expect([clusters[0], appended > 0]).toEqual(['first', true]);
+  },
+);
 
 test('each record gets a marker of a new name, and only the newest marker is kept', async () => {
   const { create } = await install();

@@ -80,6 +80,8 @@ export class JournalArchive {
     const missing = (number: number): JournalEntry => ({
       gap: `journal/${recordId(timeline, number)} is missing, and possibly the records just before it`,
     });
+    // A worker may still append. It writes a record before its marker, so the marker must be read first.
+    const { newest } = await this.readMarkers(timeline);
     let reached = from.number;
     const later = (await list(this.archive)).filter(
       (one) => one.timeline === timeline && one.number > from.number,
@@ -91,7 +93,6 @@ export class JournalArchive {
       yield* previous > reached ? [missing(previous), entry] : [entry];
       reached = number;
     }
-    const { newest } = await this.readMarkers(timeline);
     if (newest === undefined && (from.previous > 0 || later.length > 0)) {
       yield {
         gap: `journal-markers/${timeline}-* is missing or damaged, so later records may be missing too`,
@@ -119,15 +120,28 @@ export class JournalArchive {
 
   /** During an upgrade of Quorate, workers write both kinds of marker in turn. */
   private async readMarkers(timeline: string): Promise<Markers> {
-    const ids = (await list(this.markers)).filter((one) => one.timeline === timeline).map(({ id }) => id);
-    const last = ids.at(-1);
-    const [current, former] = await Promise.all([
-      last === undefined ? undefined : headOf(this.markers.read(last)),
+    const [{ ids, current }, former] = await Promise.all([
+      this.readCurrentMarker(timeline),
       headOf(this.archive.read(formerMarkerId(timeline))),
     ]);
+    const last = ids.at(-1);
     const isFormerNewer =
       former !== undefined && (last === undefined || recordId(timeline, former.journal.number) > last);
     return { newest: isFormerNewer ? former : current, ids, hasFormer: former !== undefined };
+  }
+
+  /** A worker can replace the newest marker between the listing and the read. A new listing then has a later one. */
+  private async readCurrentMarker(
+    timeline: string,
+    unreadable?: string,
+  ): Promise<{ ids: readonly string[]; current: JournaledHead | undefined }> {
+    const ids = (await list(this.markers)).filter((one) => one.timeline === timeline).map(({ id }) => id);
+    const last = ids.at(-1);
+    if (last === undefined || last === unreadable) {
+      return { ids, current: undefined };
+    }
+    const current = await headOf(this.markers.read(last));
+    return current === undefined ? this.readCurrentMarker(timeline, last) : { ids, current };
   }
 
   private async deleteMarkers(ids: readonly string[], formerOf: string | undefined): Promise<void> {
