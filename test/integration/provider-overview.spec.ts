@@ -279,11 +279,12 @@ describe('a loss with one dead and one serving cluster', () => {
     const found = await preview('action=declare-lost&to=rack-two');
     const newestBackupAt = '2026-06-01T12:00:00.000Z';
     expect(found).toMatchObject({
-      summary: '1 of 2 clusters will be restored at rack-two.',
+      summary:
+        '1 of 2 clusters will be restored at rack-two. So will 1 more, if confirmed to be down within 15 minutes.',
       warnings: [expect.stringContaining('still answers'), expect.stringContaining('1 cluster still serves')],
       clusters: [
         { name: 'acme/dead', verdict: 'unavailable', newestBackupAt, outcome: 'restore' },
-        { name: 'acme/alive', verdict: 'available', newestBackupAt, outcome: 'restore-if-down' },
+        { name: 'acme/alive', verdict: 'available', newestBackupAt, outcome: 'restore-if-down', details: '' },
       ],
     });
   });

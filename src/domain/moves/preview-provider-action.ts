@@ -20,6 +20,8 @@ export const FORESEEN_OUTCOMES = ['move', 'restore', 'restore-if-down', 'wait', 
 export interface Foreseen {
   readonly outcome: (typeof FORESEEN_OUTCOMES)[number];
   readonly message: string;
+  /** The part of the message that its outcome does not imply. */
+  readonly details: string;
 }
 
 export interface PlacedCluster {
@@ -70,16 +72,21 @@ export function previewDrainOf(
     return reviewTarget(spec, to, targetMachines);
   });
   if (refusal !== undefined) {
-    return { outcome: 'skip', message: `not moved: ${refusal}` };
+    return { outcome: 'skip', message: `not moved: ${refusal}`, details: refusal };
   }
   const rules = rulesOf({ kind: 'drain', drain: { from, to }, overridesWindow });
   const wait = rules.whyWaits(member, now);
   if (wait !== undefined) {
-    return { outcome: 'wait', message: [`not moved yet: ${wait}`, ...notes].join('; ') };
+    const details = [wait, ...notes].join('; ');
+    return { outcome: 'wait', message: `not moved yet: ${details}`, details };
   }
   const start = rules.earliestStart(member.timing ?? {}, now);
-  const when = start > now ? `, not before ${formatTime(start)}` : '';
-  return { outcome: 'move', message: [`moves to ${to} while it serves${when}`, ...notes].join('; ') };
+  const when = start > now ? [`not before ${formatTime(start)}`] : [];
+  return {
+    outcome: 'move',
+    message: [[`moves to ${to} while it serves`, ...when].join(', '), ...notes].join('; '),
+    details: [...when, ...notes].join('; '),
+  };
 }
 
 /** @param isDown says that probes have confirmed the outage of its API and its etcd, which a restore requires. */
@@ -90,20 +97,20 @@ export function previewLossOf(
 ): Foreseen {
   const { spec, member, verdict, newestBackupAt } = cluster;
   if (member.isRestoring === true) {
-    return { outcome: 'restore', message: `its restore goes on, with machines of ${to}` };
+    const message = `its restore goes on, with machines of ${to}`;
+    return { outcome: 'restore', message, details: message };
   }
   const { notes, refusal } = tryChecks(() => reviewTarget(spec, to, targetMachines));
   if (refusal !== undefined || newestBackupAt === null) {
-    return {
-      outcome: 'skip',
-      message: `${NOT_RESTORED}: ${refusal ?? 'the cluster has no verified backup'}`,
-    };
+    const details = refusal ?? 'the cluster has no verified backup';
+    return { outcome: 'skip', message: `${NOT_RESTORED}: ${details}`, details };
   }
   const loss = `loses its changes since ${formatTime(newestBackupAt)}`;
   const soon = `within ${CONSENT_MS / MINUTE_MS} minutes`;
   const foresee = (outcome: Foreseen['outcome'], message: string): Foreseen => ({
     outcome,
     message: [message, ...notes].join('; '),
+    details: (outcome === 'wait' ? [message, ...notes] : notes).join('; '),
   });
   if (member.held !== undefined) {
     return foresee('wait', `${NOT_RESTORED} unless its hold ends ${soon}: ${member.held}`);
@@ -127,8 +134,8 @@ export const isServing = (verdict: VerdictStatus): boolean =>
 
 export const previewWithdrawalOf = ({ member }: PlacedCluster, { from, to }: ProviderDrain): Foreseen =>
   member.isRestoring === true
-    ? { outcome: 'restore', message: `its restore at ${to} goes on` }
-    : { outcome: 'stay', message: `stays at ${from}, and is no longer restored` };
+    ? { outcome: 'restore', message: `its restore at ${to} goes on`, details: 'its restore goes on' }
+    : { outcome: 'stay', message: `stays at ${from}, and is no longer restored`, details: '' };
 
 /** A provider refuses what does not fit, and its clusters then wait. Quorate itself refuses nothing for lack of room. */
 export function previewRoom(

@@ -12,6 +12,8 @@ import type { ConfigGroup } from './preview-configs';
 import { hasAutoscaledPool, rangeOf } from '../autoscaling/autoscale-range';
 
 export interface Consequence {
+  /** What it concerns, in a word or two. A list whose items all have one can be shown as a table. */
+  readonly topic?: string;
   readonly what: string;
   /** The change destroys machines, or Kubernetes objects that hold data. */
   readonly destructive: boolean;

@@ -47,18 +47,24 @@ export function previewRotation(snapshot: ClusterSnapshot, isIdentityAsked: bool
   const traffic =
     "Pods' traffic between machines that only KubeSpan connects is interrupted until all machines have the new discovery identity.";
   return [
-    { what: `Ends ${listEnded(scope)}.`, destructive: true },
-    { what: `Keeps ${listKept(scope)}.`, destructive: false },
     {
+      topic: 'Pods',
+      what: `${pods} Quorate restarts the workloads in kube-system.`,
+      destructive: !servesChain,
+    },
+    ...(scope.discoveryIdentity ? [{ topic: 'Traffic', what: traffic, destructive: true }] : []),
+    { topic: 'Credentials', what: `Ends ${listEnded(scope)}.`, destructive: true },
+    { topic: 'Restarts', what: restarts, destructive: false },
+    { topic: 'Unchanged', what: `Keeps ${listKept(scope)}.`, destructive: false },
+    {
+      topic: 'After a leak',
       what: 'Anyone who can read Secrets during the rotation can take the new bootstrap token. End that access first, or rotate twice.',
       destructive: false,
     },
-    { what: restarts, destructive: false },
-    { what: `${pods} Quorate restarts the workloads in kube-system.`, destructive: !servesChain },
-    ...(scope.discoveryIdentity ? [{ what: traffic, destructive: true }] : []),
-    ...leaving.map((worker) =>
-      isIdentityAsked ? previewRemoval(snapshot, worker) : previewRecipient(worker),
-    ),
+    ...leaving.map((worker) => ({
+      topic: 'Leaving worker',
+      ...(isIdentityAsked ? previewRemoval(snapshot, worker) : previewRecipient(worker)),
+    })),
   ];
 }
 

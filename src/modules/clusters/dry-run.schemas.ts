@@ -9,7 +9,13 @@ export const DryRun = z.strictObject({
     .describe('Shows what would happen without changing anything.'),
 });
 
-export const Consequences = z.array(z.strictObject({ what: z.string(), destructive: z.boolean() }));
+export const Consequences = z.array(
+  z.strictObject({
+    topic: z.string().optional().describe('What it concerns, in a word or two.'),
+    what: z.string(),
+    destructive: z.boolean(),
+  }),
+);
 
 export const DryRunView = z
   .strictObject({

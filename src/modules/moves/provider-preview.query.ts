@@ -1,4 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { CONSENT_MS } from '../../domain/moves/evaluate-lost-member';
+import { MINUTE_MS } from '../../domain/shared/units';
 import type { DomainCapacity } from '../../domain/capacity/capacity-report';
 import { countGroups } from '../../domain/capacity/count-room';
 import { usableDomains } from '../../domain/capacity/evaluate-capacity';
@@ -145,9 +147,14 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
     );
     const health = healthOf(scene, source.name);
     const agent = hasAgent(health) ? '' : ` The agent of ${source.name} does not answer.`;
+    const more = count(clusters, 'restore-if-down');
+    const later =
+      more === 0
+        ? ''
+        : ` So will ${more} more, if confirmed to be down within ${CONSENT_MS / MINUTE_MS} minutes.`;
     return {
       admit: () => admitLoss(source, target),
-      summary: `${count(clusters, 'restore')} of ${counted(clusters.length, 'cluster')} will be restored at ${to}.${agent}`,
+      summary: `${count(clusters, 'restore')} of ${counted(clusters.length, 'cluster')} will be restored at ${to}.${later}${agent}`,
       warnings: [...warnOfLoss(source.name, health, clusters), ...warnOfTarget(to, healthOf(scene, to))],
       room: previewRoom(to, domainsOf(scene, to), arriving(clusters)),
       clusters,

@@ -47,6 +47,9 @@ const ProviderPreviewView = z
           newestBackupAt: Time.nullable().describe('When its newest verified backup was taken.'),
           outcome: z.enum(FORESEEN_OUTCOMES),
           message: z.string(),
+          details: z
+            .string()
+            .describe('The part of the message that its outcome does not imply. It can be empty.'),
         }),
       )
       .describe('Those that need attention come first.'),

@@ -18,6 +18,25 @@ export function declaredDialogs(): string[] {
   return marks.map(([, place = '']) => place).sort();
 }
 
+/** Lists those of a dialog's last row of buttons that a user would have to scroll to. */
+async function buttonsOutOfView(dialog: Locator): Promise<string[]> {
+  // The dialog slides in, and a slow host may still show that.
+  await dialog.evaluate((element) =>
+    Promise.allSettled(element.getAnimations().map(({ finished }) => finished)),
+  );
+  return dialog.evaluate((element) => {
+    const last = [...element.querySelectorAll('.mantine-Button-root')].at(-1);
+    const frame = element.getBoundingClientRect();
+    const bottom = Math.min(frame.bottom, element.ownerDocument.documentElement.clientHeight);
+    return [...(last?.parentElement?.querySelectorAll('.mantine-Button-root') ?? [])]
+      .filter((button) => {
+        const box = button.getBoundingClientRect();
+        return box.top < frame.top || box.bottom > bottom;
+      })
+      .map((button) => button.textContent);
+  });
+}
+
 export class DialogTour {
   readonly seen = new Set<string>();
   /** Each has the dialog's place and the error. */
@@ -72,6 +91,7 @@ export class DialogTour {
   private async check(dialog: Locator, place: string): Promise<void> {
     const alerts = await dialog.locator('[role="alert"], .mantine-InputWrapper-error').allInnerTexts();
     this.errors.push(...alerts.map((text) => `${place}: ${text}`));
+    this.errors.push(...(await buttonsOutOfView(dialog)).map((text) => `${place}: "${text}" is out of view`));
   }
 
   private async close(page: Page, dialog: Locator): Promise<void> {

@@ -1,5 +1,5 @@
 /** The tenant's S3 bucket for backups of self-hosted control planes. */
-import { TextInput } from '@mantine/core';
+import { Group, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { bucketQuery } from '../../api/backups';
 import { api, type Schemas } from '../../api/client';
@@ -9,7 +9,6 @@ import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age } from '../../ui/time';
-import ask from '../../ui/forms/confirm-dialog.module.css';
 import list from '../../ui/lists/list.module.css';
 
 const PATH = '/api/v1/tenants/{tenant}/backup-bucket';
@@ -24,7 +23,7 @@ export function OwnBucket({ tenant }: { tenant: string }) {
     <Section
       title="Custom S3 bucket"
       aside={
-        <div className={ask.buttons}>
+        <Group gap={8}>
           {bucket !== null && (
             <ConfirmButton
               look="row"
@@ -40,7 +39,7 @@ export function OwnBucket({ tenant }: { tenant: string }) {
             </ConfirmButton>
           )}
           <EditBucket tenant={tenant} bucket={bucket} />
-        </div>
+        </Group>
       }
     >
       {error !== null && <ProblemNotice error={error} retry={refetch} />}

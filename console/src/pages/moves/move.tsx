@@ -40,6 +40,7 @@ export function MoveButton({ plane }: { plane: ControlPlane }) {
     >
       {({ field, values: { to, overrideWindow } }) => (
         <>
+          <p>Its machines are replaced one at a time with those of another provider, while it serves.</p>
           <ProviderSelect source={homeOf(plane)} {...field('to')} />
           <Checkbox label="Do not wait for the maintenance window" {...field('overrideWindow')} />
           {to !== '' && (

@@ -33,11 +33,11 @@ export function DrainProvider({ provider: { name, aliases, state } }: { provider
     >
       {({ field, values: { to } }) => (
         <>
-          <ProviderSelect
-            source={name}
-            description="One control plane moves first, then a tenth, then the rest, each in its maintenance window. The drain waits one hour between these stages."
-            {...field('to')}
-          />
+          <p>
+            Every control plane moves to another provider while it serves, each in its maintenance window. One
+            moves first, then a tenth, then the rest, with an hour between these stages.
+          </p>
+          <ProviderSelect source={name} {...field('to')} />
           {to === '' ? (
             <AliasNotice aliases={aliases} />
           ) : (

@@ -35,11 +35,11 @@ export function DeclareLost({ provider: { name: provider, aliases } }: { provide
     >
       {({ field, values: { to } }) => (
         <>
-          <ProviderSelect
-            source={provider}
-            description="Each cluster that is down is restored there, and loses all changes since its newest backup."
-            {...field('to')}
-          />
+          <Notice tone="bad">
+            Each cluster that is down is restored at another provider, and loses all changes since its newest
+            backup.
+          </Notice>
+          <ProviderSelect source={provider} {...field('to')} />
           {to === '' ? (
             <AliasNotice aliases={aliases} />
           ) : (

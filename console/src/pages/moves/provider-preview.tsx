@@ -44,7 +44,6 @@ export function ProviderPreview({ provider, action }: { provider: string; action
       {refusal === null ? (
         <Notice tone={losesData ? 'bad' : 'idle'}>
           <strong>{summary}</strong>
-          {losesData && <p>A restored cluster loses all changes since its newest backup.</p>}
         </Notice>
       ) : (
         <Notice tone="warn">
@@ -71,24 +70,22 @@ const Clusters = ({ clusters }: Pick<Preview, 'clusters'>) => (
       rows={clusters}
       idOf={({ name }) => name}
       cells={{
-        Cluster: ({ name, size }) => (
-          <>
-            {name}
-            <Note>Size {size}</Note>
-          </>
-        ),
+        Cluster: ({ name }) => name,
+        Size: ({ size }) => size,
         Health: ({ verdict }) => <State state={displayLabel(verdict)} />,
         'Newest backup': ({ newestBackupAt }) => (
           <span className={classes.brief}>
             {newestBackupAt === null ? 'None' : <Age at={newestBackupAt} ago />}
           </span>
         ),
-        'What happens': ({ outcome, message }) => (
+        'What happens': ({ outcome, details }) => (
           <>
             <State state={OUTCOMES[outcome][0]} tone={OUTCOMES[outcome][1]} />
-            <Note>
-              <TimedText text={sentence(message)} />
-            </Note>
+            {details !== '' && (
+              <Note>
+                <TimedText text={sentence(details)} />
+              </Note>
+            )}
           </>
         ),
       }}

@@ -1,5 +1,5 @@
 /** The dialog that confirms an action. It can have fields, and can require a reason or the resource's name. */
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Button, TextInput } from '@mantine/core';
 import { Notice } from '../notice';
 import { ProblemNotice } from '../problem-notice';
@@ -90,7 +90,7 @@ function Question<V extends object>(props: DialogProps<V>) {
           required
         />
       )}
-      {form.error !== null && <ProblemNotice error={form.error} />}
+      {form.error !== null && <Refusal error={form.error} />}
       <div className={classes.buttons}>
         <Button variant="default" onClick={close}>
           Cancel
@@ -105,6 +105,19 @@ function Question<V extends object>(props: DialogProps<V>) {
         </Button>
       </div>
     </form>
+  );
+}
+
+/** In a long dialog, the refusal would otherwise appear below what is in view, and the button would seem to do nothing. */
+function Refusal({ error }: { error: Error }) {
+  const element = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    element.current?.scrollIntoView({ block: 'center' });
+  }, [error]);
+  return (
+    <div ref={element}>
+      <ProblemNotice error={error} />
+    </div>
   );
 }
 

@@ -3,7 +3,7 @@ import type { Schemas } from '../../api/client';
 import { Glyph } from '../state';
 import classes from './consequences.module.css';
 
-/** Lists a change's effects in order and marks the destructive ones. */
+/** Lists a change's effects in order and marks the destructive ones. Effects with topics form a table. */
 export function Consequences({
   consequences,
   children,
@@ -11,6 +11,20 @@ export function Consequences({
   consequences: Schemas['Foreseen']['consequences'];
   children?: ReactNode;
 }) {
+  if (consequences.length > 0 && consequences.every(({ topic }) => topic !== undefined)) {
+    return (
+      <dl className={classes.topics}>
+        {consequences.map(({ topic, what, destructive }) => (
+          <div key={what}>
+            <dt>
+              <Glyph tone={destructive ? 'bad' : 'idle'} /> {topic}
+            </dt>
+            <dd>{what}</dd>
+          </div>
+        ))}
+      </dl>
+    );
+  }
   return (
     <ul className={classes.consequences}>
       {consequences.map(({ what, destructive }) => (
