@@ -2,6 +2,7 @@
 import { Global, Module, type Provider } from '@nestjs/common';
 import { CqrsModule } from '@nestjs/cqrs';
 import { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
+import { BullmqQueueReader } from '../infrastructure/bullmq/bullmq-queue-reader';
 import { HttpBootImages } from '../infrastructure/image-factory/http-boot-images';
 import { HttpExtensionCatalogue } from '../infrastructure/image-factory/http-extension-catalogue';
 import { BundleKubeconfigIssuer } from '../infrastructure/kubernetes/bundle-kubeconfig-issuer';
@@ -29,7 +30,7 @@ import { RestClusterVolumes } from '../infrastructure/kubernetes/volumes/rest-cl
 import { ClusterVolumes } from '../modules/clusters/ports/cluster-volumes';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { IdentityProviders } from '../modules/identity/identity-providers';
-import { PlatformBackups, SecretKeyUse } from '../modules/installation/installation-state';
+import { PlatformBackups, QueueReader, SecretKeyUse } from '../modules/installation/installation-state';
 import { BootImages } from '../modules/join-tokens/boot-images';
 import { AuditTokens } from '../modules/logs/audit-tokens';
 import { ComponentLogs } from '../modules/logs/component-logs';
@@ -91,6 +92,16 @@ const providers: Provider[] = [
     PlatformBackups,
     [Config],
     ({ values }) => new ArchivedPlatformBackups(makePlatformArchive(values)),
+  ),
+  provide(
+    QueueReader,
+    [Config],
+    ({ values }) =>
+      new BullmqQueueReader({
+        queueUrl: values.QUEUE_URL,
+        systemUrl: sessionUrls(values).system,
+        poolSize: 1,
+      }),
   ),
   provide(
     KubeconfigIssuer,

@@ -1,8 +1,10 @@
 /** The worker's periodic jobs. Other modules register theirs in `onModuleInit`. */
 import { Module } from '@nestjs/common';
+import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { JobIntervals, PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { connectQueues, type QueueConnection } from '../infrastructure/bullmq/queue-connection';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
+import { JobRuns } from '../infrastructure/prisma/reconcile/job-runs';
 import { Config, sessionUrls } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { createJsonLogger } from '../platform/logging/json-logger';
@@ -17,10 +19,12 @@ const providers = [
   JobIntervals,
   provide(ReconcileLog, [Config], ({ values }) => createJsonLogger({ level: values.LOG_LEVEL })),
   provide(ExclusiveRuns, [Config], ({ values }) => new ExclusiveRuns(sessionUrls(values).system)),
+  provide(JobRuns, [SystemPrisma], (prisma) => new JobRuns(prisma)),
   provide(
     PeriodicJobs,
-    [Config, JobIntervals, ReconcileLog],
-    async (config, intervals, log) => new PeriodicJobs(await connectQueue(config), intervals, log),
+    [Config, JobIntervals, ReconcileLog, JobRuns],
+    async (config, intervals, log, runs) =>
+      new PeriodicJobs(await connectQueue(config), intervals, log, runs),
   ),
 ];
 

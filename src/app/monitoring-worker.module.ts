@@ -1,9 +1,10 @@
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
-import { BullmqCollectionQueue } from '../infrastructure/bullmq/bullmq-collection-queue';
+import { BullmqCollectionQueue, COLLECTION_QUEUE } from '../infrastructure/bullmq/bullmq-collection-queue';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-plane-credentials';
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
+import { JobRuns } from '../infrastructure/prisma/reconcile/job-runs';
 import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { CollectionRepository } from '../modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../modules/monitoring/control-plane.repository';
@@ -32,6 +33,7 @@ export class MonitoringWorkerModule implements OnModuleInit {
     @Inject(SystemPrisma) private readonly prisma: SystemPrisma,
     @Inject(ClusterSecrets) private readonly secrets: ClusterSecrets,
     @Inject(ClientIdentities) private readonly identities: ClientIdentities,
+    @Inject(JobRuns) private readonly runs: JobRuns,
     @Inject(PeriodicJobs) jobs: PeriodicJobs,
     @Inject(SizeNotices) notices: SizeNotices,
   ) {
@@ -41,8 +43,10 @@ export class MonitoringWorkerModule implements OnModuleInit {
   async onModuleInit(): Promise<void> {
     const { values } = this.config;
     const log = createJsonLogger({ level: values.LOG_LEVEL });
-    const onError = (error: unknown): void =>
+    const onError = (error: unknown): void => {
+      this.runs.failed(COLLECTION_QUEUE, error);
       log.warn({ error: reasonOf(error) }, 'cannot collect control-plane metrics');
+    };
     const results = this.metrics.counter('monitoring_scrapes_total', 'Control-plane scrapes by result.', [
       'result',
     ]);
@@ -62,7 +66,10 @@ export class MonitoringWorkerModule implements OnModuleInit {
       name: 'metrics collector',
       stage: 'workers',
       start: async () => {
-        await queue.start((job) => collector.collect(job));
+        await queue.start(async (job) => {
+          await collector.collect(job);
+          this.runs.succeeded(COLLECTION_QUEUE);
+        });
         collector.start();
       },
       stop: async () => {

@@ -56,6 +56,16 @@ export const machinesQuery = ({ tenant, cluster }: ClusterRef) =>
       ),
   });
 
+/** No watch event says that one machine has its config, so it polls while any lacks it. */
+export const machineConfigsQuery = ({ tenant, cluster }: ClusterRef) =>
+  queryOptions({
+    queryKey: [tenant, 'OfCluster', cluster, 'machine-configs'],
+    queryFn: ({ signal }) =>
+      unwrap(api.GET(`${PATH}/machine-configs`, { params: { path: { tenant, cluster } }, signal })),
+    refetchInterval: ({ state: { data } }) =>
+      data?.machines.some(({ config }) => config !== 'Current') ? 10_000 : false,
+  });
+
 /** Lists operations, newest first. */
 export const operationsQuery = (tenant: string, query: { cluster?: string; state?: Operation['state'] }) =>
   queryOptions({

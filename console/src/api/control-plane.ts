@@ -22,3 +22,15 @@ export const controlPlaneQuery = ({ tenant, cluster }: ClusterRef) =>
     // A refusal is final, and each one is audited.
     refetchInterval: ({ state }) => (state.data === undefined ? false : POLL_MS),
   });
+
+export const readOnlyPatchesQuery = ({ tenant, cluster }: ClusterRef) =>
+  queryOptions({
+    queryKey: [PLATFORM, 'ReadOnlyPatch', tenant, cluster],
+    queryFn: ({ signal }) =>
+      unwrap(
+        api.GET('/api/v1/tenants/{tenant}/clusters/{cluster}/read-only-patches', {
+          params: { path: { tenant, cluster } },
+          signal,
+        }),
+      ),
+  });

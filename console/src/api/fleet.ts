@@ -86,3 +86,20 @@ export const providerPreviewQuery = (name: string, query: ProviderAction) =>
     gcTime: 0,
     retry: false,
   });
+
+export type RequestSet = Schemas['MachineRequestSet'];
+export type RequestSetFilter = Readonly<Partial<Record<'tenant' | 'cluster' | 'provider', string>>>;
+
+export const requestSetsQuery = (filter: RequestSetFilter) =>
+  pagedQuery(
+    [PLATFORM, 'MachineRequestSet', filter],
+    (page, signal) =>
+      api.GET('/api/v1/fleet/request-sets', { params: { query: { ...filter, ...page } }, signal }),
+    POLLED,
+  );
+
+export const jobsQuery = queryOptions({
+  queryKey: [PLATFORM, 'Jobs'],
+  queryFn: ({ signal }) => unwrap(api.GET('/api/v1/installation/jobs', { signal })),
+  refetchInterval: POLL_MS,
+});

@@ -151,6 +151,13 @@ export const platformDestinations: Destinations = [
         also: 'orphans waiting',
       },
       {
+        label: 'Jobs',
+        to: '/platform/jobs',
+        needs: ['installation', 'get'],
+        icon: IconListDetails,
+        also: 'queues bullmq backlog periodic workers',
+      },
+      {
         label: 'Kernel logs',
         to: '/platform/kernel-logs',
         needs: ['kernel-log', 'list'],

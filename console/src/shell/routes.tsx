@@ -66,6 +66,10 @@ const ofCluster: RouteObject[] = [
   ...observability,
   { path: 'config', lazy: page(() => import('../pages/templates/config-page').then((m) => m.ConfigPage)) },
   {
+    path: 'settings/platform',
+    lazy: page(() => import('../pages/clusters/platform-settings-page').then((m) => m.PlatformSettingsPage)),
+  },
+  {
     path: 'upgrades',
     lazy: page(() => import('../pages/upgrades/upgrades-page').then((m) => m.UpgradesPage)),
   },
@@ -143,6 +147,16 @@ const ofControlPlane: RouteObject[] = [
     lazy: page(() =>
       import('../pages/clusters/control-plane/overview-page').then((m) => m.PlaneOverviewPage),
     ),
+  },
+  {
+    path: 'requests',
+    lazy: page(() =>
+      import('../pages/clusters/control-plane/requests-page').then((m) => m.PlaneRequestsPage),
+    ),
+  },
+  {
+    path: 'patches',
+    lazy: page(() => import('../pages/clusters/control-plane/patches-page').then((m) => m.PlanePatchesPage)),
   },
   ...observability,
   {
@@ -240,6 +254,20 @@ const ofPlatform: RouteObject[] = [
     lazy: page(
       () => import('../pages/providers/provider-page').then((m) => m.ProviderPage),
       ['provider-agent', 'list'],
+    ),
+  },
+  {
+    path: 'providers/:provider/requests',
+    lazy: page(
+      () => import('../pages/providers/provider-requests-page').then((m) => m.ProviderRequestsPage),
+      ['fleet', 'get'],
+    ),
+  },
+  {
+    path: 'jobs',
+    lazy: page(
+      () => import('../pages/installation/jobs-page').then((m) => m.JobsPage),
+      ['installation', 'get'],
     ),
   },
   {

@@ -2,6 +2,7 @@ import type { Command, Option } from 'commander';
 import type * as planeActions from '../commands/clusters/control-plane-actions';
 import type * as capacity from '../commands/capacity/capacity-actions';
 import type * as actions from '../commands/fleet/fleet-actions';
+import type * as machinery from '../commands/fleet/machinery-actions';
 import type * as upgrades from '../commands/fleet-upgrades/fleet-upgrade-actions';
 import type * as moveAction from '../commands/moves/move-action';
 import type * as retirement from '../commands/moves/retirement-actions';
@@ -72,6 +73,7 @@ export function declareFleetCommands(program: Command): void {
     asOperator: true,
     run: () => (require('../commands/clusters/control-plane-actions') as typeof planeActions).show,
   });
+  declareMachineryCommands(fleet);
   leaf(fleet, {
     usage: 'kernel-logs',
     about: "List the platform's machines that have a kernel log, including those removed in the last 7 days",
@@ -117,6 +119,35 @@ export function declareFleetCommands(program: Command): void {
   declareFleetMetricsCommand(fleet);
   declareUsageCommand(fleet, 'fleet');
   declareFleetUpgradeCommands(fleet);
+}
+
+function declareMachineryCommands(fleet: Command): void {
+  const load = (): typeof machinery => require('../commands/fleet/machinery-actions') as typeof machinery;
+  leaf(fleet, {
+    usage: 'request-sets',
+    about:
+      "List the MachineRequestSets of the platform's providers, with each request's state, agent and machine",
+    summary: 'List MachineRequestSets and their requests',
+    examples: [
+      'quorate fleet request-sets --cluster shop --tenant acme',
+      'quorate fleet request-sets --provider rack-1',
+    ],
+    options: [
+      option('--cluster <name>', 'filter by cluster'),
+      option('--provider <name>', 'filter by provider'),
+    ],
+    asOperator: true,
+    run: () => load().requestSets,
+  });
+  leaf(fleet, {
+    usage: 'patches <cluster>',
+    about:
+      "List a managed cluster's read-only patches in the order in which they apply, without their values",
+    summary: "List a managed cluster's read-only patches",
+    examples: ['quorate fleet patches shop --tenant acme'],
+    asOperator: true,
+    run: () => load().patches,
+  });
 }
 
 const ID = '01930b6e-7c00-7000-8000-000000000000';

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type * as clusters from '../commands/clusters/cluster-actions';
+import type * as configs from '../commands/clusters/config-actions';
 import type * as actions from '../commands/clusters/machine-control-actions';
 import { group, leaf, option, WATCH } from './declare-leaf';
 import { REASON, DRY_RUN } from './cluster-control-commands';
@@ -8,6 +9,7 @@ import { WAIT } from './template-commands';
 const load = (): typeof actions => require('../commands/clusters/machine-control-actions') as typeof actions;
 const loadClusters = (): typeof clusters =>
   require('../commands/clusters/cluster-actions') as typeof clusters;
+const loadConfigs = (): typeof configs => require('../commands/clusters/config-actions') as typeof configs;
 
 export function declareMachineControlCommands(cluster: Command): void {
   const machine = group(cluster, 'machine', 'List, lock, protect and replace machines');
@@ -19,6 +21,18 @@ export function declareMachineControlCommands(cluster: Command): void {
     options: [WATCH()],
     run: () => loadClusters().machines,
   }).alias('ls');
+  leaf(machine, {
+    usage: 'configs <cluster>',
+    about: 'Show the wanted and the running image of your machines, and whether their configs are current',
+    examples: ['quorate cluster machine configs shop'],
+    run: () => loadConfigs().machineConfigs,
+  });
+  leaf(machine, {
+    usage: 'platform-settings <cluster>',
+    about: 'List the config fields that the platform owns, which your patches cannot set',
+    examples: ['quorate cluster machine platform-settings shop'],
+    run: () => loadConfigs().platformSettings,
+  });
   leaf(machine, {
     usage: 'lock <cluster> <machine>',
     formerly: ['lock-machine'],

@@ -1,5 +1,6 @@
 import { Option, type Command } from 'commander';
 import type * as breakers from '../commands/remediation/breaker-actions';
+import type * as jobs from '../commands/installation/job-actions';
 import type * as actions from '../commands/installation/platform-actions';
 import type * as standbys from '../commands/standbys/standby-actions';
 import { group, leaf, required, option } from './declare-leaf';
@@ -19,6 +20,13 @@ export function declarePlatformCommands(program: Command): void {
     examples: ['quorate platform show'],
     asOperator: true,
     run: () => load().show,
+  });
+  leaf(platform, {
+    usage: 'jobs',
+    about: 'Operators only: show the queues and periodic jobs, with their backlog, last run and last failure',
+    examples: ['quorate platform jobs'],
+    asOperator: true,
+    run: () => (require('../commands/installation/job-actions') as typeof jobs).list,
   });
   leaf(platform, {
     usage: 'freeze',

@@ -20,10 +20,11 @@ import { readPlatformImages, splitImagesDocument } from './platform-images';
 
 /** Above tenants' and providers' patches, below the platform's own. */
 const OPERATOR_PATCH_WEIGHT = 700;
+export const OPERATOR_PATCH_NAME = 'operator';
 
 /** Line ends and a byte order mark are normalized, because the text is part of each machine's config hash. */
 export const operatorPatch = (text: string): WeightedPatch => ({
-  name: 'operator',
+  name: OPERATOR_PATCH_NAME,
   weight: OPERATOR_PATCH_WEIGHT,
   origin: 'managed',
   content: text

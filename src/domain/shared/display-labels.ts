@@ -103,3 +103,18 @@ export function describeUndo(source: NamedWriter): { reason: string; remedy: str
         remedy: 'Make the same change in the file.',
       };
 }
+
+const SCHEMATIC_DIGITS = 8;
+
+/** Names a machine's image by its Talos version and the start of its schematic's ID, as far as they are known. */
+export function describeImage(image: {
+  readonly talosVersion: string | null;
+  readonly schematicId: string | null;
+}): string {
+  const { talosVersion, schematicId } = image;
+  if (talosVersion === null) {
+    return 'unknown';
+  }
+  const schematic = schematicId ? `, schematic ${schematicId.slice(0, SCHEMATIC_DIGITS)}` : '';
+  return `Talos ${talosVersion}${schematic}`;
+}

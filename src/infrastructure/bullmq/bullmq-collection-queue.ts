@@ -8,7 +8,7 @@ const Payload = z.object({ slot: z.number(), clusterIds: z.array(z.string()) });
 const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 /** Concurrency is high because jobs mostly wait for their slowest machine. The collector paces the scrapes. */
 const CONCURRENCY = 32;
-const NAME = 'monitoring';
+export const COLLECTION_QUEUE = 'monitoring';
 
 export class BullmqCollectionQueue {
   private readonly queue: Queue<CollectionJob, void, string, CollectionJob, void, string, IQueueBackend>;
@@ -18,7 +18,7 @@ export class BullmqCollectionQueue {
     private readonly connection: QueueConnection,
     private readonly onError: (error: unknown) => void,
   ) {
-    this.queue = new Queue(NAME, { connection: connection.producer }, connection.backend);
+    this.queue = new Queue(COLLECTION_QUEUE, { connection: connection.producer }, connection.backend);
     this.queue.on('error', onError);
   }
 
@@ -28,7 +28,7 @@ export class BullmqCollectionQueue {
 
   async start(collect: (job: CollectionJob) => Promise<void>): Promise<void> {
     this.worker = new Worker(
-      NAME,
+      COLLECTION_QUEUE,
       (job: Job<CollectionJob, void>) => collect(Payload.parse(job.data)).catch(this.onError),
       { connection: this.connection.worker, concurrency: CONCURRENCY, drainDelay: 30 },
       this.connection.backend,

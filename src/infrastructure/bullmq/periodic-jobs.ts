@@ -8,6 +8,7 @@ import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
 import { within } from '../../platform/within';
 import { reasonOf } from '../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../reconcile/runtime/reconcile-metrics';
+import type { JobRuns } from '../prisma/reconcile/job-runs';
 import type { QueueConnection } from './queue-connection';
 
 /** How often each job looks for due work, in milliseconds. */
@@ -33,7 +34,7 @@ export class JobIntervals {
   providerAlerts = 15_000;
   notifications = 2_000;
   notificationCleanup = 60_000;
-  /** How often each worker checks that the schedulers still exist. */
+  /** How often each worker checks that the schedulers still exist, and stores its jobs' last runs. */
   schedulerCheck = 10_000;
 }
 
@@ -52,14 +53,14 @@ interface StoredScheduler {
   readonly every?: number;
 }
 
-const NAME = 'periodic';
+export const PERIODIC_QUEUE = 'periodic';
 /** How long a stopping worker waits for its jobs. Their claims expire, so another worker repeats unfinished work. */
 const STOP_MS = 10_000;
 const ONCE = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 
 /** A scheduler and its ticks are named after their jobs. */
 const SEPARATOR = '+';
-const jobsOf = (scheduler: string): JobName[] => scheduler.split(SEPARATOR) as JobName[];
+export const jobsOf = (scheduler: string): JobName[] => scheduler.split(SEPARATOR) as JobName[];
 
 /** Whether a scheduler's next tick is further away than its interval, by more than `slackMs`. */
 const isTickAhead = ({ next = 0, every = 0 }: StoredScheduler, slackMs: number): boolean =>
@@ -72,7 +73,7 @@ const STALLED_MS = 60_000;
 export async function findStalledJobs(
   connection: QueueConnection,
 ): Promise<{ overdue: string[]; ahead: string[] }> {
-  const queue = new Queue(NAME, { connection: connection.producer }, connection.backend);
+  const queue = new Queue(PERIODIC_QUEUE, { connection: connection.producer }, connection.backend);
   // The calls below reject with the same error.
   queue.on('error', () => undefined);
   try {
@@ -96,14 +97,16 @@ export class PeriodicJobs {
   private worker: Worker<object, void, string, IQueueBackend> | undefined;
   private timer: NodeJS.Timeout | undefined;
   private checking: Promise<void> | undefined;
+  private recording: Promise<void> | undefined;
   private mayRun: (name: JobName) => Promise<boolean> = () => Promise.resolve(true);
 
   constructor(
     private readonly connection: QueueConnection,
     private readonly intervals: JobIntervals,
     private readonly log: ReconcileLog,
+    private readonly runs?: Pick<JobRuns, 'succeeded' | 'failed' | 'write'>,
   ) {
-    this.queue = new Queue(NAME, { connection: connection.producer }, connection.backend);
+    this.queue = new Queue(PERIODIC_QUEUE, { connection: connection.producer }, connection.backend);
     this.queue.on('error', this.report);
   }
 
@@ -124,12 +127,13 @@ export class PeriodicJobs {
       jobsOf(name).forEach((job) => void this.run(job));
       return Promise.resolve();
     };
-    this.worker = new Worker(NAME, tick, options, this.connection.backend);
+    this.worker = new Worker(PERIODIC_QUEUE, tick, options, this.connection.backend);
     this.worker.on('error', this.report);
     await this.worker.waitUntilReady();
     await this.keepSchedulers(true);
     this.timer = setInterval(() => {
       this.checking ??= this.keepSchedulers(false).finally(() => (this.checking = undefined));
+      this.recording ??= this.recordRuns().finally(() => (this.recording = undefined));
     }, this.intervals.schedulerCheck);
   }
 
@@ -137,7 +141,7 @@ export class PeriodicJobs {
     this.stopping.abort();
     clearInterval(this.timer);
     const running = [...this.jobs.values()].flatMap((job) => job.running ?? []);
-    const isIdle = await within(STOP_MS, Promise.all([this.checking, ...running])).then(
+    const isIdle = await within(STOP_MS, Promise.all([this.checking, this.recording, ...running])).then(
       () => true,
       () => false,
     );
@@ -167,12 +171,22 @@ export class PeriodicJobs {
       try {
         if (await this.mayRun(name)) {
           await job.work(signal);
+          this.runs?.succeeded(name);
         }
       } catch (error) {
+        this.runs?.failed(name, error);
         this.log.warn({ job: name, error: reasonOf(error) }, 'periodic job failed');
       }
     }
     job.running = undefined;
+  }
+
+  private async recordRuns(): Promise<void> {
+    try {
+      await this.runs?.write();
+    } catch (error) {
+      this.log.warn({ error: reasonOf(error) }, 'cannot store the last runs of jobs');
+    }
   }
 
   /** Repairs the schedulers. Without a queue, runs due jobs directly. */
@@ -231,5 +245,5 @@ export class PeriodicJobs {
   }
 
   private readonly report = (error: unknown): void =>
-    this.log.warn({ queue: NAME, error: reasonOf(error) }, 'queue connection error');
+    this.log.warn({ queue: PERIODIC_QUEUE, error: reasonOf(error) }, 'queue connection error');
 }

@@ -21,6 +21,8 @@ import { PreviewRotationHandler } from './queries/preview-rotation.query';
 import { SetClusterPauseHandler } from './commands/set-cluster-pause.command';
 import { SetDeletionProtectionHandler } from './commands/set-deletion-protection.command';
 import { TerminateClusterHandler } from './commands/terminate-cluster.command';
+import { ConfigsController } from './configs/configs.controller';
+import { GetMachineConfigsHandler, ListReadOnlyPatchesHandler } from './configs/configs.query';
 import { ControlPlaneController } from './control-plane.controller';
 import { MachineControlController } from './machines/machine-control.controller';
 import { OperatorNotices } from './operator-notices';
@@ -49,6 +51,7 @@ import { WindowOverrides } from './window-overrides';
     ClusterBackupController,
     ClustersController,
     ClusterControlController,
+    ConfigsController,
     ControlPlaneController,
     MachineControlController,
   ],
@@ -80,6 +83,8 @@ import { WindowOverrides } from './window-overrides';
     PreviewMachineActionHandler,
     PreviewDefragmentationHandler,
     GetControlPlaneHandler,
+    GetMachineConfigsHandler,
+    ListReadOnlyPatchesHandler,
     RepairMachineHandler,
     DefragmentEtcdHandler,
     OperatorNotices,

@@ -15,6 +15,8 @@ import {
 } from './fleet.schemas';
 import { ListKernelLogs, ReadFleetKernelLog } from './kernel-logs.query';
 import { listFleetKernelLogs, presentLoggedMachine, readFleetKernelLog } from './kernel-logs.schemas';
+import { ListRequestSets } from './request-sets.query';
+import { listMachineRequestSets, presentRequestSet } from './request-sets.schemas';
 
 @Controller()
 export class FleetController {
@@ -37,6 +39,18 @@ export class FleetController {
     const scope = ['fleet-clusters', input];
     const page = await this.queries.execute(new ListFleetClusters(this.pages.read(scope, call.query), input));
     return this.pages.write(scope, { ...page, items: page.items.map(presentFleetCluster) });
+  }
+
+  @Route(listMachineRequestSets)
+  async requestSets(
+    @Checked() call: Call<typeof listMachineRequestSets>,
+  ): Promise<ResponseOf<typeof listMachineRequestSets>> {
+    const { tenant, cluster, provider } = call.query;
+    const scope = ['fleet-request-sets', tenant, cluster, provider];
+    const page = await this.queries.execute(
+      new ListRequestSets(this.pages.read(scope, call.query), { tenant, cluster, provider }),
+    );
+    return this.pages.write(scope, { ...page, items: page.items.map(presentRequestSet) });
   }
 
   @Route(listFleetKernelLogs)

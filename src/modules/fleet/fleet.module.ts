@@ -9,6 +9,8 @@ import {
 import { FleetRepository } from './fleet.repository';
 import { KernelLogRepository } from './kernel-log.repository';
 import { ListKernelLogsHandler, ReadFleetKernelLogHandler } from './kernel-logs.query';
+import { RequestSetRepository } from './request-set.repository';
+import { ListRequestSetsHandler } from './request-sets.query';
 
 @Module({
   controllers: [FleetController],
@@ -21,6 +23,8 @@ import { ListKernelLogsHandler, ReadFleetKernelLogHandler } from './kernel-logs.
     KernelLogRepository,
     ListKernelLogsHandler,
     ReadFleetKernelLogHandler,
+    RequestSetRepository,
+    ListRequestSetsHandler,
   ],
 })
 export class FleetModule {}

@@ -17,3 +17,21 @@ export abstract class PlatformBackups {
   /** Returns the backup times, newest first; undefined if no backup store is configured. */
   abstract times(): Promise<readonly Date[] | undefined>;
 }
+
+export interface JobCounts {
+  readonly waiting: number;
+  readonly active: number;
+  readonly delayed: number;
+}
+
+export interface QueueContents {
+  /** By the queue's name. */
+  readonly counts: ReadonlyMap<string, JobCounts>;
+  readonly schedules: readonly { readonly name: string; readonly everyMs: number; readonly nextAt: Date }[];
+}
+
+/** The workers' queues, in Redis or PostgreSQL. */
+export abstract class QueueReader {
+  abstract readonly names: Readonly<Record<'reconcile' | 'collection' | 'periodic', string>>;
+  abstract read(): Promise<QueueContents>;
+}

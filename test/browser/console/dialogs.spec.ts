@@ -7,8 +7,8 @@ import { READY_MS, until } from '../../e2e/support/installation';
 import { aHost } from '../../support/capacity';
 import { barriers, cutOff } from '../support/browser';
 import { declaredDialogs, DialogTour } from '../support/dialogs';
-import { fillIn, open, routePatterns } from '../support/pages';
-import { enter, installation, order, startConsole } from './fixture';
+import { faultsOf, fillIn, open, routePatterns } from '../support/pages';
+import { enter, installation, LONG, order, startConsole } from './fixture';
 
 startConsole();
 
@@ -108,6 +108,38 @@ test("no dialog of the platform's pages shows an error before any input", async 
   await tour.openAll(page);
   await tour.open(page, () => press(page, 'New join token'));
   expect(tour.errors).toEqual([]);
+});
+
+test('an operator follows a control plane from its request to its machine, its patches and the jobs', async () => {
+  const page = await enter(installation.quickstart.operatorToken);
+  const row = (text: string | RegExp) => page.getByRole('row').filter({ hasText: text }).first();
+  const [{ name: agent }] = (await asOperator<{ items: [{ name: string }] }>('/tenants/platform/providers/embedded/agents')).items;
+  for (const path of ['/platform/clusters/demo/shop/requests', '/platform/providers/embedded/requests']) {
+    expect(await faultsOf(page, path)).toEqual([]);
+    expect(await row('Provisioned').getByRole('cell').allInnerTexts()).toContain(agent);
+  }
+  expect(await faultsOf(page, '/platform/clusters/demo/shop/patches')).toEqual([]);
+  expect(await row('managed-kubespan').innerText()).toContain('Quorate');
+  expect(await faultsOf(page, '/platform/jobs')).toEqual([]);
+  await row(/^sweep\s*OK/).waitFor(LONG);
+});
+
+test("a tenant sees its pool's data disk, its worker's config and image, and the platform's settings", async () => {
+  const page = await enter();
+  await pretend(page, '/tenants/demo/machine-classes', ({ items = [], ...body }) => ({
+    ...body,
+    items: (items as object[]).map((one) => ({ ...one, dataDiskBytes: 2 ** 36 })),
+  }));
+  await page.reload();
+  for (const path of [SHOP, `${SHOP}/machines`]) {
+    expect(await faultsOf(page, path)).toEqual([]);
+    await page.getByText('64 GiB data disk each').waitFor();
+  }
+  await page.getByRole('row').filter({ hasText: 'Current' }).getByRole('link').click();
+  await page.getByText('Running image').waitFor();
+  expect(await page.getByText(/^Talos 1\.13\.9/).count()).toBe(2);
+  expect(await faultsOf(page, `${SHOP}/settings/platform`)).toEqual([]);
+  expect(await page.getByRole('row').filter({ hasText: 'The platform runs etcd' }).innerText()).toContain('cluster.etcd');
 });
 
 test('Move previews a chosen target once, and is enabled only then', async () => {

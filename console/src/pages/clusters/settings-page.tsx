@@ -1,6 +1,6 @@
-import { Checkbox, NativeSelect } from '@mantine/core';
+import { Button, Checkbox, NativeSelect } from '@mantine/core';
 import type { ReactNode, ComponentType } from 'react';
-import { useNavigate } from 'react-router';
+import { Link, useNavigate } from 'react-router';
 import { useQuery } from '@tanstack/react-query';
 import { api, unwrap } from '../../api/client';
 import { settingsQuery } from '../../api/cluster';
@@ -125,6 +125,11 @@ function Configuration() {
       )}
       <AddressesRow />
       {row('Labels', labelsText(labels) || 'None', LabelsField)}
+      <Row title="Platform settings" text="The fields of the machines’ configs that your patches cannot set.">
+        <Button component={Link} to="platform" variant="default">
+          Show
+        </Button>
+      </Row>
     </Section>
   );
 }
@@ -178,6 +183,7 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
       refused={refusalOf(found, 'rotate-ca')}
       title={`Rotate CAs for ${cluster}`}
       label="Rotate CAs"
+      isWide
       isDanger
       needsReason
       name={cluster}
@@ -191,12 +197,6 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
     >
       {({ field, values: { replaceDiscoveryIdentity } }) => (
         <>
-          <NativeSelect label="Grace period for kubeconfigs" data={GRACES} {...field('graceSeconds')} />
-          <Checkbox
-            label="Replace the discovery identity too"
-            description="This locks removed machines out of KubeSpan."
-            {...field('replaceDiscoveryIdentity')}
-          />
           <DryRun
             key={String(replaceDiscoveryIdentity)}
             run={() =>
@@ -207,6 +207,12 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
                 }),
               )
             }
+          />
+          <NativeSelect label="Grace period for kubeconfigs" data={GRACES} {...field('graceSeconds')} />
+          <Checkbox
+            label="Replace the discovery identity too"
+            description="This locks removed machines out of KubeSpan."
+            {...field('replaceDiscoveryIdentity')}
           />
         </>
       )}

@@ -78,7 +78,11 @@ const Overview = ({ provider }: { provider: Provider }) => (
         Type: provider.type ?? 'Not reported',
         Abilities: provider.abilities.join(', ') || 'None reported',
         'Service addresses': provider.serviceAddresses && rangeText(provider.serviceAddresses),
-        'Open requests': provider.openRequests,
+        'Open requests': (
+          <>
+            {provider.openRequests} · <Link to="requests">All machine requests</Link>
+          </>
+        ),
         'Last error': provider.lastError && `${provider.lastError.source}: ${provider.lastError.message}`,
       }}
     />

@@ -1,6 +1,12 @@
+import type { PatchedMachine } from '../../../domain/patch/read-only-patches';
 import { ClusterInspector, type InspectedCluster } from '../../../modules/clusters/ports/cluster-inspector';
-import type { ConfigSettings } from '../../../reconcile/cluster/config/machine-config-inputs';
+import type { ClusterRows } from '../../../reconcile/cluster/cluster-rows';
+import {
+  machineConfigInput,
+  type ConfigSettings,
+} from '../../../reconcile/cluster/config/machine-config-inputs';
 import { buildSnapshot } from '../../../reconcile/cluster/observe/build-snapshot';
+import { withImages } from '../../../reconcile/cluster/provision/wanted-image';
 import type { PlatformConfigs } from '../../../reconcile/ports/platform-configs';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { readClusterRecords } from '../../../database/statements/read-cluster-records';
@@ -25,14 +31,41 @@ export class PrismaClusterInspector extends ClusterInspector {
       select: { id: true, name: true },
     });
     const names = new Map(providers.map(({ id, name }) => [id, name]));
-    const rows = rowsOf(records);
-    const cluster = {
-      ...rows.cluster,
-      platformConfig: await this.configs.read(rows.cluster.platformConfigId),
-    };
     return {
-      snapshot: buildSnapshot({ ...rows, cluster }, this.settings, new Date()),
+      snapshot: buildSnapshot(await this.complete(rowsOf(records)), this.settings, new Date()),
       providers: new Map(records.requests.map(({ id, providerId }) => [id, names.get(providerId) ?? ''])),
     };
+  }
+
+  async listPatches(clusterId: string): Promise<readonly PatchedMachine[] | undefined> {
+    const records = await readClusterRecords(this.prisma, clusterId);
+    if (records === undefined) {
+      return undefined;
+    }
+    const rows = await this.complete(rowsOf(records));
+    return rows.sets.flatMap((set) =>
+      rows.machines
+        .filter(({ setId, gone }) => setId === set.id && !gone)
+        .map((machine) => ({
+          name: machine.hostname,
+          role: set.role,
+          isOfPlatform:
+            set.role === 'control-plane'
+              ? rows.cluster.managed
+              : rows.requests.some(
+                  ({ id, offeredClass }) => id === machine.requestId && offeredClass !== undefined,
+                ),
+          patches: machineConfigInput(rows, set, machine, this.settings).patches,
+        })),
+    );
+  }
+
+  /** Adds what the reconciler adds before it plans. Without it, the wanted configs would differ from the reconciler's. */
+  private async complete(rows: ClusterRows): Promise<ClusterRows> {
+    const { managed, platformConfigId } = rows.cluster;
+    const cluster = managed
+      ? { ...rows.cluster, platformConfig: await this.configs.read(platformConfigId) }
+      : rows.cluster;
+    return withImages({ ...rows, cluster }, this.settings.imageFactory, this.settings.linkArgs);
   }
 }

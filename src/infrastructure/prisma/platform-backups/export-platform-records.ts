@@ -25,6 +25,7 @@ export const NOT_KEPT: readonly string[] = [
   'journal_outbox',
   'link_replicas',
   'login_codes',
+  'job_runs',
   'kubernetes_audit_batches',
   'kubernetes_audit_losses',
   'webhook_deliveries',

@@ -1,3 +1,4 @@
+import type { PatchedMachine } from '../../../domain/patch/read-only-patches';
 import type { ClusterSnapshot } from '../../../domain/planner/model/cluster-snapshot';
 
 export interface InspectedCluster {
@@ -10,4 +11,6 @@ export interface InspectedCluster {
 /** Reads across tenants, because managed machines belong to the platform. Check access to the cluster first. */
 export abstract class ClusterInspector {
   abstract inspect(clusterId: string): Promise<InspectedCluster | undefined>;
+  /** The patches of each machine's wanted config. They hold secrets. */
+  abstract listPatches(clusterId: string): Promise<readonly PatchedMachine[] | undefined>;
 }

@@ -159,7 +159,8 @@ export class MachineRequestRepository {
     leaseMs: number,
   ): Promise<ClaimedRequest | undefined> {
     const [row] = await clientOf(tx).$queryRaw<ClaimedRow[]>`
-      UPDATE machine_requests SET lease_holder = ${agentId}::uuid, lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
+      UPDATE machine_requests SET lease_holder = ${agentId}::uuid, claimed_by = ${agentId}::uuid,
+        lease_expires_at = ${inMs(leaseMs)}, ${CLAIM}
       WHERE id = ${requestId}::uuid AND provider_id = ${providerId}::uuid AND ${CLAIMABLE} AND ${fitsAgent(supportsPower, supportsRejoin, supportsDataDisks)}
         AND ${isSafeFor(agentId)}
       RETURNING id::text, name, cluster_id::text, phase, ${ACTION} AS action, spec, provider_machine_ref, attempt,

@@ -20,6 +20,8 @@ import { VerdictBanner } from '../../../ui/verdict';
 
 const WITHOUT_TIMELINE = {
   '': 'Overview',
+  requests: 'Requests',
+  patches: 'Patches',
   monitoring: 'Monitoring',
   logs: 'Logs',
   backups: 'Backups',

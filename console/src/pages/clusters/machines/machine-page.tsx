@@ -6,7 +6,7 @@ import { useMay } from '../../../api/permissions';
 import { classesQuery } from '../../../api/templates';
 import { Command, CopyText } from '../../../ui/copy';
 import { Facts } from '../../../ui/facts';
-import { displayLabel, shapeText } from '../../../ui/format';
+import { describeImage, displayLabel, shapeText } from '../../../ui/format';
 import { Notice } from '../../../ui/notice';
 import { Empty, Loading, Section } from '../../../ui/page';
 import { ProblemNotice } from '../../../ui/problem-notice';
@@ -14,6 +14,7 @@ import { State } from '../../../ui/state';
 import { Age } from '../../../ui/time';
 import { useCluster } from '../cluster-context';
 import { Conditions } from '../conditions';
+import { ConfigState, useMachineConfig } from './machine-config';
 import { toneOfMachine } from './machine-tone';
 import { MARKS } from './machine-marks';
 import { MachineMenu } from './machines-page';
@@ -46,6 +47,7 @@ function Machine({ machine }: { machine: ClusterMachine }) {
   const mayList = useMay(tenant, 'machine-class', 'list');
   const { data } = useQuery({ ...classesQuery(tenant), enabled: mayList && className !== undefined });
   const machineClass = data?.items.find((one) => one.name === className);
+  const config = useMachineConfig(name);
   return (
     <div className={classes.columns}>
       <div className={classes.column}>
@@ -62,6 +64,9 @@ function Machine({ machine }: { machine: ClusterMachine }) {
               Resources: machineClass?.selector === null ? shapeText(machineClass) : undefined,
               Talos: machine.talosVersion,
               Kubernetes: machine.kubernetesVersion,
+              Config: config && <ConfigState machine={name} />,
+              'Wanted image': config && describeImage(config.wantedImage),
+              'Running image': config && describeImage(config.runningImage),
               Created: <Age at={machine.createdAt} ago />,
               ID: <CopyText text={machine.id} />,
             }}

@@ -14,6 +14,8 @@ import { Empty, Section } from '../../../ui/page';
 import { State } from '../../../ui/state';
 import { Age } from '../../../ui/time';
 import { useCluster } from '../cluster-context';
+import { useDataDisks } from './data-disk';
+import { ConfigState } from './machine-config';
 import { Marks } from './machine-marks';
 import { toneOfMachine } from './machine-tone';
 import { PoolActions } from './pool-actions';
@@ -62,12 +64,14 @@ function MachineSet({ name, machines }: { name: string; machines: readonly Clust
   const isManaged = machines[0]?.managed === true;
   const { tenant, cluster, found } = useCluster();
   const pool = found.pools.find((one) => one.name === name);
+  const dataDisk = useDataDisks()(pool?.machineClass);
   return (
     <Section
       title={name}
       aside={
         <span className="q-dim">
           {ready} of {machines.length} ready{isManaged && ' · managed'}
+          {dataDisk !== undefined && ` · ${dataDisk} each`}
           {pool === undefined ? (
             <>
               {' '}
@@ -90,6 +94,7 @@ function MachineSet({ name, machines }: { name: string; machines: readonly Clust
           State: (machine) => <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />,
           Talos: ({ talosVersion }) => talosVersion ?? '–',
           Kubernetes: ({ kubernetesVersion }) => kubernetesVersion ?? '–',
+          ...(!isManaged && { Config: (machine: ClusterMachine) => <ConfigState machine={machine.name} /> }),
           Age: ({ createdAt }) => <Age at={createdAt} />,
         }}
         actions={(machine) => <MachineMenu machine={machine} />}

@@ -4,6 +4,7 @@ import { machinesQuery, type ClusterMachine } from '../../../api/cluster';
 import { Empty, Section } from '../../../ui/page';
 import { Glyph, State } from '../../../ui/state';
 import { displayLabel } from '../../../ui/format';
+import { useDataDisks } from './data-disk';
 import { toneOfMachine } from './machine-tone';
 import { Note, PlainTable } from '../../../ui/lists/plain-table';
 import { useCluster } from '../cluster-context';
@@ -19,6 +20,7 @@ export function Workers() {
   const { pools, managed, conditions } = context.found;
   const blocked = conditions.find(({ type, status }) => type === 'Autoscaling' && status === 'False');
   const { data } = useQuery(machinesQuery(context));
+  const dataDiskOf = useDataDisks();
   const bySet = Map.groupBy(data?.items.filter(({ role }) => role === 'worker') ?? [], ({ set }) => set);
   // A pool that was removed from the template stays until its machines are gone.
   const names = [...new Set([...pools.map(({ name }) => name), ...bySet.keys()])];
@@ -53,6 +55,9 @@ export function Workers() {
                       : `class ${pool.machineClass}`}
                   {pool?.autoscale && `, autoscaled from ${pool.autoscale.min} to ${pool.autoscale.max}`}
                 </Note>
+                {dataDiskOf(pool?.machineClass) !== undefined && (
+                  <Note>{dataDiskOf(pool?.machineClass)} each</Note>
+                )}
               </>
             ),
             Ready: ({ pool, machines }) =>

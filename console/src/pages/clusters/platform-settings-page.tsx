@@ -1,0 +1,33 @@
+/** The fields of a machine's config that the tenant's patches cannot set. */
+import { useQuery } from '@tanstack/react-query';
+import { machineConfigsQuery } from '../../api/cluster';
+import { FieldList } from '../../ui/field-list';
+import { sentence } from '../../ui/format';
+import { PlainTable } from '../../ui/lists/plain-table';
+import { Loading, Section } from '../../ui/page';
+import { ProblemNotice } from '../../ui/problem-notice';
+import { useCluster } from './cluster-context';
+
+export function PlatformSettingsPage() {
+  const { data, error, refetch } = useQuery(machineConfigsQuery(useCluster()));
+  if (data === undefined) {
+    return error === null ? <Loading rows={6} /> : <ProblemNotice error={error} retry={refetch} />;
+  }
+  return data.platformSettings.map(({ role, reserved, exceptions }) => (
+    <Section
+      key={role}
+      title={`Settings that the platform owns on ${role === 'worker' ? 'workers' : 'the control plane'}`}
+    >
+      <PlainTable
+        rows={[
+          ...reserved.map(({ reason, fields }) => ({ why: sentence(reason), fields })),
+          ...(exceptions.length === 0
+            ? []
+            : [{ why: 'Exceptions, which a patch can set', fields: exceptions }]),
+        ]}
+        idOf={({ why }) => why}
+        cells={{ Reason: ({ why }) => why, Fields: ({ fields }) => <FieldList fields={fields} /> }}
+      />
+    </Section>
+  ));
+}

@@ -1,0 +1,52 @@
+/** Reads the queues for an operator. It connects for each call, because the `api` role otherwise needs no queue. */
+import { Queue } from 'bullmq';
+import {
+  QueueReader,
+  type JobCounts,
+  type QueueContents,
+} from '../../modules/installation/installation-state';
+import { within } from '../../platform/within';
+import { COLLECTION_QUEUE } from './bullmq-collection-queue';
+import { RECONCILE_QUEUE } from './bullmq-reconcile-queue';
+import { jobsOf, PERIODIC_QUEUE } from './periodic-jobs';
+import { connectQueues, type QueueConnectionOptions } from './queue-connection';
+
+/** Calls to a queue that is down may never end. */
+const LIMIT_MS = 10_000;
+
+export class BullmqQueueReader extends QueueReader {
+  readonly names = { reconcile: RECONCILE_QUEUE, collection: COLLECTION_QUEUE, periodic: PERIODIC_QUEUE };
+
+  constructor(private readonly options: QueueConnectionOptions) {
+    super();
+  }
+
+  async read(): Promise<QueueContents> {
+    const connection = await connectQueues(this.options);
+    const open = (name: string): Queue =>
+      // The calls below reject with the same error.
+      new Queue(name, { connection: connection.producer }, connection.backend).on('error', () => undefined);
+    const periodic = open(PERIODIC_QUEUE);
+    const queues = [open(RECONCILE_QUEUE), open(COLLECTION_QUEUE), periodic];
+    try {
+      const [schedulers, counts] = await within(
+        LIMIT_MS,
+        Promise.all([periodic.getJobSchedulers(), Promise.all(queues.map(countJobs))]),
+      );
+      return {
+        counts: new Map(counts),
+        schedules: schedulers.flatMap(({ key, every = 0, next = 0 }) =>
+          jobsOf(key).map((name) => ({ name, everyMs: every, nextAt: new Date(next) })),
+        ),
+      };
+    } finally {
+      await Promise.allSettled(queues.map((queue) => within(LIMIT_MS, queue.close())));
+      await connection.close();
+    }
+  }
+}
+
+async function countJobs(queue: Queue): Promise<[string, JobCounts]> {
+  const { waiting = 0, active = 0, delayed = 0 } = await queue.getJobCounts('waiting', 'active', 'delayed');
+  return [queue.name, { waiting, active, delayed }];
+}
