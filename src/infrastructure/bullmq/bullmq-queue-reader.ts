@@ -1,5 +1,5 @@
 /** Reads the queues for an operator. It connects for each call, because the `api` role otherwise needs no queue. */
-import { Queue } from 'bullmq';
+import { Queue, type IQueueBackend } from 'bullmq';
 import {
   QueueReader,
   type JobCounts,
@@ -10,6 +10,8 @@ import { COLLECTION_QUEUE } from './bullmq-collection-queue';
 import { RECONCILE_QUEUE } from './bullmq-reconcile-queue';
 import { jobsOf, PERIODIC_QUEUE } from './periodic-jobs';
 import { connectQueues, type QueueConnectionOptions } from './queue-connection';
+
+type AnyQueue = Queue<object, void, string, object, void, string, IQueueBackend>;
 
 /** Calls to a queue that is down may never end. */
 const LIMIT_MS = 10_000;
@@ -23,9 +25,11 @@ export class BullmqQueueReader extends QueueReader {
 
   async read(): Promise<QueueContents> {
     const connection = await connectQueues(this.options);
-    const open = (name: string): Queue =>
+    const open = (name: string): AnyQueue => {
+      const queue: AnyQueue = new Queue(name, { connection: connection.producer }, connection.backend);
       // The calls below reject with the same error.
-      new Queue(name, { connection: connection.producer }, connection.backend).on('error', () => undefined);
+      return queue.on('error', () => undefined);
+    };
     const periodic = open(PERIODIC_QUEUE);
     const queues = [open(RECONCILE_QUEUE), open(COLLECTION_QUEUE), periodic];
     try {
@@ -46,7 +50,7 @@ export class BullmqQueueReader extends QueueReader {
   }
 }
 
-async function countJobs(queue: Queue): Promise<[string, JobCounts]> {
+async function countJobs(queue: AnyQueue): Promise<[string, JobCounts]> {
   const { waiting = 0, active = 0, delayed = 0 } = await queue.getJobCounts('waiting', 'active', 'delayed');
   return [queue.name, { waiting, active, delayed }];
 }

@@ -97,6 +97,7 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
           newestBackupAt: optionalTimeOf(cluster.newestBackupAt),
           outcome: cluster.outcome,
           message: cluster.message,
+          details: cluster.details,
         })),
     };
   }
@@ -181,6 +182,7 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
       : this.foresee(former.id, () => ({
           outcome: 'stay',
           message: `stays at ${former.name} until it is moved`,
+          details: `at ${former.name}, until it is moved`,
         })));
     return {
       admit: () => admitControlPlanes(source),
@@ -201,6 +203,7 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
       clusters: await this.foresee(source.id, () => ({
         outcome: 'stay',
         message: 'must be moved or deleted first',
+        details: 'must be moved or deleted first',
       })),
     };
   }

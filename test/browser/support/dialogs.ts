@@ -5,6 +5,7 @@ import type { Locator, Page } from 'playwright-core';
 import { settle } from './pages';
 
 const BUILD = join(__dirname, '../../../dist-console');
+const BUTTON = '.mantine-Button-root';
 const OPENER = 'button[aria-haspopup="dialog"]:not([aria-disabled="true"])';
 
 /** The place of each dialog in the console's source. The build marks them; see console/vite.config.mts. */
@@ -20,21 +21,21 @@ export function declaredDialogs(): string[] {
 
 /** Lists those of a dialog's last row of buttons that a user would have to scroll to. */
 async function buttonsOutOfView(dialog: Locator): Promise<string[]> {
-  // The dialog slides in, and a slow host may still show that.
-  await dialog.evaluate((element) =>
-    Promise.allSettled(element.getAnimations().map(({ finished }) => finished)),
+  const page = dialog.page();
+  // The dialog slides in.
+  await page.evaluate(
+    'document.getAnimations().filter((one) => one instanceof CSSTransition).forEach((one) => one.finish())',
   );
-  return dialog.evaluate((element) => {
-    const last = [...element.querySelectorAll('.mantine-Button-root')].at(-1);
-    const frame = element.getBoundingClientRect();
-    const bottom = Math.min(frame.bottom, element.ownerDocument.documentElement.clientHeight);
-    return [...(last?.parentElement?.querySelectorAll('.mantine-Button-root') ?? [])]
-      .filter((button) => {
-        const box = button.getBoundingClientRect();
-        return box.top < frame.top || box.bottom > bottom;
-      })
-      .map((button) => button.textContent);
-  });
+  const frame = (await dialog.boundingBox()) ?? { y: 0, height: 0 };
+  const bottom = Math.min(frame.y + frame.height, page.viewportSize()?.height ?? 0);
+  const hidden: string[] = [];
+  for (const button of await dialog.locator(BUTTON).last().locator('..').locator(BUTTON).all()) {
+    const box = await button.boundingBox();
+    if (box === null || box.y < frame.y || box.y + box.height > bottom) {
+      hidden.push(await button.innerText());
+    }
+  }
+  return hidden;
 }
 
 export class DialogTour {
