@@ -37,6 +37,7 @@ import { ServiceAddressesModule } from '../modules/service-addresses/service-add
 import { SizesModule } from '../modules/sizes/sizes.module';
 import { StandbysModule } from '../modules/standbys/standbys.module';
 import { StuckModule } from '../modules/stuck/stuck.module';
+import { SupportBundlesModule } from '../modules/support-bundles/support-bundles.module';
 import { SupportModule } from '../modules/support/support.module';
 import { TalosAccessModule } from '../modules/talos-access/talos-access.module';
 import { TemplatesModule } from '../modules/templates/templates.module';
@@ -60,6 +61,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     BrowserSessionsModule,
     InvitationsModule,
     SupportModule,
+    SupportBundlesModule,
     AuditModule,
     QuotaModule,
     ClustersModule,

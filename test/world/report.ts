@@ -2,6 +2,8 @@
 
 export interface Result {
   readonly name: string;
+  /** How many plans were replayed from a support bundle. */
+  readonly replayedPlans?: number;
   /** Absent if it passed. */
   readonly failure?: string;
   /** How a mutant was detected. */

@@ -6,12 +6,13 @@ import { Exemptions } from './exemptions';
 import { runFleetOutage } from './fleet-outage';
 import { isMutant, MUTANT_NAMES, withMutant } from './mutants';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
+import { replays } from './replay-invariant';
 import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 import { ALL_REPLACEMENT_SCENARIOS } from './upgrades/replacement-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--replacements] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--replacements] [--bundles] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -26,6 +27,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --departures  give every drawn run a worker's removal that is held or withdrawn, not only some
   --patched    give every drawn run an upgrade by replacement, not only some
   --replacements  instead, run each fault and command in each phase of such an upgrade
+  --bundles    also check that a support bundle replays the first plan of each kind in a run
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
 
@@ -49,6 +51,7 @@ export async function main(words: readonly string[]): Promise<number> {
       departures: { type: 'boolean' },
       patched: { type: 'boolean' },
       replacements: { type: 'boolean' },
+      bundles: { type: 'boolean' },
       mutants: { type: 'boolean' },
       json: { type: 'boolean' },
     },
@@ -75,6 +78,7 @@ export async function main(words: readonly string[]): Promise<number> {
     values.course === undefined
       ? listed
       : [{ name: 'the replayed scenario', scenario: JSON.parse(values.course) as Scenario }];
+  replays.isEnabled = values.bundles === true;
   const report = new Report(values.json === true);
   const shrinks = values.all !== true && values.json !== true;
   const run = (): Promise<void> => runAll(scenarios, report, shrinks);
@@ -89,7 +93,7 @@ export async function main(words: readonly string[]): Promise<number> {
 }
 
 const replayOf = (scenario: Scenario): string =>
-  `Replay: npm run test:world -- --course '${JSON.stringify(scenario)}'`;
+  `Replay: npm run test:world -- ${replays.isEnabled ? '--bundles ' : ''}--course '${JSON.stringify(scenario)}'`;
 
 async function runAll(scenarios: readonly NamedScenario[], report: Report, shrinks: boolean): Promise<void> {
   const started = performance.now();
@@ -100,7 +104,7 @@ async function runAll(scenarios: readonly NamedScenario[], report: Report, shrin
       const { broken, world } = await Simulation.run(scenario);
       exemptions.add(world.exemptions);
       if (broken === undefined) {
-        report.add({ name, exemptions: world.exemptions.applied });
+        report.add({ name, exemptions: world.exemptions.applied, replayedPlans: replays.kinds.size });
       } else {
         const isShrunk = shrinks && report.failed === 0;
         const details = isShrunk ? await describeShrunk(scenario, broken) : replayOf(scenario);

@@ -3,6 +3,7 @@ import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import { isUnfinished, type StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './workers/autoscaling';
+import { replays } from './replay-invariant';
 import type { Row } from './database/match-row';
 import { findDelay } from './departures/delay-invariants';
 import { noteHolds } from './departures/wipe-invariants';
@@ -100,6 +101,7 @@ export class Simulation {
 
   /** @param soleInvariant if given, the run goes on after any other violation. */
   static async run(scenario: Scenario, soleInvariant?: string): Promise<Simulation> {
+    replays.kinds.clear();
     startOver();
     const simulation = new Simulation(scenario);
     simulation.world.soleInvariant = soleInvariant;

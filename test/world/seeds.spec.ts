@@ -6,10 +6,16 @@ jest.setTimeout(LIMIT_MS);
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
 describe('a random run', () => {
-  const resultOf = useSimulation('--seed', '1', '--histories', `${SEEDS.length}`);
+  const resultOf = useSimulation('--bundles', '--seed', '1', '--histories', `${SEEDS.length}`);
 
   test.each(SEEDS)('with seed %i keeps every invariant', async (seed) => {
     expect((await resultOf(`seed ${seed}`)).failure).toBeUndefined();
+  });
+
+  test.each(SEEDS)("with seed %i plans the same steps from support bundles' snapshots", async (seed) => {
+    const { failure, replayedPlans } = await resultOf(`seed ${seed}`);
+    expect(failure).toBeUndefined();
+    expect(replayedPlans).toBeGreaterThan(5);
   });
 });
 

@@ -112,6 +112,7 @@ module.exports = [
   'modules/sizes/size.repository.ts',
   'modules/standbys/standby.repository.ts',
   'modules/stuck/stuck.repository.ts',
+  'modules/support-bundles/step-log.repository.ts',
   'modules/talos-access/talos-cluster.repository.ts',
   'modules/templates/gateway-port.repository.ts',
   'modules/templates/managed-catalogue.repository.ts',

@@ -103,6 +103,7 @@ const TENANT_QUESTIONS: readonly Question[] = [
   ['add a user', 'users.md#add-a-user'],
   ['billing', 'usage.md'],
   ['how much does it cost', 'usage.md#what-a-cluster-costs'],
+  ['report a bug', '/docs/how-to/report-a-bug.md'],
   ['pod stuck pending', '/docs/troubleshooting.md#a-pod-stays-pending'],
   ['private registry', 'registries.md'],
   ['GPU', 'add-ons.md#gpus'],

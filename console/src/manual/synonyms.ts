@@ -34,6 +34,10 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
   ['dry run, plan, diff, what will change', 'preview'],
   ['fix, heal, self healing, auto repair, remediation', 'repair'],
   ['debug, diagnose, problem, broken, issue', 'troubleshooting'],
+  [
+    'file an issue, open an issue, bug report, crash report, diagnostics, sosreport, must gather, maintainer',
+    'report a bug, support bundle',
+  ],
   ['hang, forever, never, stalled', 'stuck, finish'],
 
   // People and access

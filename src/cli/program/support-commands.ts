@@ -1,11 +1,24 @@
 import type { Command } from 'commander';
+import type * as bundles from '../commands/support/bundle-actions';
 import type * as actions from '../commands/support/support-actions';
 import { group, leaf, option, required } from './declare-leaf';
 import { declareSupportCredentialCommands } from './credential-commands';
 
 export function declareSupportCommands(program: Command): void {
   const load = (): typeof actions => require('../commands/support/support-actions') as typeof actions;
-  const support = group(program, 'support', 'Manage platform support access to this tenant');
+  const support = group(program, 'support', 'Write a support bundle, and manage platform support access');
+  leaf(support, {
+    usage: 'bundle',
+    about: 'Write a support bundle for a bug report, with placeholders for names, addresses and messages',
+    summary: 'Write a support bundle for a bug report',
+    examples: ['quorate support bundle --cluster shop', 'quorate support bundle --file installation.json'],
+    options: [
+      option('--cluster <name>', 'the cluster (default: the installation, for operators only)'),
+      option('--file <path>', 'the file to create, or - for stdout (default: quorate-bundle-TIME.json)'),
+    ],
+    asOperator: (flags) => !('cluster' in flags),
+    run: () => (require('../commands/support/bundle-actions') as typeof bundles).write,
+  });
   leaf(support, {
     usage: 'list',
     about: 'List current and past support sessions, with reasons',

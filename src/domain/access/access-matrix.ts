@@ -86,6 +86,9 @@ export const ACCESS_MATRIX = [
   { resource: 'support-consent', verb: 'get', reach: { ...everyone, ...platformRoles } },
   { resource: 'support-consent', verb: 'give', reach: admins },
   { resource: 'support-consent', verb: 'withdraw', reach: admins },
+  // A bundle has only the sections that its caller may read. `explain` adds the planner's snapshot and the step log.
+  { resource: 'support-bundle', verb: 'get', reach: readers, managed: { ...readers, ...platformRoles } },
+  { resource: 'support-bundle', verb: 'explain', reach: support },
 
   { resource: 'template', verb: 'validate', reach: clusterReaders },
   { resource: 'template', verb: 'render', reach: clusterReaders },

@@ -109,7 +109,8 @@ describe('a support session', () => {
     rows.filter((row) => row.reach[role] !== undefined).map(({ resource, verb }) => `${resource}:${verb}`);
 
   test('creates only its own read-only credentials, and cannot access secrets, templates or tokens', () => {
-    const never = /^(kubeconfig|template|token|join-token|provider|support-|audit|quota)|:(delete|create)/;
+    const never =
+      /^(kubeconfig|template|token|join-token|provider|support-(?!bundle:)|audit|quota)|:(delete|create)/;
     expect(may('support-operator').length).toBeGreaterThan(10);
     expect([...may('support-viewer'), ...may('support-operator')].filter((one) => never.test(one))).toEqual([
       'support-talosconfig:create',
@@ -128,12 +129,16 @@ describe('a support session', () => {
     const managed = rows.filter((row) => row.managed !== undefined);
     expect(managed.length).toBeGreaterThan(3);
     expect(managed.filter((row) => row.managed?.['support-operator'] !== undefined)).toMatchObject([
+      { resource: 'support-bundle', verb: 'get' },
+      { resource: 'cluster', verb: 'explain' },
       { resource: 'cluster', verb: 'pause' },
       { resource: 'cluster', verb: 'resume' },
+      { resource: 'cluster', verb: 'retry-upgrade' },
       { resource: 'talos-api', verb: 'read' },
       { resource: 'metrics', verb: 'get' },
       { resource: 'logs', verb: 'get' },
       { resource: 'operation', verb: 'get' },
+      { resource: 'event', verb: 'list' },
     ]);
   });
 });

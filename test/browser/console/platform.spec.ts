@@ -1,4 +1,5 @@
 /** The operator's pages for tenants, support sessions, policies and the fleet. */
+import { readFileSync } from 'node:fs';
 import { READY_MS, until } from '../../e2e/support/installation';
 import { barriers, barriersBehind, cutOff } from '../support/browser';
 import { collisions, faultsOf } from '../support/pages';
@@ -48,6 +49,13 @@ describe('the platform in the console', () => {
     await row.getByRole('link', { name: 'visited' }).click();
     await page.getByRole('navigation', { name: 'Cluster visited' }).waitFor();
     expect(await page.getByRole('link', { name: 'Backups' }).count()).toBe(0);
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'Support bundle' }).click(),
+    ]);
+    const bundle = readFileSync(await download.path(), 'utf8');
+    expect(JSON.parse(bundle)).toMatchObject({ requester: 'support-session', failed: [] });
+    expect(`${download.suggestedFilename()} ${bundle}`).not.toContain('visited');
     await Promise.all([page.waitForResponse(/\/watch\?/), page.goto(`${page.url()}/backups`)]);
     await page.getByText('You do not have permission to view backups').waitFor();
     expect(await barriersBehind(page, 'Pages')).toEqual([]);

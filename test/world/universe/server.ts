@@ -16,6 +16,7 @@ import type { ReconcileQueue } from '../../../src/reconcile/runtime/reconcile-qu
 import type { MemoryDatabase } from '../database/memory-database';
 import { MemoryJournal } from '../database/memory-journal';
 import { MemoryLeases } from '../database/memory-leases';
+import { checkReplay } from '../replay-invariant';
 import { checkAdvice, checkStep, checkVerdict } from '../step-invariants';
 import type { Actor } from './clock';
 import { FakeKubernetesApi } from './kubernetes-api';
@@ -81,6 +82,7 @@ class CheckedReconciler extends ClusterReconciler {
     }
     checkAdvice(this.world, plan, observed.snapshot);
     checkVerdict(this.world, plan, observed.snapshot);
+    checkReplay(this.world, plan, observed.snapshot);
     return plan;
   }
 

@@ -9,6 +9,7 @@ import { Empty, Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age } from '../../ui/time';
 import { CheckButton } from '../checks/cluster-check';
+import { BundleButton } from '../support-bundles/bundle-button';
 import type { ClusterContext } from './cluster-context';
 import { Lead, Tabs } from './cluster-heading';
 import { Kubeconfig } from './kubeconfig';
@@ -50,6 +51,7 @@ export function ClusterFrame() {
       actions={
         context && (
           <>
+            <BundleButton of={context} />
             <CheckButton context={context} />
             <Kubeconfig context={context} />
           </>

@@ -11,10 +11,11 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Age, Moment } from '../../ui/time';
 import { FreezeSection } from '../freeze/freeze-section';
+import { BundleButton } from '../support-bundles/bundle-button';
 
 export function InstallationPage() {
   return (
-    <Page title="Platform" lead="Change freeze, backups, encryption and settings">
+    <Page title="Platform" lead="Change freeze, backups, encryption and settings" actions={<BundleButton />}>
       <FreezeSection />
       <PlatformStatus />
     </Page>

@@ -53,8 +53,14 @@ function fingerprintOf(
   return JSON.stringify([cluster.bootstrappedAt, sortKeys(pools), states.join()]);
 }
 
+const poolsOf = ({ cluster }: ClusterSnapshot): WantedNodes['pools'] =>
+  Object.fromEntries(cluster.spec.workers.map((pool) => [pool.name, labelsAndTaintsOf(pool)]));
+
+export const currentFingerprint = (snapshot: ClusterSnapshot): string =>
+  fingerprintOf(snapshot, listNodes(snapshot), poolsOf(snapshot));
+
 export function planPoolNodes(snapshot: ClusterSnapshot): Contribution {
-  const { name, poolNodes: last, restore, spec } = snapshot.cluster;
+  const { name, poolNodes: last, restore } = snapshot.cluster;
   const listed = listNodes(snapshot);
   const isAutoscaled = snapshot.sets.some(({ autoscale }) => autoscale !== undefined);
   // After the last pool stops being autoscaled, one more step removes the protections.
@@ -63,7 +69,7 @@ export function planPoolNodes(snapshot: ClusterSnapshot): Contribution {
   if (via === undefined) {
     return NOTHING;
   }
-  const pools = Object.fromEntries(spec.workers.map((pool) => [pool.name, labelsAndTaintsOf(pool)]));
+  const pools = poolsOf(snapshot);
   const fingerprint = fingerprintOf(snapshot, listed, pools);
   if (last?.fingerprint === fingerprint && last.isAutoscaled === isAutoscaled && !isDue(snapshot, last)) {
     const message = problemOf(last);

@@ -11,6 +11,7 @@ import { Notice } from '../../../ui/notice';
 import { Empty, Loading, Page } from '../../../ui/page';
 import { ProblemNotice } from '../../../ui/problem-notice';
 import { Age } from '../../../ui/time';
+import { BundleButton } from '../../support-bundles/bundle-button';
 import type { ClusterContext } from '../cluster-context';
 import { Lead, Tabs } from '../cluster-heading';
 import { HaltNotices } from '../halts';
@@ -70,6 +71,7 @@ export function ControlPlaneFrame() {
       actions={
         plane && (
           <>
+            <BundleButton of={{ tenant, cluster }} />
             {support}
             {pause === null && <PlaneButton plane={plane} action="pause" look="plain" />}
           </>
