@@ -136,7 +136,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
         })
         .slice(0, limit),
   ],
-  ['UPDATE machine_requests SET lease_holder = ?::uuid, lease_expires_at = ?, ?', claim],
+  ['UPDATE machine_requests SET lease_holder = ?::uuid, claimed_by = ?::uuid,', claim],
   ['UPDATE machine_requests SET lease_expires_at = ? WHERE id', renew],
   ['UPDATE machine_requests SET join_revision = join_revision + 1', renewJoin],
   [
@@ -222,8 +222,8 @@ export function runStatement(
 function claim(
   session: Session,
   leaseHolder: string,
-  expires: Sql,
-  ...[, id, providerId, , fits]: [Sql, string, string, Sql, Sql]
+  claimedBy: string,
+  ...[expires, , id, providerId, , fits]: [Sql, Sql, string, string, Sql, Sql]
 ): readonly object[] {
   const requests = session.table('machineRequest');
   const [row] = requests.find({ where: { id, providerId } });
@@ -237,6 +237,7 @@ function claim(
     { id },
     {
       leaseHolder,
+      claimedBy,
       leaseExpiresAt: fromNow(msOf(expires)),
       phase: nextPhase(phase, action, 'claim'),
       attempt: isNewEnd ? 1 : { increment: 1 },
