@@ -218,10 +218,16 @@ describe("an operator's resources", () => {
     );
   });
 
-  test('a new display name fails the plan, before the tenant is deleted', async () => {
+  test('a new display name is applied in place, and keeps the labels that a portal has set', async () => {
+    const body = JSON.stringify({ labels: { customer: 'C-1' } });
+    await installation.api('/tenants/acme', { method: 'PATCH', body }, operatorToken());
     platform.edit('main.tf', 'Acme Inc.', 'Acme Ltd.');
-    expect(await platform.tofu('plan')).toMatch(/^exit 1 .*names cannot be reused/);
-    platform.edit('main.tf', 'Acme Ltd.', 'Acme Inc.');
+    expect(await platform.succeed(APPLY)).toContain('0 added, 1 changed, 0 destroyed');
+    expect(await stored()).toMatchObject([
+      { displayName: 'Acme Ltd.', labels: { customer: 'C-1' } },
+      { clusters: { limit: 3 } },
+      {},
+    ]);
   });
 
   test('an apply changes the quota in place, and restores a retired size', async () => {

@@ -36,6 +36,7 @@ output-options:
     - deleteRoleBinding
     - createTenant
     - getTenant
+    - updateTenant
     - deleteTenant
     - getQuota
     - putQuota

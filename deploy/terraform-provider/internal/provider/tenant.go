@@ -30,7 +30,7 @@ func (s *session) tenantWithQuota() resource.Resource {
 		description: "For platform admins: a tenant and its quota. Its name cannot be used again.",
 		attributes: map[string]schema.Attribute{
 			"name":                  schema.StringAttribute{Required: true},
-			"display_name":          schema.StringAttribute{Optional: true, Computed: true, Description: "Cannot be changed."},
+			"display_name":          schema.StringAttribute{Optional: true, Computed: true, Description: "If omitted, the current one stays."},
 			"max_clusters":          limit,
 			"max_machines":          limit,
 			"max_tokens":            limit,
@@ -39,7 +39,7 @@ func (s *session) tenantWithQuota() resource.Resource {
 			"invitation_url":        schema.StringAttribute{Computed: true, Sensitive: true, Description: "The invitation for the tenant's first admin."},
 		},
 		key:            "name",
-		updatable:      []string{"max_clusters", "max_machines", "max_tokens", "max_service_addresses", "class_quotas"},
+		updatable:      []string{"display_name", "max_clusters", "max_machines", "max_tokens", "max_service_addresses", "class_quotas"},
 		notFound:       []string{"TENANT_NOT_FOUND", "TENANT_DELETED"},
 		keyIsSingleUse: true,
 		create: func(ctx context.Context, m *tenantModel) error {
@@ -71,12 +71,27 @@ func (s *session) tenantWithQuota() resource.Resource {
 			}
 			return err
 		},
-		update: s.putQuota,
+		update: func(ctx context.Context, m *tenantModel) error {
+			if err := s.setDisplayName(ctx, m); err != nil {
+				return err
+			}
+			return s.putQuota(ctx, m)
+		},
 		remove: func(ctx context.Context, name string) error {
 			_, err := s.api.DeleteTenantWithResponse(ctx, name, nil)
 			return err
 		},
 	}
+}
+
+// setDisplayName sends only a name that differs, because servers up to 0.6.0 cannot change one.
+func (s *session) setDisplayName(ctx context.Context, m *tenantModel) error {
+	found, err := s.api.GetTenantWithResponse(ctx, m.Name, nil)
+	if err != nil || found.JSON200.DisplayName == orZero(m.DisplayName) {
+		return err
+	}
+	_, err = s.api.UpdateTenantWithResponse(ctx, m.Name, nil, api.UpdateTenantJSONRequestBody{DisplayName: m.DisplayName})
+	return err
 }
 
 func (s *session) putQuota(ctx context.Context, m *tenantModel) error {
