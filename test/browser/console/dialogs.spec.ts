@@ -137,7 +137,9 @@ test("a tenant sees its pool's data disk, its worker's config and image, and the
   }
   await page.getByRole('row').filter({ hasText: 'Current' }).getByRole('link').click();
   await page.getByText('Running image').waitFor();
-  expect(await page.getByText(/^Talos 1\.13\.9/).count()).toBe(2);
+  expect(await page.getByRole('main').innerText()).toMatch(
+    /Wanted image\s+Talos 1\.13\.9[^]*Running image\s+Talos 1\.13\.9/,
+  );
   expect(await faultsOf(page, `${SHOP}/settings/platform`)).toEqual([]);
   expect(await page.getByRole('row').filter({ hasText: 'The platform runs etcd' }).innerText()).toContain('cluster.etcd');
 });
