@@ -156,6 +156,7 @@ export const platformDestinations: Destinations = [
         needs: ['installation', 'get'],
         icon: IconListDetails,
         also: 'queues bullmq backlog periodic workers',
+        isHidden: true,
       },
       {
         label: 'Kernel logs',

@@ -113,7 +113,9 @@ test("no dialog of the platform's pages shows an error before any input", async 
 test('an operator follows a control plane from its request to its machine, its patches and the jobs', async () => {
   const page = await enter(installation.quickstart.operatorToken);
   const row = (text: string | RegExp) => page.getByRole('row').filter({ hasText: text }).first();
-  const [{ name: agent }] = (await asOperator<{ items: [{ name: string }] }>('/tenants/platform/providers/embedded/agents')).items;
+  const [{ name: agent }] = (
+    await asOperator<{ items: [{ name: string }] }>('/tenants/platform/providers/embedded/agents')
+  ).items;
   for (const path of ['/platform/clusters/demo/shop/requests', '/platform/providers/embedded/requests']) {
     expect(await faultsOf(page, path)).toEqual([]);
     expect(await row('Provisioned').getByRole('cell').allInnerTexts()).toContain(agent);
@@ -141,7 +143,9 @@ test("a tenant sees its pool's data disk, its worker's config and image, and the
     /Wanted image\s+Talos 1\.13\.9[^]*Running image\s+Talos 1\.13\.9/,
   );
   expect(await faultsOf(page, `${SHOP}/settings/platform`)).toEqual([]);
-  expect(await page.getByRole('row').filter({ hasText: 'The platform runs etcd' }).innerText()).toContain('cluster.etcd');
+  expect(await page.getByRole('row').filter({ hasText: 'The platform runs etcd' }).innerText()).toContain(
+    'cluster.etcd',
+  );
 });
 
 test('Move previews a chosen target once, and is enabled only then', async () => {
@@ -163,6 +167,21 @@ test('Move previews a chosen target once, and is enabled only then', async () =>
   await dialog.getByText('new machines of the control plane come from spare').waitFor();
   await dialog.getByLabel('Reason').pressSequentially('an old rack');
   expect([dryRuns.length, await move.isDisabled()]).toEqual([1, false]);
+});
+
+test('with twelve affected clusters, Drain and Declare lost keep their buttons in view', async () => {
+  const page = await enter(installation.quickstart.operatorToken);
+  await pretend(page, '/fleet/providers/embedded/preview', ({ clusters = [], ...body }) => ({
+    ...body,
+    clusters: Array.from({ length: 12 }, (_, index) => ({
+      ...(clusters as object[])[0],
+      name: `demo/c${index}`,
+    })),
+  }));
+  await open(page, '/platform/providers/embedded');
+  await tour.open(page, () => press(page, 'Drain…'));
+  await tour.open(page, () => press(page, 'Declare lost…'));
+  expect(tour.errors).toEqual([]);
 });
 
 test('no dialog that follows a menu, a key, an edit or a creation shows an error', async () => {

@@ -32,7 +32,7 @@ function amountOf(
     return (
       <span className={classes.amount}>
         {format(placed)}
-        <Note>Total not reported</Note>
+        <Note>Unknown total</Note>
       </span>
     );
   }
@@ -40,7 +40,7 @@ function amountOf(
   if (available === null) {
     return (
       <Meter label={label} used={promised} limit={total} format={format} tone="idle">
-        <Note>Can be overcommitted</Note>
+        <Note>Not enforced</Note>
       </Meter>
     );
   }

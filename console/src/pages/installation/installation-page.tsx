@@ -1,4 +1,6 @@
+import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { installationQuery } from '../../api/platform';
 import { Command } from '../../ui/copy';
@@ -15,7 +17,18 @@ import { BundleButton } from '../support-bundles/bundle-button';
 
 export function InstallationPage() {
   return (
-    <Page title="Platform" lead="Change freeze, backups, encryption and settings" actions={<BundleButton />}>
+    <Page
+      title="Platform"
+      lead="Change freeze, backups, encryption and settings"
+      actions={
+        <>
+          <Button component={Link} to="/platform/jobs" variant="default">
+            Queues and jobs
+          </Button>
+          <BundleButton />
+        </>
+      }
+    >
       <FreezeSection />
       <PlatformStatus />
     </Page>

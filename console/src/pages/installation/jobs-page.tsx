@@ -1,5 +1,6 @@
 /** The workers' BullMQ queues and periodic jobs. */
 import { useQuery } from '@tanstack/react-query';
+import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { jobsQuery } from '../../api/fleet';
 import { grouped } from '../../ui/format';
@@ -41,7 +42,11 @@ const countOf =
 export function JobsPage() {
   const { data, error, refetch } = useQuery(jobsQuery);
   return (
-    <Page title="Jobs" lead="The workers’ BullMQ queues and periodic jobs">
+    <Page
+      title="Queues and jobs"
+      back={<Link to="/platform/installation">Platform</Link>}
+      lead="The workers’ BullMQ queues and periodic jobs"
+    >
       {error !== null && <ProblemNotice error={error} retry={refetch} />}
       {data === undefined ? error === null && <Loading rows={6} /> : <Jobs {...data} />}
     </Page>

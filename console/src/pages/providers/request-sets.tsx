@@ -73,7 +73,11 @@ export function RequestSets(filter: RequestSetFilter) {
         sets.map(({ id, name, tenant, cluster, provider, replicas, shape, requests }) => (
           <Section
             key={id}
-            title={filter.cluster === undefined ? `${name} of ${tenant ?? 'a standby'}` : name}
+            title={
+              filter.cluster === undefined
+                ? `${name} of ${tenant === null ? cluster : `${tenant}/${cluster}`}`
+                : name
+            }
             aside={
               <span className="q-dim">
                 {filter.cluster === undefined && tenant !== null && (

@@ -3,7 +3,6 @@ import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../../api/client';
 import { readOnlyPatchesQuery } from '../../../api/control-plane';
 import { FieldList } from '../../../ui/field-list';
-import { counted } from '../../../ui/format';
 import { Listing } from '../../../ui/lists/listing';
 import { PlainTable } from '../../../ui/lists/plain-table';
 import { Empty, Section } from '../../../ui/page';
@@ -36,9 +35,7 @@ export function PlanePatchesPage() {
               cells={{
                 Patch: ({ name }) => name,
                 Origin: ({ origin }) => ORIGINS[origin],
-                'Applies to': ({ machines }) => (
-                  <span title={machines.join(', ')}>{counted(machines.length, 'machine')}</span>
-                ),
+                Machines: ({ machines }) => <span title={machines.join(', ')}>{machines.length}</span>,
                 Fields: ({ fields }) => <FieldList fields={fields} />,
               }}
             />

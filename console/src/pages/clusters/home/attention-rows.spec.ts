@@ -16,6 +16,8 @@ const stuck = (cluster: string, name: string, action: string): Schemas['StuckObj
   since: SINCE,
   message: 'it is down',
   forceable: false,
+  actor: 'tenant',
+  command: null,
 });
 
 test('each cluster has one row, with the advice of its verdict, its lost workers or its oldest stuck object', () => {
