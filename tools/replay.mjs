@@ -12,9 +12,12 @@ function refuse(message) {
 
 /** @param {string} file */
 function readBundle(file) {
+  const { decodeText } = load('cli/template/decode-text.js');
   try {
     // npm runs scripts in the checkout's root, and INIT_CWD is where it was called.
-    return JSON.parse(readFileSync(path.resolve(process.env.INIT_CWD ?? '.', file), 'utf8'));
+    const bytes = readFileSync(path.resolve(process.env.INIT_CWD ?? '.', file));
+    // Windows editors add a byte order mark, and PowerShell redirects output as UTF-16.
+    return JSON.parse(decodeText(bytes, file).replace(/^\ufeff/, ''));
   } catch (error) {
     return refuse(`Cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
   }

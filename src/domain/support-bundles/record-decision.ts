@@ -2,18 +2,27 @@
 import { currentFingerprint } from '../planner/autoscaling/plan-pool-nodes';
 import type { ClusterPlan } from '../planner/model/cluster-plan';
 import type { ClusterSnapshot } from '../planner/model/cluster-snapshot';
+import type { ClusterStep } from '../planner/model/cluster-step';
 import { planCluster } from '../planner/plan-cluster';
-import { applyAllowList, NAME, parseWithDates, VALUE, WORD, type SomeFields } from './allow-list';
+import { applyAllowList, NAME, parseWithDates, VALUE, WORD, type Rule, type SomeFields } from './allow-list';
 import type { Placeholders } from './placeholders';
 import { SNAPSHOT_FIELDS } from './snapshot-fields';
-import { TARGET } from './snapshot-rules';
+import { NAMED_TARGET, TARGET } from './snapshot-rules';
 
-/** What a replay must reproduce. */
-const PLAN_FIELDS: SomeFields<ClusterPlan> = {
-  state: WORD,
-  steps: {
+const STEPS_ON_ETCD: readonly ClusterStep['type'][] = [
+  'BeginEtcdUpkeep',
+  'CompactEtcd',
+  'DisarmEtcdAlarm',
+  'EndEtcdUpkeep',
+];
+
+const isOnEtcd = (step: ClusterStep): boolean =>
+  step.type === 'EndRequest' ? step.kind === 'defragment' : STEPS_ON_ETCD.includes(step.type);
+
+const STEP: Rule = (step, placeholders) => {
+  const fields: SomeFields<ClusterStep> = {
     type: WORD,
-    target: TARGET,
+    target: isOnEtcd(step as ClusterStep) ? TARGET : NAMED_TARGET,
     disruptive: VALUE,
     machineId: NAME,
     viaMachineId: NAME,
@@ -21,7 +30,14 @@ const PLAN_FIELDS: SomeFields<ClusterPlan> = {
     requestId: NAME,
     setId: NAME,
     replicas: VALUE,
-  },
+  };
+  return applyAllowList(fields, step, placeholders);
+};
+
+/** What a replay must reproduce. */
+const PLAN_FIELDS: SomeFields<ClusterPlan> = {
+  state: WORD,
+  steps: STEP,
   conditions: { type: WORD, status: WORD, reason: WORD },
 };
 

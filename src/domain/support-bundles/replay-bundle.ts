@@ -1,9 +1,10 @@
 /** The report of `npm run replay`: what this checkout plans from a bundle's snapshot, and whether the server planned the same. */
-import { replayDecision, type RecordedDecision } from './record-decision';
+import { sortKeys } from '../shared/sort-keys';
+import { replayDecision, type RecordedDecision, type Replay } from './record-decision';
 
 interface Bundle {
   readonly quorateVersion?: string;
-  readonly sections?: { readonly decision?: RecordedDecision };
+  readonly sections?: { readonly decision?: RecordedDecision | null };
 }
 
 export interface ReplayReport {
@@ -11,15 +12,37 @@ export interface ReplayReport {
   readonly text: string;
 }
 
-/** Returns undefined if the bundle has no snapshot. An error of the planner is thrown. */
+/** Returns undefined if the bundle has no snapshot. */
 export function replayBundle(bundle: Bundle | null): ReplayReport | undefined {
   const decision = bundle?.sections?.decision;
-  if (decision === undefined) {
+  if (!decision?.snapshot) {
     return undefined;
   }
-  const { plan, outline } = replayDecision(decision);
-  const isSame = JSON.stringify(outline) === JSON.stringify(decision.plan);
   const server = `Quorate ${bundle?.quorateVersion ?? 'of an unknown version'}`;
+  let replay: Replay;
+  try {
+    replay = replayDecision(decision);
+  } catch (error) {
+    return reportFailure(error, decision, server);
+  }
+  return reportPlan(replay, decision, server);
+}
+
+function reportFailure(error: unknown, { plan }: RecordedDecision, server: string): ReplayReport {
+  const isSame = plan === null;
+  const lines = [
+    `The planner failed: ${(error instanceof Error ? error.stack : undefined) ?? String(error)}`,
+    '',
+    isSame
+      ? `The planner of ${server} also failed on this snapshot.`
+      : `This differs from ${server}, which recorded a plan. Check out that version, and use the unedited file.`,
+  ];
+  return { isSame, text: lines.join('\n') };
+}
+
+function reportPlan({ plan, outline }: Replay, decision: RecordedDecision, server: string): ReplayReport {
+  // A JSON formatter may have sorted the keys.
+  const isSame = JSON.stringify(sortKeys(outline)) === JSON.stringify(sortKeys(decision.plan));
   const lines = [
     `State: ${plan.state} (${plan.explain.summary})`,
     ...plan.steps.map(({ type, target, because }) => `Step: ${type} ${target}: ${because}`),

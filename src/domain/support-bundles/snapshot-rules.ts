@@ -10,7 +10,7 @@ import { REBUILD_ACTOR } from '../planner/observe/etcd/observe-restore';
 import { PLAIN_SCHEMATIC } from '../schematic/schematic';
 import { DomainError } from '../shared/errors';
 import { BUILT_IN_TIERS } from '../sizes/size-tiers';
-import { forText, matching, oneOf, partsOf, type Rule } from './allow-list';
+import { forText, matching, NAME, oneOf, partsOf, type Rule } from './allow-list';
 
 export const ACTOR = oneOf([REBUILD_ACTOR]);
 export const SCHEMATIC = oneOf([PLAIN_SCHEMATIC]);
@@ -22,9 +22,11 @@ export const UPGRADE_GOAL = matching(/^(Talos|Kubernetes) \d+\.\d+$/);
 export const MANIFEST = matching(
   /^quorate:(access|autoscaler|issuer|konnectivity|konnectivity-members|kubernetes-service|metrics-server)$/,
 );
-/** A step's target is a name from the snapshot, or one of these. */
+/** The target of a step that is not about etcd as a whole. A cluster, pool or machine may be named `etcd`. */
+export const NAMED_TARGET: Rule = (target, placeholders) =>
+  target === 'the Image Factory' ? target : MANIFEST(target, placeholders);
 export const TARGET: Rule = (target, placeholders) =>
-  target === 'etcd' || target === 'the Image Factory' ? target : MANIFEST(target, placeholders);
+  target === 'etcd' ? target : NAMED_TARGET(target, placeholders);
 export const COMPONENT = oneOf([...Object.values(COMPONENT_NAMES), 'konnectivity-server']);
 export const ETCD_ALARM = oneOf(['NOSPACE', 'CORRUPT']);
 export const UNMET_CONDITION = oneOf(['time', 'network', 'services', 'staticPods', 'nodeReady']);
@@ -38,9 +40,17 @@ export const CONTAINER_WAIT = matching(
 /** `value:Effect` or `key=value:Effect`. */
 export const TAINT = partsOf(/[^=:]+/g, oneOf(TAINT_EFFECTS));
 
-const ROUND_WORDS = ['Talos', 'Kubernetes', 'reboot', 'removal', 'autoscaler', ...COMPONENTS];
-/** The name of a round of health checks has numbers, Quorate's words and a hostname. */
-export const ROUND = partsOf(/[^ ]+/g, matching(new RegExp(`^(\\d+|-Infinity|${ROUND_WORDS.join('|')})$`)));
+const ROUND_WORDS = ['Talos', 'Kubernetes', 'reboot', 'removal', ...COMPONENTS];
+const ROUND_PART = matching(new RegExp(`^(\\d+|-Infinity|${ROUND_WORDS.join('|')})$`));
+
+/** The name of a round of health checks has numbers and Quorate's words. Its third part is a hostname, which may look like either. */
+export const ROUND = forText((round, placeholders) => {
+  const subject = round.startsWith('removal ') ? oneOf(['autoscaler']) : NAME;
+  return round
+    .split(' ')
+    .map((part, index) => String((index === 2 ? subject : ROUND_PART)(part, placeholders)))
+    .join(' ');
+});
 
 const TALOS_SERVICE = /^(apid|auditd|containerd|cri|dashboard|etcd|kubelet|machined|syslogd|trustd|udevd)$/;
 const SYSTEM_VOLUME = /^(EPHEMERAL|IMAGECACHE|META|STATE)$/;

@@ -1,0 +1,62 @@
+import { aCluster, T0 } from '../../../test/support/a-cluster';
+import type { ClusterSnapshot } from '../planner/model/cluster-snapshot';
+import { withPlaceholders } from './placeholders';
+import { recordDecision, type RecordedDecision } from './record-decision';
+import { replayBundle, type ReplayReport } from './replay-bundle';
+
+const record = (snapshot: ClusterSnapshot): RecordedDecision =>
+  withPlaceholders((placeholders) => recordDecision(snapshot, placeholders));
+const replay = (decision: RecordedDecision | null): ReplayReport | undefined =>
+  replayBundle({ sections: { decision } });
+
+const SCALING = aCluster(1)
+  .set({
+    id: 'pool',
+    name: 'etcd',
+    role: 'worker',
+    sourceKind: 'class',
+    replicas: 2,
+    requestSet: { id: 'requests', replicas: 1, reshaped: false },
+  })
+  .build();
+
+test.each([
+  ['a pool', SCALING],
+  ['a machine', aCluster(1).machine('etcd', 'maintenance').build()],
+  ['a cluster', aCluster(1).with({ name: 'etcd', hasSecrets: false }).build()],
+])('a step on %s named etcd has its placeholder, and replays as recorded', (_, snapshot) => {
+  const decision = record(snapshot);
+  expect(JSON.stringify(decision.plan)).not.toContain('"etcd"');
+  expect(replay(decision)).toEqual({ isSame: true, text: expect.stringMatching(/Step: \w+ name-/) });
+});
+
+test('a step on etcd itself keeps its target beside a machine named etcd', () => {
+  const decision = record(
+    aCluster(1)
+      .with({ bootstrappedAt: T0, defragmentRequest: { by: 'a', at: T0, reason: 'b' } })
+      .machine('etcd', 'ready')
+      .build(),
+  );
+  expect(JSON.stringify(decision.plan)).toContain('"target":"etcd"');
+  expect(replay(decision)?.isSame).toBe(true);
+});
+
+test('a plan whose keys a formatter has reordered is the recorded plan', () => {
+  const { snapshot, plan } = record(SCALING);
+  const reordered = Object.fromEntries(Object.entries(plan as object).reverse());
+  expect(replay({ snapshot, plan: reordered })?.isSame).toBe(true);
+});
+
+test.each([
+  [null, true, 'also failed'],
+  [{ state: 'Ready' }, false, 'This differs'],
+])('if the planner fails and the recorded plan is %j, the same outcome is %s', (plan, isSame, words) => {
+  expect(replay({ snapshot: {}, plan })).toEqual({
+    isSame,
+    text: expect.stringMatching(new RegExp(`^The planner failed: TypeError.*${words}`, 's')),
+  });
+});
+
+test.each([null, { snapshot: null, plan: null }])('the decision %j has no snapshot', (decision) => {
+  expect(replay(decision)).toBeUndefined();
+});
