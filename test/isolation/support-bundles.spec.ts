@@ -208,11 +208,35 @@ test('a section that cannot be read is named, and the others are still written',
   expect(text).not.toContain(SECRET);
 });
 
+test.each([
+  [[{ name: 'private-pool', nodeTaints: { a: 5 } }], ['decision']],
+  [5, expect.arrayContaining(['decision'])],
+])('with the damaged pools %j, the bundle is written without the snapshot', async (workers, failed) => {
+  const where = `WHERE name = 'private-shop'`;
+  const { rows } = await api.sql.query<{ spec: object }>(`SELECT spec FROM clusters ${where}`);
+  const spec = rows[0]?.spec;
+  const store = `UPDATE clusters SET spec = $1, pool_nodes = $2 ${where}`;
+  await api.sql.query(store, [
+    { ...spec, workers },
+    { fingerprint: 'a', at: '2026-06-01T12:00:00.000Z' },
+  ]);
+  const { body } = await get('session', BUNDLE);
+  await api.sql.query(store, [spec, null]);
+  expect(body).toMatchObject({ failed, sections: { cluster: { verdict: { reason: 'SpecUnreadable' } } } });
+});
+
+test("a field of Quorate's own patch keeps its path if that has a hyphen", async () => {
+  expect((await get('staff', BUNDLE)).text).toContain('"cluster.scheduler.extraArgs.bind-address"');
+});
+
 test('the replay exits with 0 for the recorded plan, 1 for another, and 2 without a snapshot', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'bundle-'));
-  const replay = (bundle: unknown): [number | null, string] => {
+  const replay = (
+    bundle: unknown,
+    encode = (json: string): Buffer => Buffer.from(json),
+  ): [number | null, string] => {
     const file = path.join(folder, 'bundle.json');
-    writeFileSync(file, JSON.stringify(bundle));
+    writeFileSync(file, encode(JSON.stringify(bundle, null, 2)));
     const tool = path.join(__dirname, '../../tools/replay.mjs');
     const { status, stdout, stderr } = spawnSync(process.execPath, [tool, file], { encoding: 'utf8' });
     return [status, stdout + stderr];
@@ -221,6 +245,15 @@ test('the replay exits with 0 for the recorded plan, 1 for another, and 2 withou
     const { body } = await get('session', BUNDLE);
     const [{ type, target }] = body.sections.decision.plan.steps;
     expect(replay(body)).toEqual([0, expect.stringContaining(`Step: ${type} ${target}`)]);
+    for (const encoding of ['utf8', 'utf16le'] as const) {
+      const onWindows = (json: string): Buffer =>
+        Buffer.from(`\ufeff${json.replaceAll('\n', '\r\n')}`, encoding);
+      expect(replay(body, onWindows)).toEqual([0, expect.stringContaining('This is the plan')]);
+    }
+    expect(replay(body, (json) => Buffer.from(json.slice(0, 999)))).toEqual([
+      2,
+      expect.stringContaining('Cannot read'),
+    ]);
     body.sections.decision.plan.steps = [];
     expect(replay(body)).toEqual([1, expect.stringContaining('This differs')]);
     expect(replay((await get('admin', BUNDLE)).body)).toEqual([

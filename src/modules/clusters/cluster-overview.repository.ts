@@ -24,8 +24,9 @@ const OVERVIEW = sql`
                      'controlPlane', json_build_object('source', "controlPlane" -> 'source'),
                      'features', json_build_object('backupIntervalSeconds', features -> 'backupIntervalSeconds'),
                      'explicitBackupInterval', "explicitBackupInterval",
-                     'workers', ARRAY(SELECT json_build_object('name', w -> 'name', 'source', w -> 'source')
-                                      FROM jsonb_array_elements(workers) w))
+                     'workers', CASE WHEN jsonb_typeof(workers) <> 'array' THEN NULL
+                                     ELSE ARRAY(SELECT json_build_object('name', w -> 'name', 'source', w -> 'source')
+                                                FROM jsonb_array_elements(workers) w) END)
             FROM jsonb_to_record(spec) AS s("talosVersion" text, "kubernetesVersion" text, labels jsonb, "controlPlane" jsonb,
                                             features jsonb, workers jsonb, follows jsonb, "explicitBackupInterval" boolean)
            ) AS spec`;

@@ -186,7 +186,7 @@ export const READ_ONLY_PATCH: Rule = (patch, placeholders) => {
     name: (patch as ReadOnlyPatch).origin === 'quorate' ? WORD : NAME,
     origin: WORD,
     weight: VALUE,
-    fields: matching(/^[A-Za-z][A-Za-z0-9.]*$/),
+    fields: matching(/^[A-Za-z][A-Za-z0-9.-]*$/),
     machines: NAME,
   };
   return applyAllowList(fields, patch, placeholders);

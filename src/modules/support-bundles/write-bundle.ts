@@ -50,27 +50,39 @@ export async function writeBundle(
     ([, { route }]) => decideAccess({ ...callerOf(context), access: route.access }) === 'allowed',
   );
   const contents: (Content & { readonly name: string; readonly fields: AllowList })[] = [];
-  const failed: string[] = [];
+  const failed = new Set<string>();
+  const fail = (name: string, error: unknown): void => {
+    if (!failed.has(name)) {
+      logger.warn('cannot read a section of a support bundle', { section: name, detail: String(error) });
+    }
+    failed.add(name);
+  };
   // One at a time, so that a bundle holds few database connections.
   for (const [name, { fields, read }] of allowed) {
     try {
       contents.push({ name, fields, ...(await read()) });
     } catch (error) {
-      logger.warn('cannot read a section of a support bundle', { section: name, detail: String(error) });
-      failed.push(name);
+      fail(name, error);
     }
   }
+  const written = withPlaceholders((placeholders) =>
+    contents.flatMap(({ name, fields, value }) => {
+      try {
+        return [[name, applyAllowList(fields, value, placeholders)] as const];
+      } catch (error) {
+        // Some rules interpret a value, which may be damaged.
+        fail(name, error);
+        return [];
+      }
+    }),
+  );
   return {
     kind,
     requester: requesterOf(context.principal),
     quorateVersion: API_VERSION,
     createdAt: timeOf(new Date()),
-    sections: withPlaceholders((placeholders) =>
-      Object.fromEntries(
-        contents.map(({ name, fields, value }) => [name, applyAllowList(fields, value, placeholders)]),
-      ),
-    ),
+    sections: Object.fromEntries(written),
     truncated: contents.filter(({ isTruncated }) => isTruncated === true).map(({ name }) => name),
-    failed,
+    failed: [...failed],
   };
 }

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { FakeApiServer } from '../../../../test/fakes/api-server';
+import { problem, type FakeApiServer } from '../../../../test/fakes/api-server';
 import { useCli } from '../../../../test/fakes/cli';
 import type { FakeTerminal } from '../../../../test/fakes/terminal';
 
@@ -30,4 +30,11 @@ test('an existing file is kept, and the command fails', async () => {
   writeFileSync(path.join(terminal.cwd, 'mine.json'), 'mine');
   expect(await terminal.run('support', 'bundle', '--file', 'mine.json')).toBe(5);
   expect(read('mine.json')).toBe('mine');
+});
+
+test("a tenant who is refused the installation's bundle is told to name a cluster", async () => {
+  const body = problem(403, 'FORBIDDEN', 'Forbidden', { help: 'Use a platform token.' });
+  server.on('GET installation/support-bundle', { status: 403, body });
+  expect(await terminal.run('support', 'bundle')).toBe(3);
+  expect(terminal.stderr).toContain('quorate support bundle --cluster NAME');
 });

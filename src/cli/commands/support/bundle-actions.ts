@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { ApiError } from '../../api/read-problem';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import type { Session } from '../session';
@@ -12,7 +13,7 @@ interface BundleFlags {
 export async function write({ api, terminal }: Session, { cluster, file }: BundleFlags): Promise<void> {
   const bundle =
     cluster === undefined
-      ? await api.get('/installation/support-bundle')
+      ? await api.get('/installation/support-bundle').catch(suggestCluster)
       : await api.get('clusters/{cluster}/support-bundle', { cluster });
   const text = `${JSON.stringify(bundle, null, 2)}\n`;
   if (file === '-') {
@@ -29,6 +30,15 @@ export async function write({ api, terminal }: Session, { cluster, file }: Bundl
   terminal.err(
     'Names, addresses and messages are replaced by placeholders. Read the bundle before you share it: attachments on GitHub are public.\n',
   );
+}
+
+/** A tenant or a support session that is refused the installation's bundle most likely wants a cluster's. */
+function suggestCluster(error: unknown): never {
+  if (error instanceof ApiError && error.problem.code === 'FORBIDDEN') {
+    const help = `For a cluster's bundle, run quorate support bundle --cluster NAME. The installation's needs the role platform-support or platform-admin.`;
+    throw new ApiError(error.status, { ...error.problem, help });
+  }
+  throw error;
 }
 
 function save(file: string, text: string): void {
