@@ -1,8 +1,10 @@
 /** The views of machine requests, patches, configs and jobs: who sees them, and that no secret is in them. */
+import type { AddressInfo } from 'node:net';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { JobIntervals, PeriodicJobs } from '../../src/infrastructure/bullmq/periodic-jobs';
 import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
 import { JobRuns } from '../../src/infrastructure/prisma/reconcile/job-runs';
+import { FakeTerminal } from '../fakes/terminal';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { eventually, silent } from '../support/reconcile-fixture';
 
@@ -15,9 +17,26 @@ let tokens: Record<'staff' | 'acme' | 'globex', string>;
 const get = (who: keyof typeof tokens, path: string): Promise<Answered> =>
   api.send('GET', path, { token: tokens[who] });
 
+/** Runs a command against the API, and returns the lines that it prints. Cells are separated by ` | `. */
+async function cli(who: keyof typeof tokens, command: string): Promise<string[]> {
+  const { port } = api.app.getHttpServer().address() as AddressInfo;
+  const terminal = new FakeTerminal();
+  try {
+    Object.assign(terminal.env, { QUORATE_ENDPOINT: `http://127.0.0.1:${port}`, QUORATE_TOKEN: tokens[who] });
+    await terminal.run(...command.split(' '));
+    return (terminal.stdout + terminal.stderr)
+      .trimEnd()
+      .replaceAll(/(?<=\S) {3,}/g, ' | ')
+      .split('\n');
+  } finally {
+    terminal.remove();
+  }
+}
+
 /** The cluster has a control-plane machine, a request that fails, and a worker from the tenant's own provider. */
 beforeAll(async () => {
   api = await createTestApi({ MANAGED_CONFIG_PATCH: PATCH });
+  await api.app.listen(0, '127.0.0.1');
   tokens = {
     staff: await api.token('platform', 'platform-support'),
     acme: await api.token('acme', 'admin'),
@@ -97,6 +116,18 @@ describe('request sets', () => {
   ])('the filter %s finds %i', async (filter, count) => {
     expect((await get('staff', `fleet/request-sets?${filter}`)).body.items).toHaveLength(count);
   });
+
+  test('fleet request-sets prints a row for each request, and only those of the tenant that it names', async () => {
+    const set = `acme/shop | control-planes`;
+    expect(await cli('staff', 'fleet request-sets --tenant acme --cluster shop')).toEqual([
+      'CLUSTER | SET | REQUEST | PROVIDER | STATE | AGENT | ATTEMPTS | MACHINE | LAST ERROR',
+      `${set} | control-planes-1 | ${HIDDEN_PROVIDER} | Provisioned | agent-1 | 1 | vm-101 | -`,
+      `${set} | failing | ${HIDDEN_PROVIDER} | Failed | agent-1 | 3 | - | 401 from **REDACTED** with password: **REDACTED**`,
+    ]);
+    expect(await cli('staff', 'fleet request-sets --tenant globex')).toEqual([
+      'No matching MachineRequestSets.',
+    ]);
+  });
 });
 
 test("staff see the read-only patches in their order, and no value, no tenant's patch and none of the tenant's provider", async () => {
@@ -110,6 +141,40 @@ test("staff see the read-only patches in their order, and no value, no tenant's 
     { name: 'managed-kubespan', origin: 'quorate' },
   ]);
   expect(text).not.toMatch(new RegExp(`${SECRET}|own-patch`));
+});
+
+test('fleet patches prints each patch with its origin and fields', async () => {
+  expect((await cli('staff', 'fleet patches shop --tenant acme')).slice(0, 3)).toEqual([
+    'ROLE | WEIGHT | NAME | ORIGIN | FIELDS',
+    'control-plane | 600 | site | provider | machine.env, machine.registries.config',
+    'control-plane | 700 | operator | operator | machine.env, machine.registries.config',
+  ]);
+});
+
+test('cluster machine configs prints the wanted and the running image', async () => {
+  expect(await cli('acme', 'cluster machine configs shop --tenant acme')).toEqual([
+    'MACHINE | CONFIG | WANTED IMAGE | RUNNING IMAGE',
+    'web-1 | Outdated | Talos 1.8.2 | Talos 1.8.1',
+  ]);
+});
+
+test.each([
+  '  the platform runs etcd:\n    cluster.etcd\n',
+  '    any other field\n\nExceptions, which a patch for the control plane can set\n',
+  '\n\nFields that the platform owns on workers\n',
+])('cluster machine platform-settings prints %j', async (text) => {
+  expect((await cli('acme', 'cluster machine platform-settings shop --tenant acme')).join('\n')).toContain(
+    text,
+  );
+});
+
+test('set-role refuses admin for a token that is limited to a cluster, and names the flag that works', async () => {
+  await cli('acme', 'token create ci --role viewer --cluster shop --tenant acme');
+  const setRole = 'token set-role ci admin --tenant acme';
+  expect((await cli('acme', setRole)).at(-1)).toContain('--all-clusters');
+  expect((await cli('acme', `${setRole} --all-clusters`)).at(-1)).toBe(
+    'Token ci is admin, and keeps its secret.',
+  );
 });
 
 test("a tenant sees its worker's images and config, and nothing of the control plane's machine", async () => {
@@ -202,6 +267,29 @@ describe('jobs', () => {
     }
   });
 
+  test("a failed reconcile is shown with its cluster and code, and without the message that quotes a tenant's patch", async () => {
+    await api.sql.query(`
+      INSERT INTO reconcile_keys (key, tenant_id, finished_at, last_error)
+      SELECT 'cluster:' || id, tenant_id, now(), 'PATCH_NOT_APPLICABLE: own-patch: no path /machine/env/${SECRET}' FROM clusters
+      ON CONFLICT (key) DO UPDATE SET finished_at = excluded.finished_at, last_error = excluded.last_error`);
+    const { body } = await get('staff', 'installation/jobs');
+    expect(body.queues[0].lastFailure.message).toBe('PATCH_NOT_APPLICABLE in cluster acme/shop');
+    expect(await cli('staff', 'platform jobs')).toEqual(
+      expect.arrayContaining([
+        'QUEUE | WAITING | ACTIVE | DELAYED | LAST RUN | LAST FAILURE',
+        expect.stringMatching(/^reconcile \| 0 \| 0 \| 0 \| \w+ ago \| \w+ ago: PATCH_NOT_APPLICABLE in /),
+        'JOB | STATE | EVERY | LAST RUN | LAST FAILURE',
+      ]),
+    );
+  });
+
+  test('a failure whose message is cut inside an emoji is stored', async () => {
+    const runs = new JobRuns(api.app.get(SystemPrisma));
+    runs.failed('backups', `a${'💥'.repeat(200)}`);
+    await runs.write();
+    expect((await jobOf('backups')).lastFailure.message).toBe(`a${'💥'.repeat(149)}`);
+  });
+
   test('while the queue cannot be read, its backlog is unknown and the stored runs are still shown', async () => {
     await api.sql.query(`INSERT INTO job_runs (name, ran_at) VALUES ('sweep', now());
                          REVOKE USAGE ON SCHEMA bullmq FROM quorate_system; ALTER SCHEMA bullmq OWNER TO CURRENT_USER`);
@@ -210,5 +298,21 @@ describe('jobs', () => {
     expect(body.jobs).toContainEqual(
       expect.objectContaining({ name: 'sweep', state: 'Unknown', intervalSeconds: null }),
     );
+    await api.sql.query('DELETE FROM job_runs');
+    const lines = await cli('staff', 'platform jobs');
+    expect(lines[0]).toMatch(/^The queues could not be read: ./);
+    expect(lines).toContain('monitoring | unknown | unknown | unknown | - | -');
+    expect(lines.join('\n')).not.toContain('No periodic job is scheduled');
   });
+});
+
+test('during a move, a set is listed at both providers, and each request names its own', async () => {
+  await api.sql.query(`
+    INSERT INTO providers (id, tenant_id, name) SELECT gen_random_uuid(), id, 'target' FROM tenants WHERE kind = 'platform';
+    UPDATE machine_request_sets SET provider_id = (SELECT id FROM providers WHERE name = 'target') WHERE name = 'control-planes'`);
+  for (const provider of ['target', HIDDEN_PROVIDER]) {
+    expect((await get('staff', `fleet/request-sets?provider=${provider}`)).body.items).toMatchObject([
+      { provider: 'target', requests: [{ provider: HIDDEN_PROVIDER }, { provider: HIDDEN_PROVIDER }] },
+    ]);
+  }
 });

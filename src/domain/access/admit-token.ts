@@ -27,7 +27,9 @@ export function admitTokenRole({ maker, role, forClusters }: Omit<TokenRequest, 
   }
   if (forClusters && role !== 'viewer' && role !== 'operator') {
     const message = `a cluster-scoped role must be viewer or operator, not ${role}`;
-    throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', message);
+    throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', message, {
+      help: 'Choose one of those roles, or name no cluster. With set-role, --all-clusters removes an existing limit.',
+    });
   }
 }
 

@@ -1,5 +1,6 @@
 /** Summarizes the fields that a tenant's patches cannot set, from the policy that checks those patches. */
 import { DOCUMENT_EQUIVALENTS } from '../machine-config/translate/document-equivalents';
+import { ANY_OTHER_FIELD } from '../shared/display-labels';
 import type { FieldPolicy, Verdict } from './field-policy';
 import { reservedFor, type PatchTarget } from './reserved-fields';
 
@@ -9,9 +10,6 @@ export interface PlatformSettings {
   /** The fields below a reserved one that a patch may set. */
   readonly exceptions: string[];
 }
-
-/** Stands for the top of a policy that reserves whatever it does not list. */
-export const ANY_OTHER_FIELD = '*';
 
 export function listPlatformSettings(target: PatchTarget): PlatformSettings {
   const policy = reservedFor(target);

@@ -118,3 +118,9 @@ export function describeImage(image: {
   const schematic = schematicId ? `, schematic ${schematicId.slice(0, SCHEMATIC_DIGITS)}` : '';
   return `Talos ${talosVersion}${schematic}`;
 }
+
+/** Stands for the top of a field policy that reserves whatever it does not list. */
+export const ANY_OTHER_FIELD = '*';
+
+export const describeField = (field: string): string =>
+  field === ANY_OTHER_FIELD ? 'any other field' : field;

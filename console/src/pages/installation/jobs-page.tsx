@@ -70,7 +70,7 @@ const Jobs = ({ problem, queues, jobs }: Schemas['Jobs']) => (
       />
     </Section>
     <Section title="Periodic jobs">
-      {jobs.length === 0 ? (
+      {jobs.length === 0 && problem === null ? (
         <Empty title="No job is scheduled">Start a process with the worker role.</Empty>
       ) : (
         <PlainTable

@@ -1,5 +1,5 @@
 /** Whether a cluster's machines have their configs and images, and which settings its patches cannot set. */
-import { describeImage, displayLabel } from '../../../domain/shared/display-labels';
+import { describeField, describeImage, displayLabel } from '../../../domain/shared/display-labels';
 import type { MachineConfigs } from '../../api/api-types';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import type { Session } from '../session';
@@ -23,14 +23,20 @@ export async function machineConfigs(session: Session, cluster: string): Promise
 }
 
 function settingsText({ platformSettings }: Pick<MachineConfigs, 'platformSettings'>): string {
-  const lines = platformSettings.flatMap(({ role, reserved, exceptions }) => [
-    ...section(
-      `Patches for ${role === 'worker' ? 'workers' : 'the control plane'} cannot set these fields freely`,
-      reserved.map(({ reason, fields }) => `${fields.join(', ')}: ${reason}`),
-    ),
-    ...section('They can set these fields below them', exceptions),
-  ]);
-  return `${lines.join('\n').trimStart()}\n`;
+  const sections = platformSettings.flatMap(({ role, reserved, exceptions }) => {
+    const machines = role === 'worker' ? 'workers' : 'the control plane';
+    return [
+      section(
+        `Fields that the platform owns on ${machines}`,
+        reserved.flatMap(({ reason, fields }) => section(`${reason}:`, fields.map(describeField))),
+      ),
+      section(`Exceptions, which a patch for ${machines} can set`, exceptions),
+    ];
+  });
+  return sections
+    .filter((lines) => lines.length > 0)
+    .map((lines) => `${lines.join('\n')}\n`)
+    .join('\n');
 }
 
 export async function platformSettings(session: Session, cluster: string): Promise<void> {

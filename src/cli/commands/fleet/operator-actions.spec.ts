@@ -33,6 +33,15 @@ test.each([
   ]);
 });
 
+test('tenant quota resets an amount to its default, which a server without PATCH does for an omitted one', async () => {
+  server.on('GET tenants/acme/quota', { body: quota(5) }).on('PUT tenants/acme/quota', { body: quota(20) });
+  expect(await terminal.run('tenant', 'quota', '--clusters', 'default')).toBe(0);
+  expect([server.asked[0]?.body, server.asked.at(-1)?.body]).toEqual([
+    { clusters: 'default' },
+    { machines: 50, tokens: 10 },
+  ]);
+});
+
 test('on a server without PATCH, tenant quota sets one limit and leaves the others as they are', async () => {
   server.on('GET tenants/acme/quota', { body: quota(5) }).on('PUT tenants/acme/quota', { body: quota(20) });
   expect(await terminal.run('tenant', 'quota', '--clusters', '20')).toBe(0);

@@ -23,7 +23,7 @@ function jobsText({ problem, queues, jobs }: Jobs, now: number): string {
       { title: 'DELAYED', cell: ({ backlog }) => backlog?.delayed ?? 'unknown' },
       ...runColumns(now),
     ]),
-    jobs.length === 0
+    jobs.length === 0 && problem === null
       ? 'No periodic job is scheduled. Start a process with the worker role.\n'
       : renderTable<Jobs['jobs'][number]>(jobs, [
           { title: 'JOB', cell: ({ name }) => name },

@@ -19,14 +19,14 @@ const COUNTED = ['clusters', 'machines', 'tokens'] as const;
 const DEFAULTS = '/fleet/quota-defaults';
 
 type Limits<T> = Readonly<Record<string, T>>;
-type Amounts = Readonly<Partial<Record<(typeof COUNTED)[number] | 'serviceAddresses', number>>>;
+type Amounts<T> = Readonly<Partial<Record<(typeof COUNTED)[number] | 'serviceAddresses', T>>>;
 
-interface WholeQuota extends Amounts {
+interface WholeQuota extends Amounts<number> {
   readonly classes?: Limits<number>;
   readonly sizes?: Limits<number | null>;
 }
 
-interface QuotaChange extends Amounts {
+interface QuotaChange extends Amounts<number | 'default'> {
   readonly classes?: Limits<number | 'default'>;
   readonly sizes?: Limits<number | null | 'default'>;
 }
@@ -58,8 +58,7 @@ function mergeInto(stored: WholeQuota, { classes, sizes, ...amounts }: QuotaChan
     ) as Limits<T>;
   const { classes: ownClasses, sizes: ownSizes, ...kept } = stored;
   return {
-    ...kept,
-    ...amounts,
+    ...merge<number>(kept, amounts),
     ...(classes && { classes: merge(ownClasses, classes) }),
     ...(sizes && { sizes: merge(ownSizes, sizes) }),
   };
@@ -146,11 +145,11 @@ export const quotaLine = (found: AnyQuota): string =>
     .map(({ name, limit }) => `${name}: ${limitText(limit)}`)
     .join(', ');
 
-const readAmounts = (flags: QuotaFlags): (readonly [string, number])[] =>
+const readAmounts = (flags: QuotaFlags): (readonly [string, number | 'default'])[] =>
   ([...COUNTED, 'serviceAddresses'] as const).flatMap((what) => {
     const text = flags[what];
     const flag = what === 'serviceAddresses' ? '--service-addresses' : `--${what}`;
-    return text === undefined ? [] : [[what, countFlag(flag, text)] as const];
+    return text === undefined ? [] : [[what, text === 'default' ? text : countFlag(flag, text)] as const];
   });
 
 /** Null is no limit. The name `*` stands for all other sizes. */

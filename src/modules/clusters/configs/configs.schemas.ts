@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { ANY_OTHER_FIELD } from '../../../domain/patch/platform-settings';
 import { PATCH_ORIGINS } from '../../../domain/patch/read-only-patches';
 import { CONFIG_STATES } from '../../../domain/planner/status/machine-config-state';
+import { ANY_OTHER_FIELD } from '../../../domain/shared/display-labels';
 import { declareRoute } from '../../../platform/http/route';
 import { ClusterParams } from '../clusters.schemas';
 
