@@ -173,6 +173,22 @@ describe('watch', () => {
     expect(await stream.next()).toBeUndefined();
   });
 
+  test('ends with an error frame when its token is limited to one cluster', async () => {
+    const admin = await api.token('acme', 'admin');
+    await sync('granted');
+    const body = { name: 'narrowed', role: 'viewer' };
+    const stream = watch('?kinds=Cluster');
+    await stream.open((await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body.token);
+    await stream.until(isBookmark);
+    await api.send('PATCH', 'tenants/acme/tokens/narrowed', {
+      token: admin,
+      body: { clusters: ['granted'] },
+    });
+    await sync('withheld');
+    const frames = await stream.until((frame) => frame.event === 'ERROR');
+    expect(frames.at(-1)?.data.object).toMatchObject({ status: 403, code: 'FORBIDDEN' });
+  });
+
   test('a viewer may not watch tokens, and an admin sees new ones without their secrets', async () => {
     const viewer = await api.token('acme', 'viewer');
     expect((await watch('?kinds=Token').open(viewer)).status).toBe(403);

@@ -292,6 +292,22 @@ describe('the Talos API proxy', () => {
     expect(await client.refusal(VERSION, { node: 'worker-2' })).toMatch(/^UNAUTHENTICATED/);
   });
 
+  test("ends a stream that was opened with a token's secret when the token is demoted", async () => {
+    const { api } = world;
+    const admin = await api.token('acme', 'admin');
+    const body = { name: 'demoted', role: 'operator' };
+    const { token } = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body;
+    const client = world.keep(TalosconfigClient.withToken(talosconfig, token, 'shop'));
+    const stream = client.stream(`${MACHINE}Events`, { node: 'worker-2' });
+    const ended = new Promise<string>((resolve) =>
+      stream.once('error', (error) => resolve(words(error as never))),
+    );
+    await new Promise((resolve) => stream.once('data', resolve));
+    await api.send('PATCH', 'tenants/acme/tokens/demoted', { token: admin, body: { role: 'viewer' } });
+    expect(await ended).toMatch(/^PERMISSION_DENIED: the role of your token changed/);
+    await eventually('the machine hears of it', () => world.machines['worker-2'].following.size === 0);
+  });
+
   test('ends a call at both ends when its deadline passes', async () => {
     const refusal = await operator.refusal(`${MACHINE}Events`, { node: 'worker-2' }, 500);
     expect(refusal).toMatch(/^DEADLINE_EXCEEDED/);

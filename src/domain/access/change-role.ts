@@ -1,5 +1,6 @@
 /** The rules for changing the role or the scope of a role binding or an API token. */
-import type { NamedCluster } from './principal';
+import { DomainError } from '../shared/errors';
+import type { NamedCluster, Principal } from './principal';
 import type { TokenRole } from './roles';
 
 export interface ScopedRole {
@@ -32,3 +33,15 @@ export const isSameGrant = (a: ScopedRole, b: ScopedRole): boolean => !isDemotio
 /** Whether the change needs another holder of the former role, so that the tenant keeps an admin. */
 export const endsAdmin = (from: ScopedRole, to: ScopedRole): boolean =>
   (from.role === 'admin' || from.role === 'platform-admin') && to.role !== from.role;
+
+/**
+ * Ends a request or stream that was admitted under a former role. A token keeps its secret when its role or scope changes,
+ * but gets a new ID.
+ */
+export function requireSameToken(admittedId: string, current: Pick<Principal, 'tokenId'>): void {
+  if (current.tokenId !== admittedId) {
+    throw new DomainError('forbidden', 'FORBIDDEN', 'the role of your token changed during this request', {
+      help: 'Repeat the request.',
+    });
+  }
+}

@@ -11,6 +11,8 @@ const CONFIRM_MS = 2_000;
 
 export interface OpenCall {
   readonly credential: TalosCredential;
+  /** The token that the credential stood for when the call was admitted. */
+  readonly tokenId: string;
   readonly answer: GrpcResponse;
   readonly expiresAt: number;
 }
@@ -18,7 +20,7 @@ export interface OpenCall {
 export interface OpenCallsOptions {
   readonly perTenant: number;
   /** Rejects once the caller has lost access. */
-  readonly confirm: (credential: TalosCredential) => Promise<void>;
+  readonly confirm: (credential: TalosCredential, tokenId: string) => Promise<void>;
   readonly refuse: (answer: GrpcResponse, error: unknown) => void;
 }
 
@@ -67,11 +69,11 @@ export class OpenCalls {
   }
 
   private confirmAll(): void {
-    for (const { credential, answer, expiresAt } of this.open) {
+    for (const { credential, tokenId, answer, expiresAt } of this.open) {
       if (expiresAt <= Date.now()) {
         answer.fail(status.UNAUTHENTICATED, 'the talosconfig has expired');
       } else {
-        this.options.confirm(credential).catch((error: unknown) => {
+        this.options.confirm(credential, tokenId).catch((error: unknown) => {
           // A database outage does not revoke access.
           if (error instanceof DomainError && error.kind !== 'unavailable') {
             this.options.refuse(answer, error);

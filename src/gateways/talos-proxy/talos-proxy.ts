@@ -80,7 +80,7 @@ export class TalosProxy {
     this.certificate = new ServerCertificate(options);
     this.calls = new OpenCalls({
       perTenant: options.callsPerTenant ?? CALLS_PER_TENANT,
-      confirm: (credential) => options.admission.confirm(credential),
+      confirm: (credential, tokenId) => options.admission.confirm(credential, tokenId),
       refuse: (answer, error) => this.refuse(answer, error),
     });
   }
@@ -182,7 +182,7 @@ export class TalosProxy {
     }
   }
 
-  private async admit(call: OpenCall, headers: IncomingHttpHeaders): Promise<void> {
+  private async admit(call: Omit<OpenCall, 'tokenId'>, headers: IncomingHttpHeaders): Promise<void> {
     const { answer } = call;
     const { admission, machines } = this.options;
     const method = headers[':path'] ?? '';
@@ -192,10 +192,11 @@ export class TalosProxy {
       node: valuesOf(headers['node']),
       nodes: valuesOf(headers['nodes']),
     });
+    const { tenantId, tokenId } = caller.principal;
     if (answer.stream.session) {
-      this.connections.enter(answer.stream.session, caller.principal.tenantId);
+      this.connections.enter(answer.stream.session, tenantId);
     }
-    this.calls.enter(call, caller.principal.tenantId, timeoutOf(firstOf(headers['grpc-timeout'])));
+    this.calls.enter({ ...call, tokenId }, tenantId, timeoutOf(firstOf(headers['grpc-timeout'])));
     const closed = caller.cluster.nodes.filter(({ managed }) => managed).map(({ hostname }) => hostname);
     const sent = forwarded(headers, route.role);
     const open = (machine: TalosMachine) =>

@@ -2,7 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
 import { withCaller } from '../../database/access-lock';
-import { DomainError } from '../../domain/shared/errors';
+import { requireSameToken } from '../../domain/access/change-role';
 import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
@@ -25,11 +25,7 @@ export class CallerInterceptor implements NestInterceptor {
     const request = context.switchToHttp().getRequest<FastifyRequest>();
     const { tenantId, tokenId } = requestContext(request).principal;
     const confirm = async (): Promise<void> => {
-      const current = await this.authenticator.authenticate(this.credentials.read(request));
-      // A token keeps its secret when its role changes, but gets a new ID.
-      if (current.tokenId !== tokenId) {
-        throw new DomainError('forbidden', 'FORBIDDEN', 'the role of your token changed during this request');
-      }
+      requireSameToken(tokenId, await this.authenticator.authenticate(this.credentials.read(request)));
     };
     return handleWithin(next, (handle) => withCaller({ tenantId, confirm }, handle));
   }

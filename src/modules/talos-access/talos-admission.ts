@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { requireSameToken } from '../../domain/access/change-role';
 import { roleOn, type Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { checkTalosCall, type TalosRoute } from '../../domain/talos-access/check-talos-call';
@@ -66,9 +67,9 @@ export class TalosAdmission extends CountedAudit {
     return { caller, route };
   }
 
-  /** Throws once the caller has lost access. */
-  async confirm(credential: TalosCredential): Promise<void> {
-    await this.callers.find(credential);
+  /** Throws once the caller has lost access, or is no longer the token that was admitted. */
+  async confirm(credential: TalosCredential, tokenId: string): Promise<void> {
+    requireSameToken(tokenId, (await this.callers.find(credential)).principal);
   }
 
   /** A support session's calls also appear in the platform's audit log. */

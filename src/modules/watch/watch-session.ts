@@ -1,5 +1,6 @@
 /** One watch from its first frame to its end. It polls the feed when signalled, so a slow reader delays only itself. */
 import type { Principal, TenantRef } from '../../domain/access/principal';
+import { requireSameToken } from '../../domain/access/change-role';
 import { decideAccess } from '../../domain/access/decide-access';
 import { DomainError } from '../../domain/shared/errors';
 import type { DerivedKeys } from '../../platform/http/derived-keys';
@@ -174,6 +175,8 @@ export class WatchSession {
 
   private async authorise(): Promise<void> {
     this.principal = await this.parts.authenticator.authenticate(this.request.credential);
+    // The clusters that the watch reads were fixed when it began.
+    requireSameToken(this.request.principal.tokenId, this.principal);
     const { role, tenantId } = this.principal;
     const ownTenant = tenantId === this.request.tenant.id;
     const refused = this.request.kinds.find(
