@@ -139,11 +139,16 @@ describe('a halted rollout', () => {
     expect(running.text).not.toContain('Superseded');
 
     expect((await retry('halted', admin)).status).toBe(202);
+    await api.sql.query(
+      `UPDATE operations SET state = 'Failed', finished_at = now(), error = $1 WHERE cluster_name = 'halted' AND kind = 'upgrade'`,
+      [{ code: 'MANIFEST_REFUSED', message: 'manifest secret-manifest was refused' }],
+    );
     const { text } = await get('halted/timeline');
+    expect(text).toContain('MANIFEST_REFUSED');
     expect(text).toMatch(/requested by the tenant.*a platform operator retried the halted rollout/);
     expect(text).toContain('booted the old image');
-    expect(text).not.toMatch(/secret-pod|CreateAsked/);
-    expect((await get('halted/timeline', admin)).text).toContain('secret-pod');
+    expect(text).not.toMatch(/secret-pod|secret-manifest|CreateAsked/);
+    expect((await get('halted/timeline', admin)).text).toMatch(/secret-manifest.*secret-pod/);
     expect(await audited()).toEqual(['cluster.explain', 'cluster.retry-upgrade', 'cluster.timeline']);
   });
 

@@ -55,6 +55,10 @@ export class TimelineRepository {
     const isAll = reader === 'tenant';
     const events = isAll ? Prisma.sql`true` : Prisma.sql`reason = ANY(${OPERATOR_EVENTS}::text[])`;
     const operations = isAll ? Prisma.sql`true` : Prisma.sql`kind = ANY(${OPERATOR_OPERATIONS}::text[])`;
+    // An operation's last message can name the tenant's manifests, health checks and users.
+    const outcome = isAll
+      ? Prisma.sql`coalesce(error ->> 'message', message)`
+      : Prisma.sql`coalesce(error ->> 'code', lower(state))`;
     const [at = 'infinity', key = ''] = after ?? [];
     const rows = await clientOf(tx).$queryRaw<Stored[]>`
       SELECT *, to_char(at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS cursor
@@ -69,7 +73,7 @@ export class TimelineRepository {
         FROM operations WHERE cluster_id = ${clusterId}::uuid AND ${operations}
         UNION ALL
         SELECT 'operation', id, finished_at, CASE state WHEN 'Failed' THEN 'Warning' ELSE 'Normal' END,
-               replace(initcap(kind), '-', '') || state, coalesce(error ->> 'message', message), 1, finished_at, id || 'b'
+               replace(initcap(kind), '-', '') || state, ${outcome}, 1, finished_at, id || 'b'
         FROM operations WHERE cluster_id = ${clusterId}::uuid AND ${operations} AND finished_at IS NOT NULL
       ) AS timeline
       WHERE (at, key) < (${at}::timestamptz, ${key})
