@@ -8,7 +8,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   SyncTemplate: ['resize', 'changeConfig', 'rollPool', 'rollHungPool', 'autoscale', 'changeClass'],
   ScaleCluster: ['resize', 'scaleWorkers', 'scaleDown', 'scaleBack'],
   StartUpgrade: ['changeTalos', 'changeKubernetes'],
-  RetryUpgrade: ['retryUpgrade'],
+  RetryUpgrade: ['retryUpgrade', 'staffRetry'],
   SetUpgradeHold: ['holdUpgrade'],
   StartMaintenance: ['blockUpgrade'],
   StartFleetUpgrade: ['platformMaintenance', 'drainProvider'],

@@ -152,6 +152,20 @@ function withPatch(scenario: Scenario): Scenario {
   return { ...scenario, clusters, incidents: [...scenario.incidents, patch].sort((a, b) => a.at - b.at) };
 }
 
+/** Adds an operator's retries to some of the scenarios whose clusters start with the oldest Talos. */
+function withStaffRetry(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 9_000_003);
+  if (!random.chance(0.05) || scenario.clusters.some(({ talosVersion }) => talosVersion !== undefined)) {
+    return scenario;
+  }
+  const retry = {
+    at: random.between(6 * MINUTE, 15 * MINUTE),
+    kind: 'staffRetry',
+    luck: random.roll(),
+  } as const;
+  return { ...scenario, incidents: [...scenario.incidents, retry].sort((a, b) => a.at - b.at) };
+}
+
 function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   const episodes = EPISODES.filter(([, chance]) => random.chance(chance)).map(([kind, , from, until]) => ({
     at: random.between(from * MINUTE + 1_000, until * MINUTE),
@@ -197,7 +211,7 @@ export function drawScenarios(
     if (random.chance(0.15) || patched) {
       scenario = withPatch(scenario);
     }
-    return { name: `seed ${seed}`, scenario };
+    return { name: `seed ${seed}`, scenario: withStaffRetry(scenario) };
   });
 }
 

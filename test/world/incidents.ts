@@ -24,7 +24,7 @@ import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
 import { loseRestoredEtcd, restoreOldThenLose } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
-import { overridePowerCycle, staffRestore } from './staff-actions';
+import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { patchByReplacement } from './upgrades/patch-by-replacement';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
@@ -103,6 +103,7 @@ const EPISODES = {
   pause: toCluster(HOLDS.pause),
   freeze: toCluster(HOLDS.freeze),
   holdUpgrade: toCluster(HOLDS.holdUpgrade),
+  staffRetry: toCluster(staffRetry),
   protectMachine: toCluster(HOLDS.protectMachine),
 } satisfies Readonly<Record<string, Happening>>;
 

@@ -19,6 +19,8 @@ export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
   scenario('A machine responds again before its overridden power cycle', 'overridePowerCycle', 0.0001),
   scenario('An overridden power cycle brings a hung voter back', 'overridePowerCycle', 0.0009),
   scenario("A disruption budget blocks the platform's upgrade until it is relaxed", 'blockUpgrade', 0.0009),
+  scenario("An operator's retry of the platform's upgrade waits for the window", 'staffRetry', 0.00027),
+  scenario("An operator retries the tenant's upgrade after a rollback", 'staffRetry', 0.0009),
   scenario("A pool's class changes", 'rollPool', 0.00001),
   scenario('A pool gives way to another, against a budget', 'rollPool', 0.0007),
   scenario("A pool's class changes without a surge, against a budget", 'rollPool', 0.0008),

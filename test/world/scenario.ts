@@ -60,6 +60,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'platformMaintenance',
   'blockUpgrade',
   'staffRestore',
+  'staffRetry',
   'move',
   'moveToEmptyProvider',
   'fillProvider',

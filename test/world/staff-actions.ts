@@ -1,5 +1,6 @@
-/** Incidents in which a platform operator restores a cluster, or overrides a refused power cycle. */
-import type { IncidentTarget, LivingCluster } from './incident-target';
+/** Incidents in which a platform operator restores a cluster, overrides a refused power cycle or retries an upgrade. */
+import { again, lasting, type IncidentTarget, type LivingCluster } from './incident-target';
+import { platformMaintenance } from './platform-maintenance';
 import { healthyVoters, takeDown } from './risky-repairs';
 
 const SECOND = 1_000;
@@ -70,4 +71,31 @@ export function overridePowerCycle(simulation: IncidentTarget, cluster: LivingCl
       all.find(({ name }) => name === hung.config?.hostname);
     void orders.repair(cluster.tenant, cluster.name, 'power-cycle', choose, { isOverride: true });
   });
+}
+
+/**
+ * Talos upgrades roll back for a while, and an operator retries whatever the cluster's state, sometimes twice in a row.
+ * The upgrade is the tenant's, or the platform's in a window that has closed by the time of the retries.
+ */
+export function staffRetry(simulation: IncidentTarget, cluster: LivingCluster, luck: number): Promise<void> {
+  const { world, orders } = simulation;
+  const { tenant, name } = cluster;
+  const retry = (): void => void orders.retryAsOperator(tenant, name);
+  lasting(simulation, 25 * MINUTE);
+  world.faultRates.rollbacks = 1;
+  world.clock.after(11 * MINUTE, () => (world.faultRates.rollbacks = 0));
+  for (const minutes of [1, 9, 14, 18, 24]) {
+    world.clock.after(minutes * MINUTE, retry);
+    world.clock.after(minutes * MINUTE + again(luck) * 20 * SECOND, retry);
+  }
+  simulation.atDeletion.push(() => {
+    const outdated = world.center.machines.find((m) => m.exists && m.talosVersion !== '1.13.9');
+    if (simulation.isUndisturbed && simulation.clusters.length === 1 && outdated !== undefined) {
+      world.break(`operatorRetryUpgrades: ${outdated.ref} still runs Talos ${outdated.talosVersion}`);
+    }
+  });
+  // With this luck, the platform's maintenance is a Talos upgrade.
+  return luck < 0.5
+    ? platformMaintenance(simulation, cluster, 0.4 + luck / 2)
+    : orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: '1.13.9' }));
 }

@@ -17,7 +17,8 @@ import { OperationRepository } from '../../../src/modules/operations/operation.r
 import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
 import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
 import { ClusterOperations } from '../../../src/modules/clusters/cluster-operations';
-import { refuseRepair } from '../../../src/modules/clusters/evaluate-cluster-actions';
+import { openUpgrades } from '../../../src/modules/clusters/upgrade-run';
+import { refuseRepair, refuseUpgradeRetry } from '../../../src/modules/clusters/evaluate-cluster-actions';
 import type { TenantTx } from '../../../src/database/tenant-unit-of-work';
 import { A_SPEC } from '../../support/a-cluster';
 import type { MemoryDatabase } from '../database/memory-database';
@@ -112,6 +113,16 @@ export class Orders {
       this.asked(name);
       await this.clusters.retryUpgrade(tx, cluster.id, new Date());
       await this.operations.start(tx, cluster, 'update', 'tenant');
+    });
+  }
+
+  /** A platform admin's retry, unless it is refused. It is no request of the tenant, so the window still binds. */
+  retryAsOperator(tenant: Tenant, name: string): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      if (refuseUpgradeRetry(cluster, 'platform-admin') === undefined) {
+        await this.clusters.liftHalts(tx, cluster.id, new Date());
+        await this.operations.restartUpgrade(tx, cluster, openUpgrades(cluster), 'operator');
+      }
     });
   }
 
