@@ -158,6 +158,13 @@ test('a fix for hidden control planes starts no rollout among registered ones, a
   expect(rows).toEqual([{ name: b }]);
 });
 
+test("a cluster's applied patches become its last good ones before it gets a changed patch", async () => {
+  await api.sql.query(`UPDATE clusters SET good_patches = '[{"name": "removed long ago"}]'`);
+  await startWorker('new');
+  const { rows } = await api.sql.query(`SELECT name FROM clusters WHERE good_patches = '[]'`);
+  expect(rows).toEqual([{ name: a }]);
+});
+
 test('a changed patch goes to one cluster, and to the others after the soak time', async () => {
   await startWorker('new');
   expect([await patches(), await newest()]).toEqual(['new old old', 'old']);

@@ -13,6 +13,7 @@ import type { BlockedDrain } from '../../domain/planner/model/cluster-view';
 import { configFeaturesOf } from '../../domain/patch/config-features';
 import type { Condition } from '../../domain/shared/condition';
 import type { TenantTx } from '../tenant-unit-of-work';
+import type { Prisma } from '../../generated/prisma/client';
 import { newId } from '../../platform/ids';
 import { clientOf } from '../prisma/prisma-tenant-unit-of-work';
 import { json } from './json-columns';
@@ -149,22 +150,27 @@ async function readUnlistedWorkersPatches(
   return dropped.filter(({ machineId }) => unlisted.some(({ id }) => id === machineId)).map(({ id }) => id);
 }
 
-/** Saves a cluster's current patches and features for rollbacks before a template change, if every machine has applied them. */
-export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
-  const client = clientOf(tx);
-  const { generation, observedGeneration, conditions, configRevision, blockedDrain, ...cluster } =
-    await client.cluster.findUniqueOrThrow({
-      where: { id },
-      select: {
-        generation: true,
-        observedGeneration: true,
-        conditions: true,
-        configRevision: true,
-        blockedDrain: true,
-        spec: true,
-        konnectivityDefault: true,
-      },
-    });
+/**
+ * Saves a cluster's current patches and features for rollbacks, if every machine has applied them. Call it before the
+ * template or the platform's config changes.
+ */
+export async function keepGoodPatches(client: Prisma.TransactionClient, id: string): Promise<void> {
+  const found = await client.cluster.findUnique({
+    where: { id },
+    select: {
+      generation: true,
+      observedGeneration: true,
+      conditions: true,
+      configRevision: true,
+      blockedDrain: true,
+      spec: true,
+      konnectivityDefault: true,
+    },
+  });
+  if (found === null) {
+    return;
+  }
+  const { generation, observedGeneration, conditions, configRevision, blockedDrain, ...cluster } = found;
   const isTenantWaiting = (blockedDrain as Pick<BlockedDrain, 'holdsTenantChange'> | null)?.holdsTenantChange;
   const held = isTenantWaiting ? [] : ['Locked', ...DEFERRALS];
   const isApplied = (conditions as unknown as readonly Condition[]).some(
@@ -176,10 +182,10 @@ export async function keepGoodPatches(tx: TenantTx, id: string): Promise<void> {
       orderBy: [{ weight: 'asc' }, { id: 'asc' }],
     });
     const features = configFeaturesOf({ ...cluster, spec: cluster.spec as unknown as ClusterSpec });
-    await client.cluster.update({
-      where: { id },
+    // A caller without the cluster's lock may have read the patches of a newer template.
+    await client.cluster.updateMany({
+      where: { id, generation },
       data: { goodPatches: json(patches), goodFeatures: json(features), goodConfigRevision: configRevision },
-      select: { id: true },
     });
   }
 }

@@ -216,6 +216,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     requestSet: { id: NAME, replicas: VALUE, reshaped: VALUE },
     revert: CONFIG_REJECTION,
     sparesNewMachines: VALUE,
+    hasProvenPatches: VALUE,
     upgradeParallelism: VALUE,
     updateParallelism: VALUE,
     maxSurge: VALUE,

@@ -156,7 +156,7 @@ export class ClusterRepository {
 
   /** Replaces a cluster's spec, machine sets and tenant patches, and increments its generation. */
   async update(tx: TenantTx, id: string, write: SpecUpdate): Promise<ClusterRow> {
-    await keepGoodPatches(tx, id);
+    await keepGoodPatches(clientOf(tx), id);
     const select = { spec: true, manifests: true };
     const before = (await clientOf(tx).cluster.findUniqueOrThrow({ where: { id }, select })) as unknown as {
       readonly spec: ClusterSpec;

@@ -13,6 +13,7 @@ import { Prisma } from '../../generated/prisma/client';
 import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';
 import { rolloutFrom } from '../../database/statements/rollout-row';
+import { keepGoodPatches } from '../../database/statements/write-cluster-parts';
 import type { NewMember } from './fleet-upgrade.repository';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {
@@ -173,6 +174,11 @@ export class FleetUpgradeRunRepository {
     now: Date,
     restUntil?: Date,
   ): Promise<void> {
+    // Otherwise a failure of the platform's config would be put down to the tenant's last change of its patches.
+    const upgrading = rollout.kind === 'config' ? changes.filter((one) => one.state === 'Upgrading') : [];
+    for (const { clusterId } of upgrading) {
+      await keepGoodPatches(this.prisma, clusterId);
+    }
     await this.prisma.$transaction([
       this.prisma.$executeRaw`
         UPDATE fleet_upgrade_clusters m

@@ -33,7 +33,7 @@ import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { mayOldEtcdRun } from '../observe/etcd/observe-restore';
-import { withWaits } from '../observe/health/describe-waits';
+import { adviseOnCni, withWaits } from '../observe/health/describe-waits';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;
@@ -182,12 +182,6 @@ function describeSilence(
     ? 'installing or rebooting'
     : 'the machine is unreachable';
 }
-
-/** A Node is not Ready without a CNI, so a script that waits for the cluster before it installs one would never end. */
-const adviseOnCni = ({ machines }: ClusterSnapshot, { facts }: MachineView): string =>
-  facts?.nodeReady === false && machines.some((m) => m.facts?.networkAddons?.hasFlannel === false)
-    ? '; flannel is off, so install your CNI now, or list it under kubernetes.manifests'
-    : '';
 
 function describeStage({ facts }: MachineView): string {
   // The waiting extension is the whole cause, and is named next.

@@ -81,6 +81,8 @@ export interface MachineSetView {
   readonly revert?: ConfigRejection;
   /** A config has failed that had other changes too. Only new and restored machines get the last good patches. */
   readonly sparesNewMachines?: true;
+  /** Only for a managed control plane: the tenant's patches and features are those that every machine last applied. */
+  readonly hasProvenPatches?: true;
   /** How many of the set's machines may upgrade at once. */
   readonly upgradeParallelism: number;
   /** How many of the set's machines may take a config change at once. */

@@ -47,6 +47,19 @@ describe('a new worker', () => {
     },
   );
 
+  it.each([60, HOUR_S])(
+    'that has waited %i seconds for an extension service and a CNI is listed once, with both',
+    (seconds) => {
+      const given = withNew([{ ...WAITING, ready: false, nodeReady: false }, seconds]);
+      const { waiting } = planCluster(
+        given.seen('a', { networkAddons: { hasFlannel: false } }).build(),
+      ).explain;
+      expect(waiting.filter(({ on }) => on === 'z')).toEqual([
+        { on: 'z', message: expect.stringMatching(/ext-tailscale.*install your CNI/) },
+      ]);
+    },
+  );
+
   it('that runs pods while it waits counts as one that may hold data', () => {
     const z = withNew([WAITING, 60]).build().machines.at(-1);
     expect(z?.history).toMatchObject({ healthyAt: expect.any(Date), disk: 'booted' });

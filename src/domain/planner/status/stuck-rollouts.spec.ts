@@ -18,6 +18,9 @@ const patched = { ...spec, patches: [{} as PatchSpec] };
 const hold = { ...word, talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
 const OWN = { id: 'cps', name: 'control-planes', replicas: 3, sourceKind: 'class' } as const;
 
+const PROVEN = { ...OWN, sourceKind: 'managed', hasProvenPatches: true } as const;
+const dropped = { names: ['flowschemas/v1beta3'], since: LATE };
+
 const rolledBack = (): SnapshotBuilder => living(3).with({ spec }).marked('a', { upgrade });
 const rejected = (goodConfigHash: string): SnapshotBuilder =>
   living(3).marked('a', { desiredConfigHash: 'new', goodConfigHash, configRejection });
@@ -52,6 +55,18 @@ test.each<[string, string, string | undefined, SnapshotBuilder]>([
     'a rejected config with the patches that last worked',
     'platform',
     RETRY,
+    rejected('new').with({ spec: patched }).set(PROVEN),
+  ],
+  [
+    "a rejected revision of the platform's config, with the patches that last worked",
+    'platform',
+    RETRY,
+    rejected('old').with({ spec: patched }).set(PROVEN),
+  ],
+  [
+    'a rejected config with patches that have never worked',
+    'tenant',
+    undefined,
     rejected('new').with({ spec: patched }),
   ],
   [
@@ -70,3 +85,34 @@ test.each<[string, string, string | undefined, SnapshotBuilder]>([
     'quorate cluster rollout retry demo',
   ]);
 });
+
+test("a set's revert is the platform's to resolve only if the tenant's patches are those that last worked", () => {
+  const { hasProvenPatches: _, ...unproven } = PROVEN;
+  const actors = [PROVEN, unproven].map((set) => {
+    const given = living(3)
+      .with({ spec: patched })
+      .set({ ...set, revert: configRejection });
+    return planCluster(given.build()).stuck.find(({ waitsFor }) => isRetryable(waitsFor))?.actor;
+  });
+  expect(actors).toEqual(['platform', 'tenant']);
+});
+
+test.each([
+  ['is wanted', '1.37.0', 'tenant', undefined],
+  ['is no longer wanted', spec.kubernetesVersion, 'platform', RETRY],
+])(
+  'a rollback while clients use APIs that a Kubernetes version removes which %s (%s) is for the %s to resolve',
+  (_title, kubernetesVersion, actor, command) => {
+    const images = { version: '1.37.0', at: LATE, dropped };
+    const versions = { apiServer: spec.kubernetesVersion };
+    const given = rolledBack()
+      .with({ spec: { ...spec, kubernetesVersion } })
+      .marked('b', { kubernetes: { versions, images } });
+    const halt = planCluster(given.build()).stuck.find(({ waitsFor }) => isRetryable(waitsFor));
+    expect([halt?.actor, halt?.operatorCommand, halt?.action.includes('flowschemas')]).toEqual([
+      actor,
+      command,
+      actor === 'tenant',
+    ]);
+  },
+);

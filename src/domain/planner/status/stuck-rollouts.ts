@@ -1,7 +1,7 @@
 /** Finds the halted upgrades and config rollouts. One on a managed control plane is the platform's to resolve. */
 import type { ConditionDraft } from '../../shared/condition';
 import type { StuckObject } from '../model/cluster-plan';
-import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import type { Remedy } from '../model/remedy';
 import { describeRejection, finalRejection, finalReverts } from '../observe/changes/config-status';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
@@ -9,6 +9,7 @@ import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { upgradeHoldOf } from '../observe/changes/upgrade-hold';
 import { isManaged } from '../observe/supply/is-run-by-platform';
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
+import { whyDropped } from '../upgrades/prepare-component';
 import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
 import { refuseOperatorRetry } from './operator-retry';
 import { tellOperators, tellTenant, tenantActs } from './remedies';
@@ -31,7 +32,21 @@ export function stuckRollouts(snapshot: ClusterSnapshot, conditions: readonly Co
   );
 }
 
-function platformRetries(cluster: string, advice: string): Remedy {
+/** The condition names these APIs only while nothing else holds the Kubernetes upgrade, such as a closed window. */
+function findDroppedApis(snapshot: ClusterSnapshot): string | undefined {
+  const { kubernetesVersion } = snapshot.cluster.spec;
+  return activeMachines(snapshot)
+    .filter(({ kubernetes }) => kubernetes.images?.version === kubernetesVersion)
+    .flatMap((machine) => whyDropped(snapshot, machine) ?? [])[0];
+}
+
+function adviseOnPlatformHalt(snapshot: ClusterSnapshot, advice: string): Remedy {
+  const { name: cluster } = snapshot.cluster;
+  const dropped = findDroppedApis(snapshot);
+  if (dropped !== undefined) {
+    const consent = `A retry also upgrades Kubernetes although ${dropped}, so the platform cannot retry for you. Update those clients, then run:`;
+    return tenantActs(consent, TENANT_COMMANDS.retry(cluster));
+  }
   const told =
     'The platform runs this control plane, so its operators will find the cause and retry. You can also retry it yourself:';
   const remedy = tellTenant('platform', told, TENANT_COMMANDS.retry(cluster));
@@ -41,7 +56,7 @@ function platformRetries(cluster: string, advice: string): Remedy {
 function adviseOnUpgrade(snapshot: ClusterSnapshot, machine: MachineView, log: string): Remedy {
   const { name } = snapshot.cluster;
   return isManaged(snapshot, machine)
-    ? platformRetries(name, `Find the cause in the cluster's timeline and ${log}, and fix it.`)
+    ? adviseOnPlatformHalt(snapshot, `Find the cause in the cluster's timeline and ${log}, and fix it.`)
     : tenantActs('Check the machine, then run:', TENANT_COMMANDS.retry(name));
 }
 
@@ -76,12 +91,13 @@ function haltedUpgrades(snapshot: ClusterSnapshot): Halt[] {
 }
 
 /** The tenant's patches cannot be the cause if there are none, or if they are those that last worked. */
-function adviseOnConfig(snapshot: ClusterSnapshot, setId: string, hasGoodPatches = false): Remedy {
+function adviseOnConfig(snapshot: ClusterSnapshot, setId: string): Remedy {
   const { name, spec } = snapshot.cluster;
   const hasPatches = spec.patches.length + spec.controlPlane.patches.length > 0;
-  return isManaged(snapshot, { setId }) && (hasGoodPatches || !hasPatches)
-    ? platformRetries(
-        name,
+  const isProven = snapshot.sets.some(({ id, hasProvenPatches }) => id === setId && hasProvenPatches);
+  return isManaged(snapshot, { setId }) && (isProven || !hasPatches)
+    ? adviseOnPlatformHalt(
+        snapshot,
         "No new patch of the tenant is the cause. Check the operator's and the provider's patches.",
       )
     : tenantActs(
@@ -92,7 +108,7 @@ function adviseOnConfig(snapshot: ClusterSnapshot, setId: string, hasGoodPatches
 
 function rejectedConfigs(snapshot: ClusterSnapshot): Halt[] {
   return snapshot.machines.flatMap((machine): Halt | [] => {
-    const { hostname, setId, goodConfigHash, desiredConfigHash, installFailure } = machine;
+    const { hostname, setId, installFailure } = machine;
     const rejection = finalRejection(snapshot, machine);
     const isExplained = rejection?.failedInstalls !== undefined && installFailure !== undefined;
     return rejection === undefined || isExplained
@@ -103,8 +119,7 @@ function rejectedConfigs(snapshot: ClusterSnapshot): Halt[] {
           waitsFor: 'ConfigRejected',
           since: rejection.at,
           message: `the machine ${describeRejection(rejection)}`,
-          ...(adviseOnOlderTalos(snapshot, machine) ??
-            adviseOnConfig(snapshot, setId, goodConfigHash === desiredConfigHash)),
+          ...(adviseOnOlderTalos(snapshot, machine) ?? adviseOnConfig(snapshot, setId)),
         };
   });
 }

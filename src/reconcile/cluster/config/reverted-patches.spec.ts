@@ -3,8 +3,9 @@ import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/clus
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import { AGENTS_MANIFEST } from '../../../domain/konnectivity/agent-manifests';
-import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
+import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
 import { manifestsOf } from '../manifests/manifest-records';
+import { buildSnapshot } from '../observe/build-snapshot';
 import { goodInput, inputHash, machineConfigInput } from './machine-config-inputs';
 import { patchesHash, revertOf } from './reverted-patches';
 
@@ -91,4 +92,27 @@ it('a cluster whose control plane went back from konnectivity gets no agents', (
 
 it('a revert that was stored without good features stays when they are first recorded', () => {
   expect(revertOf(withFeatures({}, revertIn(clusterRows())), set.id)).toBeDefined();
+});
+
+describe("a set with a tenant's patch", () => {
+  const patch = { name: 'note', weight: 400, origin: 'tenant', content: 'machine: {}' } as PatchRow;
+
+  it.each<[string, boolean, Partial<ClusterRow>]>([
+    ['that no machine has run yet', false, {}],
+    ['that is new', false, { goodPatches: [] }],
+    [
+      'that has worked with other features',
+      false,
+      { goodPatches: [patch], goodFeatures: { konnectivity: true } },
+    ],
+    ['that has worked', true, { goodPatches: [patch] }],
+    [
+      'that has worked with older config fixes',
+      true,
+      { goodPatches: [patch], goodConfigRevision: 0, configRevision: 2 },
+    ],
+  ])('%s counts as proven: %s', (_, isProven, cluster) => {
+    const rows = { ...clusterRows({ cluster }), sets: [set], patches: [patch] };
+    expect(buildSnapshot(rows, SETTINGS, T0).sets[0]?.hasProvenPatches === true).toBe(isProven);
+  });
 });

@@ -56,6 +56,16 @@ export const withGoodFeatures = (cluster: ClusterRow): ClusterRow =>
     ? cluster
     : { ...cluster, spec: withConfigFeatures(cluster.spec, cluster.goodFeatures) };
 
+/** Whether the tenant's patches and features for a set are the last good ones. A new cluster has none that are. */
+export function hasProvenPatches(rows: ClusterRows, setId: string): boolean {
+  const { cluster } = rows;
+  if (cluster.goodPatches === undefined) {
+    return false;
+  }
+  const good = { ...rows, cluster: withGoodFeatures(cluster), patches: cluster.goodPatches };
+  return patchesHash(good, setId) === patchesHash(rows, setId);
+}
+
 /** The cluster with the features that its control plane is to run, which manifests and probes must follow. */
 export function withFeaturesInForce(rows: ClusterRows): ClusterRow {
   const isReverted = rows.sets.some(({ id, role }) => role === 'control-plane' && revertOf(rows, id));

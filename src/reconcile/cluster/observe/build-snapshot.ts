@@ -29,7 +29,12 @@ import {
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { manifestsOf, viewManifests } from '../manifests/manifest-records';
-import { revertOf, sparesNewMachines, withFeaturesInForce } from '../config/reverted-patches';
+import {
+  hasProvenPatches,
+  revertOf,
+  sparesNewMachines,
+  withFeaturesInForce,
+} from '../config/reverted-patches';
 import { mayServeChain } from '../config/rotation-inputs';
 import { unregistered, wantedImage } from '../provision/wanted-image';
 import { agentsOutdatedSince } from '../../../domain/konnectivity/agent-settling';
@@ -50,6 +55,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
         ...set,
         ...(revert && { revert }),
         ...(sparesNewMachines(rows, set.id) && { sparesNewMachines: true }),
+        ...(set.sourceKind === 'managed' && hasProvenPatches(rows, set.id) && { hasProvenPatches: true }),
       };
     }),
     requests,

@@ -63,3 +63,9 @@ export function withWaits(
       : [];
   return [message, ...waits].filter((part) => part !== undefined).join('; ');
 }
+
+/** A Node is not Ready without a CNI, so a script that waits for the cluster before it installs one would never end. */
+export const adviseOnCni = ({ machines }: ClusterSnapshot, { facts }: MachineView): string =>
+  facts?.nodeReady === false && machines.some((m) => m.facts?.networkAddons?.hasFlannel === false)
+    ? '; flannel is off, so install your CNI now, or list it under kubernetes.manifests'
+    : '';

@@ -23,7 +23,7 @@ import { isBeyondRepair, OUT_OF_MEMORY, OVERLOADED } from './observe-overload';
 import { awaitsSuccessor } from '../supply/observe-turnover';
 import { isOutOfSpace } from '../etcd/observe-etcd-space';
 import { waitsForExtension, waitsForUserDisk } from '../../../machines/boot-waits';
-import { withWaits } from './describe-waits';
+import { adviseOnCni, withWaits } from './describe-waits';
 import { lacksOnlyExtension } from './machine-health';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
@@ -175,13 +175,15 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   // Time in which only tenant-controlled checks failed does not count against the machine itself.
   const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', limitMs, now));
   const cause = describeInstallTrouble(snapshot, machine);
+  // With the same words as the config planner's, `explain` lists the machine once.
+  const cni = waitsForExtension(facts) ? adviseOnCni(snapshot, machine) : '';
   return {
     machine,
     since: began,
     overdue,
     isTenantControlled,
     reason: isBlocked ? BOOT_BLOCKED : reason,
-    message: cause ?? withWaits(message, snapshot, machine),
+    message: cause ?? withWaits(message, snapshot, machine) + cni,
   };
 }
 
