@@ -107,6 +107,11 @@ describe('request sets', () => {
     ]);
   });
 
+  test("the provider's page shows the same error, also without its secret", async () => {
+    const { text } = await get('staff', `tenants/platform/providers/${HIDDEN_PROVIDER}`);
+    expect([text.includes('401 from'), text.includes(SECRET)]).toEqual([true, false]);
+  });
+
   test.each([
     ['tenant=acme&cluster=shop', 1],
     [`provider=${HIDDEN_PROVIDER}`, 1],

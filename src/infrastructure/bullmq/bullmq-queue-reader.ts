@@ -36,6 +36,10 @@ export class BullmqQueueReader extends QueueReader {
       const [schedulers, counts] = await within(
         LIMIT_MS,
         Promise.all([periodic.getJobSchedulers(), Promise.all(queues.map(countJobs))]),
+        () =>
+          new Error(
+            'the queue did not answer within 10 seconds; check the server that QUEUE_URL names, or else PostgreSQL',
+          ),
       );
       return {
         counts: new Map(counts),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { redactText } from '../../domain/machine-config/secrets/redact-text';
 import type { ConfigValues } from '../../platform/config/config';
 import { providerAddressOf } from '../../platform/config/public-addresses';
 import { Count, PathName, Time, timeOf } from '../../platform/http/names';
@@ -73,7 +74,8 @@ export function presentProviderDetails(
     failureDomains: [...failureDomains],
     openRequests,
     serviceAddresses: details.serviceAddresses,
-    lastError: error === undefined ? null : { ...error, at: timeOf(error.at) },
+    lastError:
+      error === undefined ? null : { ...error, message: redactText(error.message), at: timeOf(error.at) },
     agentCommand: [
       `AGENT_PROVIDER=${type ?? 'TYPE'}`,
       `AGENT_NAME=${type ?? 'agent'}-${details.agents.length + 1}`,
