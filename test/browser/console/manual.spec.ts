@@ -37,6 +37,8 @@ describe('the served manual', () => {
     await page.getByRole('main').getByRole('link', { name: 'konnectivity' }).first().click();
     await scrolledTo(page, 'logs-exec-and-webhooks');
     expect(await page.title()).toBe('Networking · Quorate');
+    // This image is an SVG diagram. It moves the headings below it when it loads.
+    await page.evaluate('document.querySelector("main img").decode()');
     await page.getByRole('navigation', { name: 'On this page' }).getByText('KubeSpan').click();
     await scrolledTo(page, 'kubespan');
     // No reload, no API call, and no search index before a search.
