@@ -53,6 +53,14 @@ test('each relative link in the manual leads to a file, and to a heading that it
   expect(broken).toEqual([]);
 });
 
+test('each diagram has a picture that a page shows', () => {
+  const shown = new Set(paths.flatMap(linksOn).map(({ path }) => path));
+  const pictures = readdirSync(join(ROOT, 'docs/diagrams')).map(
+    (source) => `docs/images/${source.replace(/\.dot$/, '.svg')}`,
+  );
+  expect(pictures.filter((picture) => !shown.has(picture))).toEqual([]);
+});
+
 describe('the navigation', () => {
   const links = guides.flatMap(({ tasks }) => tasks).flatMap((task) => task.links);
 
@@ -174,6 +182,8 @@ const OPERATOR_QUESTIONS: readonly Question[] = [
   ['lost the operator token', 'operator-tokens.md'],
   ['Quorate vs Kamaji', '/docs/comparison.md'],
   ['is it production ready', '/docs/tested.md', '/docs/known-gaps.md'],
+  ['godmode', 'support.md'],
+  ['what is god mode', '/docs/glossary.md', '/README.md#how-it-works'],
   ['uninstall', 'deploy.md#uninstall-quorate'],
 ];
 

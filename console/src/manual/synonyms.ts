@@ -54,6 +54,8 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
   ['password, 2fa, mfa, two factor, locked out, authenticate, authentication', 'login, password'],
   ['api key, access key, personal access token, service account', 'api token'],
   ['ci, cd, github actions, gitlab, jenkins, automation', 'pipeline, ci'],
+  ['god mode', 'godmode'],
+  ['godmode, impersonate', 'support session'],
   ['kube config, credentials', 'kubeconfig'],
   ['stolen, compromised, breach, hacked, exposed', 'leak'],
   ['who did, who changed, who deleted, history, trail, compliance', 'audit, timeline'],
