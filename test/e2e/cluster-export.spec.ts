@@ -68,7 +68,7 @@ test("the GitOps guide's credentials work through the gateway, and do not expire
     atob(await sh(`kubectl get secret ${secret} -o jsonpath={.data.${key}}`));
   const { bearerToken, tlsClientConfig } = JSON.parse(await field('-n argocd shop', 'config')) as {
     bearerToken: string;
-    tlsClientConfig: { caData: string };
+    tlsClientConfig: { serverName: string; caData: string };
   };
   expect(JSON.parse(Buffer.from(bearerToken.split('.')[1]!, 'base64url').toString())).not.toHaveProperty(
     'exp',
@@ -77,9 +77,8 @@ test("the GitOps guide's credentials work through the gateway, and do not expire
     flux: await field('-n flux-system shop-kubeconfig', 'value'),
     ca: atob(tlsClientConfig.caData),
   };
-  // The test has no DNS record for the cluster's name.
-  const { hostname, port } = new URL(await field('-n argocd shop', 'server'));
-  const asArgo = `--kubeconfig /dev/null --server https://127.0.0.1:${port} --tls-server-name ${hostname} --certificate-authority ca --token ${bearerToken}`;
+  const server = await field('-n argocd shop', 'server');
+  const asArgo = `--kubeconfig /dev/null --server '${server}' --tls-server-name ${tlsClientConfig.serverName} --certificate-authority ca --token ${bearerToken}`;
   for (const flags of ['--kubeconfig flux', asArgo]) {
     const who = `kubectl ${flags} auth whoami -o jsonpath={.status.userInfo.username}`;
     expect(await sh(`kubectl ${flags} auth can-i '*' '*' -q; ${who}`, files)).toBe(
