@@ -1,17 +1,16 @@
 /** The route table. Pages load lazily, except for the cluster list. */
-import { useEffect, type ComponentType } from 'react';
+import type { ComponentType } from 'react';
 import { usePrefetchQuery } from '@tanstack/react-query';
-import { Link, Navigate, useParams, useRouteError, type RouteObject } from 'react-router';
+import { Link, Navigate, useParams, type RouteObject } from 'react-router';
 import { permissionsQuery, useRefusals, type Needs } from '../api/permissions';
 import { PLATFORM } from '../api/platform';
-import { asProblem } from '../api/problem';
 import { Live } from '../live/live';
 import { ClustersPage } from '../pages/clusters/clusters-page';
-import { loadChunk, ChunkLoadError } from '../ui/load-chunk';
+import { loadChunk } from '../ui/load-chunk';
 import { Empty, Loading, Page } from '../ui/page';
-import { ProblemNotice } from '../ui/problem-notice';
 import { Frame } from './frame';
 import { platformDestinations, tenantDestinations } from './navigation';
+import { RouteError } from './route-error';
 import { usePrincipal } from './session-gate';
 import { SupportBanner } from './support-banner';
 import { SuspensionNotice } from './suspension-notice';
@@ -383,37 +382,4 @@ function NotFound() {
       <Empty title="Check the URL" action={<Link to="/">Go to the home page</Link>} />
     </Page>
   );
-}
-
-function RouteError() {
-  const error = useRouteError();
-  useReloadOnceServed(error instanceof ChunkLoadError || asProblem(error).problem.retryable === true);
-  return (
-    <Page title="Failed to load page">
-      <ProblemNotice error={error} retry={() => location.reload()} />
-    </Page>
-  );
-}
-
-const HEALTH_POLL_MS = 2000;
-const RELOADED_AT = 'reloaded-at';
-
-/** Browsers cache failed imports, so reload the page once the server is reachable. */
-function useReloadOnceServed(isWanted: boolean): void {
-  useEffect(() => {
-    // Reload at most once a minute, in case the chunk is permanently missing.
-    const isNew = Date.now() - Number(sessionStorage.getItem(RELOADED_AT)) > 60_000;
-    if (!isWanted || !isNew) {
-      return;
-    }
-    const look = async (): Promise<void> => {
-      const answer = await fetch('/healthz').catch(() => undefined);
-      if (answer?.ok === true) {
-        sessionStorage.setItem(RELOADED_AT, String(Date.now()));
-        location.reload();
-      }
-    };
-    const timer = setInterval(() => void look(), HEALTH_POLL_MS);
-    return () => clearInterval(timer);
-  }, [isWanted]);
 }
