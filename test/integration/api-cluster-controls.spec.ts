@@ -63,11 +63,20 @@ describe('actions on a cluster', () => {
     expect(preview.body.consequences).toEqual(
       expect.arrayContaining([
         {
+          topic: 'Credentials',
           what: expect.stringMatching(/^Ends .*bootstrap tokens.*the discovery identity/),
           destructive: true,
         },
-        { what: expect.stringMatching(/^Keeps .*service-account tokens/), destructive: false },
-        { what: expect.stringMatching(/^Pods' traffic .* is interrupted/), destructive: true },
+        {
+          topic: 'Unchanged',
+          what: expect.stringMatching(/^Keeps .*service-account tokens/),
+          destructive: false,
+        },
+        {
+          topic: 'Traffic',
+          what: expect.stringMatching(/^Pods' traffic .* is interrupted/),
+          destructive: true,
+        },
       ]),
     );
     const move = {

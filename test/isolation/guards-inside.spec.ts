@@ -162,6 +162,7 @@ describe('at the provider gateway, without its guard', () => {
 const GUARDS: Readonly<Record<string, string>> = {
   'modules/link/link-refusals.ts': 'isolation/link.spec.ts',
   'gateways/discovery/known-clusters.ts': 'isolation/discovery.spec.ts',
+  'domain/access/change-role.ts': 'integration/talos-proxy.spec.ts',
   'domain/access/decide-access.ts': 'isolation/rest.spec.ts',
   'domain/talos-access/find-nodes.ts': 'integration/talos-proxy.spec.ts',
   'domain/talos-access/check-talos-call.ts': 'isolation/guards-inside.spec.ts',
