@@ -87,6 +87,7 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
     'auto upgrade, automatic upgrade, auto update, automatic update, cve, security update, release channel',
     'automatic patch, patched',
   ],
+  ['cve, vulnerability, security update', 'security fix'],
   ['schedule, weekend, night, business hours', 'maintenance window'],
   ['eol, end of life, deprecated', 'end support'],
   ['not ready', 'notready'],
