@@ -8,6 +8,7 @@ import { identifyMachine, localAddressFor, type TalosMachine } from './machines'
 import { parseOptions, tenantAddresses, type SuiteOptions } from './options';
 import { describeError, runStages, type Mode } from './run-stages';
 import { stagesFor } from './stages';
+import { saveBundles } from './support-bundles';
 import { TestCluster } from './test-cluster';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -73,6 +74,7 @@ async function runSuite(options: SuiteOptions, machines: readonly TalosMachine[]
     passed = await runStages(mode.stages, {
       print,
       diagnose: mode.diagnose,
+      saveBundles: mode.saveBundles,
       ...(options.pause && { shouldRetry: askToRetry }),
     });
     mode.summarize?.().forEach(print);
@@ -92,6 +94,7 @@ function addressMode(
   return {
     stages: stagesFor(cluster),
     diagnose: () => cluster.explain(),
+    saveBundles: () => saveBundles(cluster),
     stop: async () => {
       await Promise.all(agents.map((agent) => agent.stop()));
     },

@@ -4,6 +4,7 @@ import { parseTemplate } from '../../src/domain/templates/parse-template';
 import { parseOptions } from '../talos/options';
 import { PoolProvider } from '../talos/providers';
 import { MissedTarget, runStages } from '../talos/run-stages';
+import { saveBundles } from '../talos/support-bundles';
 import { initialState, renderTemplate } from '../talos/template';
 
 const uuid = (n: number): string => `5b9c1d1e-5a0f-4b1c-9a57-0d8a0c3a1f0${n}`;
@@ -179,5 +180,48 @@ it('after a failure, diagnoses it, skips later stages and still cleans up', asyn
     'SKIP backup',
     'PASS delete',
     '1 passed, 1 failed, 1 skipped',
+  ]);
+});
+
+it.each([
+  ['a failure', new Error('no disk')],
+  ['a missed target', new MissedTarget('1 lost')],
+])('after %s, saves the bundles before the deletion, which runs even if that fails', async (_, error) => {
+  const calls: string[] = [];
+  await runStages(
+    [
+      { name: 'create', run: () => Promise.reject(error) },
+      { name: 'delete', run: () => Promise.resolve(calls.push('delete')), runsAfterFailure: () => true },
+    ],
+    {
+      print: () => undefined,
+      diagnose: () => Promise.resolve('details'),
+      saveBundles: () => {
+        calls.push('save');
+        return Promise.reject(new Error('disk full'));
+      },
+    },
+  );
+  expect(calls).toEqual(['save', 'delete']);
+});
+
+it("if the installation's bundle fails, says why, and still saves the cluster's in a support session", async () => {
+  const commands: string[] = [];
+  const text = await saveBundles({
+    created: true,
+    installation: { dir: '/data' },
+    options: { managed: true },
+    cli: (...args) => {
+      commands.push(args.join(' '));
+      return args.includes('--cluster') ? Promise.resolve('') : Promise.reject(new Error('HTTP 500'));
+    },
+  });
+  expect(text.split('\n')).toEqual([
+    'No support bundle of the installation: HTTP 500',
+    expect.stringMatching(/^Support bundle of the cluster: \/data\/logs\/bundle-\d{14}-cluster\.json$/),
+  ]);
+  expect(commands.slice(1)).toEqual([
+    expect.stringContaining('support open --tenant demo --cluster talos-test'),
+    expect.stringContaining('support bundle --cluster talos-test --context support-demo'),
   ]);
 });

@@ -2,6 +2,7 @@
 import type { Installation } from '../../e2e/support/installation';
 import type { AgentOptions, SuiteOptions } from '../options';
 import type { Mode } from '../run-stages';
+import { saveBundles } from '../support-bundles';
 import { TestCluster } from '../test-cluster';
 import { AgentProcesses } from './agent-processes';
 import { baselineStages } from './baseline';
@@ -39,6 +40,7 @@ export function agentMode(installation: Installation, suite: SuiteOptions, optio
       }
       return cluster.explain();
     },
+    saveBundles: () => saveBundles(cluster),
     summarize: () => (options.baseline ? [] : [summarizeWrites(writers)]),
     stop: () => agents.stop(),
   };
