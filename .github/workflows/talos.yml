@@ -17,7 +17,7 @@ on:
         description: Kubernetes version to upgrade to
         default: 1.37.4
       stages:
-        description: Comma-separated stages of the first cluster; empty for the default ones
+        description: Comma-separated stages of the job growing; empty for the default ones
         default: ''
 
 permissions:
@@ -25,6 +25,7 @@ permissions:
 
 jobs:
   life-cycle:
+    name: ${{ matrix.cluster }}
     # It needs /dev/kvm, 12 GiB of memory and 60 GiB of disk for the VMs.
     runs-on: ubuntu-24.04
     timeout-minutes: 240
@@ -36,6 +37,11 @@ jobs:
             stages: ${{ inputs.stages }}
           - cluster: one-machine
             stages: add-workers,add-ons,start-writers,upgrade-kubernetes,upgrade-talos,rotate-ca,patch-talos,resize
+          # These two mostly wait, so each has its own job. The stage application needs a provider with service addresses.
+          - cluster: extension
+            stages: add-workers,waiting-extension
+          - cluster: outage
+            stages: add-workers,add-ons,start-writers,grow,outage
     env:
       HOST: 192.168.122.1
       LIBVIRT_IMAGES_DIR: /mnt/libvirt-images
@@ -49,6 +55,8 @@ jobs:
           node-version: 22
       - name: Install libvirt
         run: |
+          free -h
+          df -h /mnt
           test -e /dev/kvm
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends \
@@ -76,6 +84,8 @@ jobs:
       - run: npm run setup
       # As root, because the agent writes the disks. The provider's ID of a machine is the name of its domain.
       - name: Run the suite
+        # Below the job's limit, which would cancel the job without uploading anything.
+        timeout-minutes: 220
         env:
           TALOS_VERSION: ${{ inputs.talos-version }}
           UPGRADE_TALOS: ${{ inputs.upgrade-talos }}
@@ -90,12 +100,13 @@ jobs:
             --talos-version "$TALOS_VERSION" --upgrade-talos "$UPGRADE_TALOS" \
             --kubernetes-version "$KUBERNETES_VERSION" --upgrade-kubernetes "$UPGRADE_KUBERNETES" \
             ${STAGES:+--stages "$STAGES"}
-      # Only the logs: the rest of the installation's directory holds its keys.
-      - name: Collect the logs
+      # The suite saves the bundles when a stage fails. The rest of the installation's directory holds its keys.
+      - name: Collect the logs and support bundles
         if: failure()
         run: |
           mkdir "$RUNNER_TEMP/logs"
-          sudo find "$SUITE_DIR" -path '*/logs/*.log' -exec install -m 644 -t "$RUNNER_TEMP/logs" {} +
+          sudo find "$SUITE_DIR" \( -path '*/logs/*.log' -o -path '*/logs/bundle-*.json' \) \
+            -exec install -m 644 -t "$RUNNER_TEMP/logs" {} +
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
