@@ -69,7 +69,8 @@ jobs:
       - name: Scan each image
         run: |
           failed=0
-          for image in $(grep -v '^#' "$RUNNER_TEMP/images.txt"); do
+          mapfile -t images < <(grep '^[^#]' "$RUNNER_TEMP/images.txt")
+          for image in "${images[@]}"; do
             case $image in */haproxy:* | */proxy-server:*) limit=(--fail-on high) ;; *) limit=() ;; esac
             echo "$image"
             "$RUNNER_TEMP/grype/bin/grype" --config .github/grype.yaml "${limit[@]}" "registry:$image" || failed=1
