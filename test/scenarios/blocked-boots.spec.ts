@@ -23,23 +23,30 @@ interface Worker {
   readonly upgrade: unknown;
 }
 
+async function writePool(
+  systemExtensions: string[] | undefined,
+  patch = '{version: v1alpha1}',
+): Promise<void> {
+  const pool = { ...A_SPEC.controlPlane, name: 'workers', role: 'worker', systemExtensions };
+  await world.sql.query(
+    `UPDATE clusters SET spec = jsonb_set(spec, '{workers}', $2), generation = generation + 1 WHERE id = $1`,
+    [id, JSON.stringify([pool])],
+  );
+  await world.patch(id, patch, setId);
+  await world.hint(id);
+}
+
 /** Writes the pool while no worker process runs, so that its image and its patch change together. */
-const setPool = (systemExtensions: string[] | undefined, patch = '{version: v1alpha1}'): Promise<void> =>
-  world.restartWorker(async () => {
-    const pool = { ...A_SPEC.controlPlane, name: 'workers', role: 'worker', systemExtensions };
-    await world.sql.query(
-      `UPDATE clusters SET spec = jsonb_set(spec, '{workers}', $2), generation = generation + 1 WHERE id = $1`,
-      [id, JSON.stringify([pool])],
-    );
-    await world.patch(id, patch, setId);
-    await world.hint(id);
-  });
+const setPool = (...pool: Parameters<typeof writePool>): Promise<void> =>
+  world.restartWorker(() => writePool(...pool));
 
 async function createWith(name: string, extensions: string[] | undefined, patch?: string): Promise<void> {
   id = await world.create(name, 's', 1, 0, undefined, { talosVersion: '1.13.9' });
   await eventually('the control plane', async () => (await world.state(id)) === 'Ready', LIMIT_MS);
-  setId = await world.addWorker(id, 'workers');
-  await setPool(extensions, patch);
+  await world.restartWorker(async () => {
+    setId = await world.addWorker(id, 'workers');
+    await writePool(extensions, patch);
+  });
 }
 
 async function workerThat(what: string, is: (worker: Worker) => boolean): Promise<Worker> {
@@ -83,6 +90,18 @@ const waitAnHour = (): Promise<void> =>
     ]);
     await world.hint(id);
   });
+
+const configIsVerified = (): Promise<unknown> =>
+  eventually(
+    'a verified config',
+    async () => {
+      const text =
+        'SELECT FROM clusters WHERE id = $1 AND observed_generation = generation AND conditions @> $2';
+      const upToDate = JSON.stringify([{ type: 'ConfigUpToDate', status: 'True' }]);
+      return (await world.sql.query(text, [id, upToDate])).rowCount === 1;
+    },
+    LIMIT_MS / 2,
+  );
 
 const explains = (text: string): Promise<unknown> =>
   eventually(text, async () => (await world.explain(id)).includes(text), LIMIT_MS / 2);
@@ -130,6 +149,8 @@ test(
     await setPool(undefined);
     const reverted = await workerThat('runs again', runs);
     expect(world.cloud.imageFactory.extensionsOf(reverted.facts.schematicId ?? '') ?? []).toEqual([]);
+    // A config that is still being verified would hold the next one back for two minutes.
+    await configIsVerified();
     await setPool(TAILSCALE, CONFIG);
     const upgraded = await workerThat(
       'runs the service',
