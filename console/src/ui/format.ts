@@ -13,7 +13,12 @@ const OPERATIONS: Readonly<Record<string, string>> = {
 /** Falls back to the API value for unknown kinds. */
 export const nameOfOperation = (kind: string): string => OPERATIONS[kind] ?? kind;
 
-export { describeImage, describeRunning, displayLabel } from '../../../src/domain/shared/display-labels';
+export {
+  describeField,
+  describeImage,
+  describeRunning,
+  displayLabel,
+} from '../../../src/domain/shared/display-labels';
 
 /** Groups digits the same way in every locale: `12 000`. */
 export const grouped = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, '\u00a0');

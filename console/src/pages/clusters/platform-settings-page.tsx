@@ -2,11 +2,12 @@
 import { useQuery } from '@tanstack/react-query';
 import { machineConfigsQuery } from '../../api/cluster';
 import { FieldList } from '../../ui/field-list';
-import { sentence } from '../../ui/format';
+import { describeField, sentence } from '../../ui/format';
 import { PlainTable } from '../../ui/lists/plain-table';
 import { Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { useCluster } from './cluster-context';
+import classes from './settings.module.css';
 
 export function PlatformSettingsPage() {
   const { data, error, refetch } = useQuery(machineConfigsQuery(useCluster()));
@@ -20,13 +21,19 @@ export function PlatformSettingsPage() {
     >
       <PlainTable
         rows={[
-          ...reserved.map(({ reason, fields }) => ({ why: sentence(reason), fields })),
+          ...reserved.map(({ reason, fields }) => ({
+            why: sentence(reason),
+            fields: fields.map(describeField),
+          })),
           ...(exceptions.length === 0
             ? []
             : [{ why: 'Exceptions, which a patch can set', fields: exceptions }]),
         ]}
         idOf={({ why }) => why}
-        cells={{ Reason: ({ why }) => why, Fields: ({ fields }) => <FieldList fields={fields} /> }}
+        cells={{
+          Reason: ({ why }) => <span className={classes.reason}>{why}</span>,
+          Fields: ({ fields }) => <FieldList fields={fields} />,
+        }}
       />
     </Section>
   ));
