@@ -170,6 +170,7 @@ test('Move previews a chosen target once, and is enabled only then', async () =>
 });
 
 test('with twelve affected clusters, Drain and Declare lost keep their buttons in view', async () => {
+  await installation.sql(`UPDATE providers SET last_heartbeat_at = now() WHERE name = 'spare'`);
   const page = await enter(installation.quickstart.operatorToken);
   await pretend(page, '/fleet/providers/embedded/preview', ({ clusters = [], ...body }) => ({
     ...body,
@@ -179,8 +180,13 @@ test('with twelve affected clusters, Drain and Declare lost keep their buttons i
     })),
   }));
   await open(page, '/platform/providers/embedded');
-  await tour.open(page, () => press(page, 'Drain…'));
-  await tour.open(page, () => press(page, 'Declare lost…'));
+  for (const button of ['Drain…', 'Declare lost…']) {
+    await tour.open(page, async () => {
+      await press(page, button);
+      await page.getByRole('dialog').getByLabel('To the provider').selectOption('spare');
+      await page.getByRole('dialog').getByText('demo/c11').waitFor();
+    });
+  }
   expect(tour.errors).toEqual([]);
 });
 
