@@ -7,7 +7,8 @@ test('a worker reconciles nothing until the workers of the previous release have
   const world = await ClusterFixture.start();
   const oldWorker = new Client({
     connectionString: world.env['DATABASE_SYSTEM_URL'],
-    application_name: 'quorate-leader',
+    // The name that release 0.6.0 uses.
+    application_name: 'quorate-leader-6',
   });
   try {
     await oldWorker.connect();
