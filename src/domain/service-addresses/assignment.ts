@@ -1,4 +1,4 @@
-/** A service address is assigned to a cluster, then released, then confirmed to have left every firewall, and then rests. */
+/** A service address is assigned to a cluster, released, confirmed to have left every firewall, and then quarantined. */
 
 /** An address in the firewalls of a cluster's workers. */
 export interface Holding {

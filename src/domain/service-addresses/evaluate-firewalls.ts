@@ -17,7 +17,7 @@ export interface FirewallReport {
 
 export interface Corrections {
   readonly state: RangeState;
-  /** Released addresses that have left every firewall, and so begin to rest. */
+  /** Released addresses that have left every firewall, so that their quarantine begins. */
   readonly left: readonly Assignment[];
   readonly released: readonly Assignment[];
   /** Assignments that the records had lost. */

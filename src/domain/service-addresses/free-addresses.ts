@@ -4,11 +4,11 @@ import { isAssigned, type Assignment } from './assignment';
 
 export interface Supply {
   readonly range: AddressRange;
-  /** Those of all tenants and providers that are assigned, may still be in a firewall, or rest. */
+  /** Those of all tenants and providers that are assigned, may still be in a firewall, or are quarantined. */
   readonly assignments: readonly Assignment[];
   /** The addresses of the platform's machines. */
   readonly machines: readonly string[];
-  /** The time of a platform restore that lost changes, while the free addresses rest because of it. */
+  /** The time of a platform restore that lost changes, while the free addresses are quarantined because of it. */
   readonly restsFrom: Date | null;
 }
 
@@ -20,8 +20,8 @@ export interface Claimant {
 }
 
 /**
- * Lists the addresses in the order in which the claimant gets them. A tenant's own released addresses need no rest and
- * come first, so a tenant cannot exhaust the range by releasing addresses and asking again.
+ * Lists the addresses in the order in which the claimant gets them. A tenant's own released addresses need no
+ * quarantine and come first, so a tenant cannot exhaust the range by releasing addresses and asking again.
  */
 export function freeAddresses(
   { range, assignments, machines, restsFrom }: Supply,

@@ -21,7 +21,7 @@ export class ServiceAddressRepository {
   async facts(tenantId: string): Promise<AddressFacts> {
     return {
       providers: await this.providers(tenantId),
-      // The agent of a deleted provider can confirm nothing, so its addresses rest from their release.
+      // The agent of a deleted provider can confirm nothing, so its addresses' quarantine begins at their release.
       assignments: await this.prisma.$queryRaw<Assignment[]>`
         SELECT a.id, a.provider_id AS "providerId", a.tenant_id AS "tenantId", address, cluster_id AS "clusterId",
                cluster_name AS "clusterName", a.revision, assigned_at AS "assignedAt", released_at AS "releasedAt", left_at AS "leftAt"

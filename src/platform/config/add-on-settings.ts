@@ -17,6 +17,6 @@ export const ADD_ON_SETTINGS = {
     .max(8760)
     .default(72)
     .describe(
-      'How long a released [service address](../how-to/service-addresses.md) rests before another tenant gets it.',
+      'How long a released [service address](../how-to/service-addresses.md) is quarantined before another tenant can get it.',
     ),
 };

@@ -31,7 +31,7 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
   SERVICE_ADDRESSES_UNAVAILABLE: {
     status: 409,
     title: 'No service address is available',
-    help: 'Ask for fewer, try again later, or contact the platform operator. A released address rests before it is free again.',
+    help: 'Ask for fewer, try again later, or contact the platform operator. A released address is quarantined before it is free again.',
   },
   PROVIDER_HOSTS_CONTROL_PLANES: {
     status: 409,
