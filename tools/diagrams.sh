@@ -21,6 +21,7 @@ for pair in $background $text $line $box $emphasis $healthy $warning $final; do
 done
 dark="$dark }</style>"
 
+# These options override a source's top-level `node [...]` and `edge [...]`, so set such attributes on each element.
 font=Arial,Helvetica,sans-serif
 for source in diagrams/*.dot; do
   svg=$(dot -Tsvg \
