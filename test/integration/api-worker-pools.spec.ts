@@ -345,6 +345,37 @@ describe("with a quota of one machine of each of two classes, a tenant's", () =>
   });
 });
 
+describe("a tenant's limits for two offered classes", () => {
+  const limits = async (): Promise<unknown> => {
+    const classes = (await staff('GET', 'tenants/acme/quota')).body.classes as {
+      name: string;
+      limit: number;
+    }[];
+    return classes.filter(({ name }) => ['kept', 'renewed'].includes(name)).map(({ limit }) => limit);
+  };
+
+  const terms = { acceptSharedNetwork: true };
+
+  beforeAll(async () => {
+    await offer('kept', terms);
+    await offer('renewed', terms);
+    await staff('PATCH', 'tenants/acme/quota', { classes: { kept: 40, renewed: 50 } });
+  });
+
+  test('stay when a second class of the same name is refused', async () => {
+    expect(codesOf(await offer('renewed', terms))).toBe('MACHINE_CLASS_NAME_TAKEN');
+    expect(await limits()).toEqual([40, 50]);
+  });
+
+  test('can be changed after one class is deleted, and a new class of its name has its default', async () => {
+    await staff('DELETE', 'offered-classes/renewed');
+    expect((await staff('PATCH', 'tenants/acme/quota', { classes: { kept: 41 } })).status).toBeLessThan(300);
+    expect(await limits()).toEqual([41]);
+    await offer('renewed', { ...terms, defaultQuota: 2 });
+    expect(await limits()).toEqual([41, 2]);
+  });
+});
+
 test("deleting a class waits for a sync that checked it, so that the sync's sets cannot fall to an offered class", async () => {
   await acme('POST', 'machine-classes', { name: 'mine', selector: { rack: 'a' } });
   const waiting = `SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted

@@ -82,10 +82,13 @@ export class OfferedClassRepository {
     return found;
   }
 
-  /** Throws MACHINE_CLASS_NAME_TAKEN. */
+  /** The class inherits no tenant's limit from a deleted class of its name. Throws MACHINE_CLASS_NAME_TAKEN. */
   async create(tx: TenantTx, { name, provider, shape, ...terms }: NewOfferedClass): Promise<void> {
     const { id } = await new MachineClassRepository().create(tx, name, { provider, shape });
     await clientOf(tx).machineClass.update({ where: { id }, data: terms });
+    // This is outside the transaction, which is safe: until that commits, every limit of this name is a leftover.
+    await this.prisma.$executeRaw`
+      UPDATE tenant_quotas SET classes = classes - ${name}::text WHERE classes ->> ${name}::text IS NOT NULL`;
   }
 
   /** Throws MACHINE_CLASS_NOT_FOUND. */
