@@ -96,6 +96,44 @@ describe('a new worker', () => {
   });
 });
 
+describe('a booting worker whose kubelet has not started', () => {
+  const BOOTING: Partial<MachineFacts> = {
+    stage: 'booting',
+    ready: false,
+    nodeReady: false,
+    unmetConditions: ['services'],
+    services: { apid: up, kubelet: { state: 'Preparing', healthy: 'unknown' } },
+    waitingServices: [{ id: 'kubelet', message: 'Waiting for the network' }],
+  };
+
+  it.each<[string, Partial<MachineSetView>, number, string]>([
+    ['will be replaced', {}, 60, 'the machine will be replaced unless it recovers'],
+    ['cannot be replaced', { repair: { enabled: false } }, HOUR_S, 'replacement is blocked'],
+  ])('and that %s is listed once, with all that is known', (_, set, seconds, outlook) => {
+    const given = probed(pool(3, set, false), 'z', [BOOTING, seconds]);
+    const { explain, stuck } = planCluster(given.seen('a', { networkAddons: { hasFlannel: false } }).build());
+    const clauses = [
+      'the machine is booting, waiting for [^;]+',
+      'the service kubelet has not started [^;]+',
+      'flannel is off[^;]+',
+      outlook,
+    ];
+    expect(explain.waiting.filter(({ on }) => on === 'z')).toEqual([
+      { on: 'z', message: expect.stringMatching(new RegExp(`^${clauses.join('; ')}`)) },
+    ]);
+    expect(stuck).toHaveLength(seconds === HOUR_S ? 1 : 0);
+  });
+
+  it('because its pull fails is stuck once, although its replacement is blocked too', () => {
+    const given = probed(pool(3, { repair: { enabled: false } }, false), 'z', [BOOTING, HOUR_S]);
+    given.marked('z', { installFailure: { kind: 'pull', message: 'denied', at: ago(1_000) } });
+    expect(stuckOf(given)).toEqual(['z ImagePullFailed false']);
+    expect(planCluster(given.build()).explain.waiting.filter(({ on }) => on === 'z')).toEqual([
+      { on: 'z', message: expect.stringMatching(/denied; replacement is blocked.*quorate machine logs/) },
+    ]);
+  });
+});
+
 describe('a correction reaches', () => {
   const upgrade = {
     kind: 'upgrade',

@@ -5,6 +5,8 @@ import type { Explain } from '../model/plan';
 import { TENANT_COMMANDS } from './advised-commands';
 import { haltsInConditions } from './condition-halts';
 
+type Wait = Explain['waiting'][number];
+
 export function addCommandsToWaits(
   explain: Explain,
   cluster: string,
@@ -15,28 +17,46 @@ export function addCommandsToWaits(
   const advisesCommand = ({ command }: StuckObject): boolean =>
     command?.startsWith('quorate ') === true && command !== TENANT_COMMANDS.explain(cluster);
   const halts = [...stuck.filter(advisesCommand), ...haltsInConditions(cluster, conditions)];
-  // A halt replaces the wait that has the same message without the command.
-  const otherWaits = explain.waiting.filter(
-    (wait) => !halts.some((halt) => halt.name === wait.on && halt.message === wait.message),
-  );
-  const waitsWithCommands = halts.map(({ name, message, action }) => ({
-    on: name,
-    message: `${message.replace(/\.$/, '')}. ${action}`,
+  const groups = groupByCause(explain.waiting);
+  const waitsWithCommands = halts.map(({ name: on, message, action }) => {
+    const earlier = groups.get(causeOf({ on, message }))?.messages ?? [];
+    return { on, message: `${mergeMessages([...earlier, message]).replace(/\.$/, '')}. ${action}` };
+  });
+  // A halt replaces the waits that have its cause.
+  halts.forEach(({ name: on, message }) => groups.delete(causeOf({ on, message })));
+  const otherWaits = [...groups.values()].map(({ on, messages }) => ({
+    on,
+    message: mergeMessages(messages),
   }));
-  return { ...explain, waiting: withoutRepeats([...otherWaits, ...waitsWithCommands]) };
+  const distinct = new Map(waitsWithCommands.map((wait) => [`${wait.on} ${wait.message}`, wait]));
+  return { ...explain, waiting: [...otherWaits, ...distinct.values()] };
 }
 
-/** Several planners describe the same machine. Of a wait and another that only continues it, the longer one stays. */
-function withoutRepeats(waiting: Explain['waiting']): Explain['waiting'] {
-  const messages = new Map<string, string[]>();
-  for (const { on, message } of waiting) {
-    messages.set(on, [...(messages.get(on) ?? []), message]);
+/** Several planners describe the same machine. They begin with the same words, and each adds what it knows. */
+const causeOf = ({ on, message }: Wait): string => `${on} ${message.split(/[,;] /, 1).join('')}`;
+
+function groupByCause(waits: readonly Wait[]): Map<string, { on: string; messages: string[] }> {
+  const groups = new Map<string, { on: string; messages: string[] }>();
+  for (const wait of waits) {
+    const cause = causeOf(wait);
+    groups.set(cause, { on: wait.on, messages: [...(groups.get(cause)?.messages ?? []), wait.message] });
   }
-  const seen = new Set<string>();
-  return waiting.filter(({ on, message }) => {
-    const isRepeat =
-      seen.has(`${on} ${message}`) || messages.get(on)?.some((other) => other.startsWith(`${message}; `));
-    seen.add(`${on} ${message}`);
-    return isRepeat !== true;
-  });
+  return groups;
+}
+
+/** Adds the clauses that each message has beyond the earlier ones. Of a clause and another that continues it, the longer one stays. */
+function mergeMessages(messages: readonly string[]): string {
+  const clauses = messages.flatMap((message) => message.split('; '));
+  const extended = (clause: string): string =>
+    clauses.find((other) => other.startsWith(`${clause}, `)) ?? clause;
+  const merged: string[] = [];
+  for (const message of messages) {
+    merged.push(
+      ...message
+        .split('; ')
+        .map(extended)
+        .filter((clause) => !merged.includes(clause)),
+    );
+  }
+  return merged.join('; ');
 }

@@ -1,7 +1,7 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
 import { isOperatorPause } from '../../access/pause-owner';
 import type { ConditionDraft } from '../../shared/condition';
-import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { detectQuorumLoss, describeLoss } from '../observe/etcd/quorum-loss';
 import { QUORUM_MESSAGES } from '../disruption/membership-change';
 import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-machines';
@@ -12,6 +12,7 @@ import { AWAITS_WIPE } from '../disruption/plan-machine-teardown';
 import { planRemediation } from '../remediation/plan-remediation';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { healthProblems } from '../observe/health/unhealthy-machines';
+import { currentInstallFailure } from '../observe/health/observe-installation';
 import type { StuckObject } from '../model/cluster-plan';
 import {
   adviseForcing,
@@ -268,7 +269,12 @@ function unsparable(snapshot: ClusterSnapshot): Draft[] {
     }));
 }
 
-/** Reports machines that stay unhealthy because their replacement is refused. An overload has its own advice. */
+/** A control-plane machine whose installation or pull fails still needs the advice that protects etcd. */
+const hasOwnAdvice = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isOverloaded(machine) ||
+  (machine.role === 'worker' && currentInstallFailure(snapshot, machine) !== undefined);
+
+/** Reports machines that stay unhealthy because their replacement is refused, unless the cause has its own advice. */
 function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   if (snapshot.cluster.deleteRequestedAt !== undefined) {
     return [];
@@ -281,7 +287,7 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   return overdue.flatMap(({ machine, since }) => {
     const no = refused.find(({ target }) => target === machine.hostname);
     const words = waiting.find(({ on }) => on === machine.hostname)?.message ?? '';
-    return no === undefined || isOverloaded(machine)
+    return no === undefined || hasOwnAdvice(snapshot, machine)
       ? []
       : [
           {
