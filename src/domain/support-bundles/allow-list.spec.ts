@@ -73,7 +73,8 @@ test.each([
   [ROUND, '3 Kubernetes proxy proxy', '3 Kubernetes name-1 proxy'],
   [ROUND, '3 Talos 4711 ', '3 Talos name-1 '],
   [ROUND, 'removal 3 reboot 0 -Infinity', 'removal 3 name-1 0 -Infinity'],
-  [ROUND, 'removal 3 autoscaler 0 -Infinity', 'removal 3 autoscaler 0 -Infinity'],
+  [ROUND, 'removal 3 autoscaler 0 -Infinity', 'removal 3 name-1 0 -Infinity'],
+  [ROUND, 'removal 3 (autoscaler) 0 -Infinity', 'removal 3 (autoscaler) 0 -Infinity'],
   [TALOS_ID, 'ext-tailscale', 'ext-name-1'],
   [TALOS_ID, 'etcd', 'etcd'],
 ])('case %#: the parts that the planner reads are kept', (rule, text, replaced) => {

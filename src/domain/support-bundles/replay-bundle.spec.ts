@@ -1,5 +1,8 @@
 import { aCluster, T0 } from '../../../test/support/a-cluster';
+import { CHECKED, pool } from '../../../test/support/a-pool';
+import { LATE } from '../../../test/support/a-running-control-plane';
 import type { ClusterSnapshot } from '../planner/model/cluster-snapshot';
+import { planCluster } from '../planner/plan-cluster';
 import { withPlaceholders } from './placeholders';
 import { recordDecision, type RecordedDecision } from './record-decision';
 import { replayBundle, type ReplayReport } from './replay-bundle';
@@ -40,6 +43,24 @@ test('a step on etcd itself keeps its target beside a machine named etcd', () =>
   expect(JSON.stringify(decision.plan)).toContain('"target":"etcd"');
   expect(replay(decision)?.isSame).toBe(true);
 });
+
+test.each(['autoscaler', 'removal', 'reboot', 'kubelet', '3'])(
+  'the removal of a worker named %s, whose health checks have passed, replays as recorded',
+  (hostname) => {
+    const given = pool(2).with({ spec: CHECKED }).marked('x', { hostname }).leaving('x');
+    const { round = '' } =
+      planCluster(given.build()).steps.find((one) => one.type === 'RunHealthChecks') ?? {};
+    const at = LATE.getTime();
+    const results = [
+      { name: 'replicas', state: 'passed', message: '', startedAt: at, checkedAt: at } as const,
+    ];
+    const decision = record(given.with({ healthChecks: { round, results } }).build());
+    expect(replay(decision)).toEqual({
+      isSame: true,
+      text: expect.stringContaining('Step: DrainNode name-'),
+    });
+  },
+);
 
 test('a plan whose keys a formatter has reordered is the recorded plan', () => {
   const { snapshot, plan } = record(SCALING);

@@ -6,11 +6,12 @@ import { readPatch } from '../machine-config/merge/apply-patch';
 import { isGiven, itemsIn, mapIn, textIn } from '../machine-config/validate/field-rule';
 import { isExtensionService, isUserVolume } from '../machines/boot-waits';
 import { staticAddresses } from '../network/address-clash';
+import { AUTOSCALER_SUBJECT } from '../planner/autoscaling/check-before-shrinking';
 import { REBUILD_ACTOR } from '../planner/observe/etcd/observe-restore';
 import { PLAIN_SCHEMATIC } from '../schematic/schematic';
 import { DomainError } from '../shared/errors';
 import { BUILT_IN_TIERS } from '../sizes/size-tiers';
-import { forText, matching, NAME, oneOf, partsOf, type Rule } from './allow-list';
+import { forText, matching, oneOf, partsOf, type Rule } from './allow-list';
 
 export const ACTOR = oneOf([REBUILD_ACTOR]);
 export const SCHEMATIC = oneOf([PLAIN_SCHEMATIC]);
@@ -42,15 +43,15 @@ export const TAINT = partsOf(/[^=:]+/g, oneOf(TAINT_EFFECTS));
 
 const ROUND_WORDS = ['Talos', 'Kubernetes', 'reboot', 'removal', ...COMPONENTS];
 const ROUND_PART = matching(new RegExp(`^(\\d+|-Infinity|${ROUND_WORDS.join('|')})$`));
+const ROUND_SUBJECT = oneOf([AUTOSCALER_SUBJECT]);
 
 /** The name of a round of health checks has numbers and Quorate's words. Its third part is a hostname, which may look like either. */
-export const ROUND = forText((round, placeholders) => {
-  const subject = round.startsWith('removal ') ? oneOf(['autoscaler']) : NAME;
-  return round
+export const ROUND = forText((round, placeholders) =>
+  round
     .split(' ')
-    .map((part, index) => String((index === 2 ? subject : ROUND_PART)(part, placeholders)))
-    .join(' ');
-});
+    .map((part, index) => String((index === 2 ? ROUND_SUBJECT : ROUND_PART)(part, placeholders)))
+    .join(' '),
+);
 
 const TALOS_SERVICE = /^(apid|auditd|containerd|cri|dashboard|etcd|kubelet|machined|syslogd|trustd|udevd)$/;
 const SYSTEM_VOLUME = /^(EPHEMERAL|IMAGECACHE|META|STATE)$/;

@@ -12,7 +12,10 @@ import { dataDiskDepartures, hasDataDisks } from '../observe/supply/observe-data
 /** A pass must outlast the next run: the autoscaler forgets an unneeded Node whenever its pool may not shrink. */
 const PASS_VALID_MS = FRESH_MS + 10 * MINUTE_MS;
 
-const roundOf = (snapshot: ClusterSnapshot): string => removalRound(snapshot, 'autoscaler');
+/** The subject of the autoscaler's rounds. That of any other removal is a hostname, which cannot have parentheses. */
+export const AUTOSCALER_SUBJECT = '(autoscaler)';
+
+const roundOf = (snapshot: ClusterSnapshot): string => removalRound(snapshot, AUTOSCALER_SUBJECT);
 
 /** Finds a pool for whose sake the checks must run. */
 export function findCheckedPool(snapshot: ClusterSnapshot): MachineSetView | undefined {
