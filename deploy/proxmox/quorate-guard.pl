@@ -125,6 +125,11 @@ sub has_firewall {
 
 # Does now what the iptables firewall would do within ten seconds. A second reload in a row would kill its daemon.
 sub update_firewall {
+    # An operator who stops the firewall removes the host's rules too, perhaps to end a lockout. The agent reports the stop.
+    if (system('systemctl', 'is-active', '--quiet', 'pve-firewall') != 0) {
+        warn "A machine has arrived while the service pve-firewall is not running, so the guard does not update its rules.\n";
+        return;
+    }
     system('perl', '-MPVE::Cluster', '-MPVE::Firewall', '-e', 'PVE::Cluster::cfs_update(); PVE::Firewall::update()');
 }
 

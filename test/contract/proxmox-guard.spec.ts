@@ -83,6 +83,9 @@ const EMPTY_SET = `[IPSET ${SERVICE_SET}]\n\n\n[RULES]\n`;
 const writeFirewall = (vmid: number): string =>
   `nft "add table bridge proxmox-firewall-guests; add chain bridge proxmox-firewall-guests guest-${vmid}-in"`;
 
+/** Stands in for systemd. Proxmox's firewall runs until the file /etc/stopped exists. */
+const SYSTEMCTL = '#!/bin/sh\n[ "$*" = "is-active --quiet pve-firewall" ] && [ ! -e /etc/stopped ]\n';
+
 let folder: string;
 
 beforeAll(() => {
@@ -100,6 +103,8 @@ beforeAll(() => {
     join(folder, 'PVE/Firewall.pm'),
     `sub PVE::Firewall::update { system('${writeFirewall(8000)}') } 1;`,
   );
+  mkdirSync(join(folder, 'bin'));
+  writeFileSync(join(folder, 'bin/systemctl'), SYSTEMCTL, { mode: 0o755 });
   mkdirSync(join(folder, 'firewall'));
   writeFileSync(join(folder, 'firewall/8000.fw'), WORKER_FIREWALL);
   writeFileSync(join(folder, 'firewall/8002.fw'), EMPTY_SET);
@@ -121,7 +126,7 @@ function onHost(script: string, input = ''): string {
     await() { for _ in $(seq 600); do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; false; }
     mount -t tmpfs none /etc
     ln -s "$1" /etc/pve
-    PERL5LIB="$1" perl "$2" watch &
+    PATH="$1/bin:$PATH" PERL5LIB="$1" perl "$2" watch &
     await grep ${HOST_MARKER} /proc/net/dev`;
   const namespaces = ['--map-root-user', '--net', '--mount', '--pid', '--kill-child'];
   const command = [...namespaces, 'bash', '-ec', `${start}\n${script}`, 'host', folder, GUARD];
@@ -221,6 +226,12 @@ describe('machines that migrate to the host', () => {
   it('their arrival updates the firewall, and each is restricted until its rules exist', () => {
     const script = `rename pve1; await released 8000; ${writeFirewall(8001)}; await released 8001`;
     expect(restrictedAfter(script)).toEqual(['tap8002i0', 'tap8003i0', 'tap8004i0']);
+  });
+
+  it('their arrival does not update a firewall that an operator has stopped', () => {
+    const script = `touch /etc/stopped; ${writeFirewall(8001)}; rename pve1; await released 8001`;
+    const chains = onHost(`${leave}\n${script}\nnft list table bridge proxmox-firewall-guests`);
+    expect(chains.match(/guest-\d+-in/g)).toEqual(['guest-8001-in']);
   });
 
   it.each([
