@@ -153,6 +153,7 @@ export const STEPS = {
     after: ['install'],
     inputs: [
       'console',
+      'package.json',
       'templates',
       'src/domain/shared/display-labels.ts',
       'docs/reference/template.schema.json',

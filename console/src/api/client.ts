@@ -1,8 +1,10 @@
 /** The API client, typed from OpenAPI. Error responses throw `ApiProblem`. */
 import createClient, { type Middleware } from 'openapi-fetch';
+import { version } from '../../../package.json';
 import type { components, paths } from '../generated/api';
 import { SUPPORT_HEADER, supportSession } from './support-context';
 import { problemOf, unreachable } from './problem';
+import { isFromOlderServer, olderServer } from './server-version';
 
 export type Schemas = components['schemas'];
 
@@ -28,7 +30,11 @@ const conventions: Middleware = {
       request.headers.set('X-Quorate-Writer', 'console');
     }
   },
-  async onResponse({ response, schemaPath }) {
+  async onResponse({ request, response, schemaPath }) {
+    // A write has taken effect, so its response is never discarded.
+    if (request.method === 'GET' && isFromOlderServer(response, version)) {
+      throw olderServer();
+    }
     if (response.ok) {
       return;
     }

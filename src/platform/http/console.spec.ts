@@ -4,6 +4,7 @@ import path from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import { serveConsole } from './console';
 import { createFastifyAdapter } from './fastify-adapter';
+import { API_VERSION } from './openapi.controller';
 
 describe('the pages of the console', () => {
   const dir = mkdtempSync(path.join(tmpdir(), 'quorate-console-'));
@@ -50,6 +51,10 @@ describe('the pages of the console', () => {
 
   test('leaves API routes to the API', async () => {
     expect((await get('/api/v1/whoami')).json()).toEqual({ name: 'me' });
+  });
+
+  test.each(['/api/v1/whoami', '/api/v1/nothing'])('tells the console its release at %s', async (url) => {
+    expect((await get(url)).headers['x-quorate-version']).toBe(API_VERSION);
   });
 
   test.each([

@@ -69,6 +69,20 @@ describe('the console’s connection', () => {
     await page.getByText('Cannot connect to Quorate').first().waitFor({ state: 'hidden' });
   });
 
+  test('reports an upgrade while a server of 0.6.0 responds, and shows the page once a newer one does', async () => {
+    await order('mixed');
+    const page = await enter();
+    await page.route('**/clusters?*', async (route) => {
+      const response = await route.fetch();
+      const { 'x-quorate-version': _, ...headers } = response.headers();
+      await route.fulfill({ response, headers });
+    });
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters`);
+    await page.getByText('Quorate is being upgraded').first().waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+    await page.getByRole('link', { name: 'mixed', exact: true }).waitFor();
+  });
+
   test('does not retry a refused next page, and keeps the loaded rows', async () => {
     await order('many');
     const page = await enter(undefined, /status of 400|net::ERR_/);
