@@ -72,15 +72,21 @@ describe('the console’s connection', () => {
   test('reports an upgrade while a server of 0.6.0 responds, and shows the page once a newer one does', async () => {
     await order('mixed');
     const page = await enter();
+    // Leave first, so that the route gets no request from a page that is closing.
+    await page.goto('about:blank');
     await page.route('**/clusters?*', async (route) => {
       const response = await route.fetch();
       const { 'x-quorate-version': _, ...headers } = response.headers();
-      await route.fulfill({ response, headers });
+      const isUpgraded = (await page.evaluate('window.isClicked')) === true;
+      await route.fulfill(isUpgraded ? { response } : { response, headers });
     });
     await page.goto(`${installation.quickstart.url}/t/demo/clusters`);
-    await page.getByText('Quorate is being upgraded').first().waitFor();
-    await page.unrouteAll({ behavior: 'wait' });
+    // Until the click, so that an automatic retry cannot remove the button first.
+    await page.evaluate(`addEventListener('click', () => (window.isClicked = true), true)`);
+    const notice = page.getByRole('alert').filter({ hasText: 'Quorate is being upgraded' });
+    await notice.getByRole('button', { name: 'Try again' }).click();
     await page.getByRole('link', { name: 'mixed', exact: true }).waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
   });
 
   test('does not retry a refused next page, and keeps the loaded rows', async () => {
