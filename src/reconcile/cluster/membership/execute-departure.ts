@@ -132,6 +132,10 @@ export async function removeTraces(
       const records = await recordsOf(tools, rows);
       const own = (await records.list()).filter((a) => isOf(machine, a));
       await records.delete(own.map(({ id }) => id));
+      if (own.length > 0) {
+        const message = `${machine.hostname}: removed its discovery record`;
+        await store.recordEvent(lease, { type: 'Normal', reason: 'DiscoveryCleaned', message });
+      }
     }, 'its discovery record'),
   ].filter((what) => what !== undefined);
   if (left.length > 0) {

@@ -1,9 +1,12 @@
 import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { stepTools } from '../../../../test/support/step-tools';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
+import { step } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { Affiliate } from '../../ports/discovery';
+import type { Lease } from '../../runtime/lease';
 import type { MachineRow } from '../cluster-rows';
+import { removeTraces } from './execute-departure';
 import { deleteFormerRecords } from './execute-discovery';
 
 const machine = (hostname: string, facts: MachineFacts, history = {}): MachineRow =>
@@ -51,4 +54,23 @@ test.each([
 test('an unavailable discovery service does not hold back the config of a wiped machine', async () => {
   const down = () => Promise.reject(new DomainError('unavailable', 'DISCOVERY_UNAVAILABLE', 'down'));
   expect(await deletedFor(machine('a', maintenance), machine('b', maintenance), down)).toEqual([]);
+});
+
+test.each([
+  [
+    'that left its record',
+    [record('id-a', 'a'), record('id-b', 'b')],
+    ['id-a'],
+    ['a: removed its discovery record'],
+  ],
+  ['that withdrew its record', [record('id-b', 'b')], [], []],
+])('the removal of a machine %s reports only what it deleted', async (_what, records, deleted, messages) => {
+  const seen = { deleted: [] as string[], messages: [] as string[] };
+  const tools = stepTools({
+    discovery: { list: async () => records, delete: async (_cluster, id) => void seen.deleted.push(id) },
+    store: { recordEvent: async (_lease, { message }) => void seen.messages.push(message) },
+  });
+  const rows = clusterRows({ machines: [machine('a', { contact: 'unreachable', nodeId: 'id-a' })] });
+  await removeTraces(tools, step('RemoveTraces', 'a', '', { machineId: 'a' }), rows, {} as Lease);
+  expect(seen).toEqual({ deleted, messages });
 });
