@@ -71,15 +71,20 @@ export function callKubernetes(
 ): Promise<KubernetesResponse> {
   const { method, path, accept = 'application/json', lines, type, body: sent } = wanted;
   return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(Math.max(1, deadline - Date.now()));
-    signal.addEventListener('abort', () => reject(new Error('the request timed out')));
     const call = request({
       ...connectionTo(target),
       method,
       path,
       headers: { accept, ...(type !== undefined && { 'content-type': type }) },
-      signal,
     });
+    const giveUp = (): void => {
+      const late = new Error('the request timed out');
+      reject(late);
+      call.destroy(late);
+    };
+    // Unlike that of `AbortSignal.timeout`, this timer does not fire after the call has ended.
+    const timer = setTimeout(giveUp, Math.max(1, deadline - Date.now())).unref();
+    call.on('close', () => clearTimeout(timer));
     call.on('error', (error: NodeJS.ErrnoException) =>
       call.reusedSocket && ENDED.includes(error.code ?? '')
         ? resolve(callKubernetes(target, wanted, deadline))

@@ -11,7 +11,7 @@ import { listServingRequests } from '../kubernetes/serving-requests';
 import type { ClientIdentities } from './connection/client-identities';
 import { findLeaderless } from './probe/find-leaderless';
 import { machineStatus } from './probe/gather-machine-facts';
-import { STATIC_POD_STATUSES } from './probe/gather-components';
+import { listOfferedPods, STATIC_POD_STATUSES } from './probe/gather-components';
 import { listResources } from './read-resource';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { type TalosConnection, unary } from './connection/talos-connection';
@@ -55,7 +55,7 @@ export class GrpcMachineWatches extends MachineWatches {
       identity: await this.identities.kubernetesAdmin(secrets),
     };
     const [{ expiredLeases }, isAgentless, requests] = await Promise.all([
-      findLeaderless(connection, api, deadline),
+      listOfferedPods(connection, deadline).then((pods) => findLeaderless(pods, api, deadline)),
       agentNode !== undefined && lacksAgents(api, agentNode, deadline),
       servingNodes.length > 0 ? listServingRequests(api, servingNodes, deadline) : [],
     ]);

@@ -29,6 +29,8 @@ export interface TalosTarget {
   readonly watchesAgents?: boolean;
   /** Whether a probe of a control-plane machine also reads the state of CoreDNS and flannel, and the webhooks. */
   readonly hasWorkers?: boolean;
+  /** Whether no config can give the machine a user volume. A probe then lists its volumes only until its services run. */
+  readonly hasOnlySystemVolumes?: boolean;
   /** Whether a probe also lists the KubeSpan peers. */
   readonly watchesPeers?: boolean;
   /** Whether a probe also lists the running containers of the static pods. */

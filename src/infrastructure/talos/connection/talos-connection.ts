@@ -204,15 +204,22 @@ export async function collect<Req, Res>(
 ): Promise<Res[]> {
   const asBytes = (bytes: Buffer): Buffer => bytes;
   const stream = client.makeServerStreamRequest(path, requestSerialize, asBytes, request, { deadline });
-  const messages: Res[] = [];
+  const messages: Buffer[] = [];
   let size = 0;
-  for await (const bytes of stream as AsyncIterable<Buffer>) {
-    size += Math.max(bytes.length, MIN_MESSAGE_BYTES);
-    if (size > maxBytes) {
-      stream.on('error', () => undefined).cancel();
-      throw new DomainError('refused', 'MACHINE_REFUSED', `the machine's response exceeds ${maxBytes} bytes`);
-    }
-    messages.push(responseDeserialize(bytes));
-  }
-  return messages;
+  // Every probe reads several streams, and listeners cost much less than an async iterator.
+  await new Promise((resolve, reject) => {
+    stream.on('end', resolve).on('error', reject);
+    stream.on('data', (bytes: Buffer) => {
+      size += Math.max(bytes.length, MIN_MESSAGE_BYTES);
+      if (size <= maxBytes) {
+        messages.push(bytes);
+        return;
+      }
+      reject(
+        new DomainError('refused', 'MACHINE_REFUSED', `the machine's response exceeds ${maxBytes} bytes`),
+      );
+      stream.destroy().cancel();
+    });
+  });
+  return messages.map((bytes) => responseDeserialize(bytes));
 }

@@ -2,17 +2,14 @@ import { ELECTED_COMPONENTS, leaseOf } from '../../../domain/kubernetes/leader-l
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import type { KubernetesTarget } from '../../kubernetes/kubernetes-call';
 import { readLease } from '../../kubernetes/read-lease';
-import { STATIC_PODS } from './gather-components';
-import { listResources } from '../read-resource';
-import type { TalosConnection } from '../connection/talos-connection';
+import type { OfferedPods } from './gather-components';
 
 /** Lists the components that Talos runs with leader election, and whose lease is not known to be held. */
 export async function findLeaderless(
-  connection: TalosConnection,
+  pods: OfferedPods,
   api: KubernetesTarget,
   deadline: number,
 ): Promise<Pick<MachineFacts, 'leaderless' | 'expiredLeases'>> {
-  const pods = await listResources(connection, STATIC_PODS, deadline).catch(() => undefined);
   if (pods === undefined) {
     return { leaderless: ELECTED_COMPONENTS };
   }

@@ -9,7 +9,7 @@ import { containersOf, RUNNING } from './list-containers';
 import { listResources, parseSpec, readResourceYaml } from '../read-resource';
 import type { TalosConnection } from '../connection/talos-connection';
 
-export const STATIC_PODS = ['k8s', 'StaticPods.kubernetes.talos.dev'] as const;
+const STATIC_PODS = ['k8s', 'StaticPods.kubernetes.talos.dev'] as const;
 export const STATIC_POD_STATUSES = ['k8s', 'StaticPodStatuses.kubernetes.talos.dev'] as const;
 
 const KubeletSpec = z.object({ image: z.string() });
@@ -104,13 +104,15 @@ export function runningContainers(
   };
 }
 
-/** The static pods that Talos offers to the kubelet. They change as soon as a config is applied. */
-export async function staticPodSpecs(
-  connection: TalosConnection,
-  deadline: number,
-): Promise<Pick<MachineFacts, 'staticPodSpecs'>> {
-  const found = await listResources(connection, STATIC_PODS, deadline);
-  const specs = found.filter(({ id }) => COMPONENTS.some((one) => COMPONENT_NAMES[one] === id));
+/** The static pods that Talos offers to the kubelet, or undefined if it did not list them. */
+export type OfferedPods = readonly { readonly id: string; readonly yaml: string }[] | undefined;
+
+export const listOfferedPods = (connection: TalosConnection, deadline: number): Promise<OfferedPods> =>
+  listResources(connection, STATIC_PODS, deadline).catch(() => undefined);
+
+/** The offered pods change as soon as a config is applied. */
+export function staticPodSpecs(offered: OfferedPods = []): Pick<MachineFacts, 'staticPodSpecs'> {
+  const specs = offered.filter(({ id }) => COMPONENTS.some((one) => COMPONENT_NAMES[one] === id));
   return specs.length === 0
     ? {}
     : { staticPodSpecs: Object.fromEntries(specs.map(({ id, yaml }) => [id, digest(yaml)])) };

@@ -13,10 +13,10 @@ import { hasStaleRootCa } from '../../kubernetes/read-root-ca';
 import { listServingRequests } from '../../kubernetes/serving-requests';
 import type { ClientIdentities } from '../connection/client-identities';
 import { findLeaderless } from './find-leaderless';
-import type { TalosConnection } from '../connection/talos-connection';
+import type { OfferedPods } from './gather-components';
 
 export async function kubernetesFacts(
-  connection: TalosConnection,
+  offered: Promise<OfferedPods>,
   target: ConfiguredTarget,
   timeoutMs: number,
   identities: ClientIdentities,
@@ -38,19 +38,19 @@ export async function kubernetesFacts(
     ...agents,
     ...agentPods,
     ...(networkAddons && { networkAddons }),
-    ...(kubernetesReady && (await factsOfReadyServer(connection, asked, target, deadline))),
+    ...(kubernetesReady && (await factsOfReadyServer(offered, asked, target, deadline))),
   };
 }
 
 async function factsOfReadyServer(
-  connection: TalosConnection,
+  offered: Promise<OfferedPods>,
   asked: KubernetesTarget,
   { secrets, watchesRootCa, hasWorkers, agentNode, servingNodes, distrustsOldKubelets }: ConfiguredTarget,
   deadline: number,
 ): Promise<Partial<MachineFacts>> {
   const clientCa = distrustsOldKubelets === true ? secrets.certs.k8s.crt : undefined;
   const [leaders, rootCa, isAgentless, blockingWebhooks, servingRequests] = await Promise.all([
-    findLeaderless(connection, asked, deadline),
+    offered.then((pods) => findLeaderless(pods, asked, deadline)),
     watchesRootCa === true
       ? hasStaleRootCa(asked, secrets.certs.k8s.crt, deadline).then(
           (isStale) => (isStale ? ('stale' as const) : ('current' as const)),

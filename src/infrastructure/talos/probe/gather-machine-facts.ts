@@ -13,7 +13,8 @@ import {
   type ServiceInfo,
   type EtcdMemberAlarm,
 } from '../../../generated/proto/talos/machine/machine';
-import { kubeletSpec, staticPods, staticPodSpecs } from './gather-components';
+import type { TalosTarget } from '../../../reconcile/ports/talos-machines';
+import { kubeletSpec, staticPods } from './gather-components';
 import { inspectBootPartition } from './inspect-boot-partition';
 import { readNetwork } from './read-network';
 import { failedVolumes, waitingServices } from './read-waits';
@@ -48,10 +49,10 @@ const FIXED_FACTS = ['bootId', 'talosVersion', 'nodeId', 'uuid', 'schematicId'] 
 const RARE_FACTS = ['overlay', 'lacksBootLoader'] as const;
 const factsOfBoot = new WeakMap<TalosConnection, Gathered>();
 
-/** Makes the calls at once, except that etcd's follow the list of services. A fact whose call fails is absent. */
+/** Makes the calls at once, except those that depend on the list of services. A fact whose call fails is absent. */
 export async function gatherMachineFacts(
   connection: TalosConnection,
-  role: 'control-plane' | 'worker',
+  { role, hasOnlySystemVolumes }: Pick<TalosTarget, 'role' | 'hasOnlySystemVolumes'>,
   boot: Pick<Gathered, 'bootId'>,
   deadline: number,
 ): Promise<Gathered> {
@@ -70,7 +71,9 @@ export async function gatherMachineFacts(
       networkOf(connection, boot, deadline),
       hostname(connection, deadline),
       listed,
-      failedVolumes(connection, deadline),
+      hasOnlySystemVolumes === true
+        ? listed.then((facts) => (hasSystemVolumes(facts) ? {} : failedVolumes(connection, deadline)))
+        : failedVolumes(connection, deadline),
       nodeStatus(connection, deadline),
       kubeletSpec(connection, deadline),
       nodeName(connection, deadline),
@@ -78,7 +81,6 @@ export async function gatherMachineFacts(
         ? [
             listed.then((facts) => (isEtcdStopped(facts) ? {} : etcd(connection, deadline))),
             staticPods(connection, deadline),
-            staticPodSpecs(connection, deadline),
           ]
         : []),
     ].map((part) => part.catch((): Gathered => ({}))),
@@ -87,6 +89,10 @@ export async function gatherMachineFacts(
   rememberBoot(connection, facts);
   return facts;
 }
+
+/** Talos starts these services only after it has mounted their volumes. */
+const hasSystemVolumes = ({ services: listed }: Gathered): boolean =>
+  ['etcd', 'kubelet'].every((id) => listed?.[id]?.state === 'Running');
 
 /** Addresses change rarely, and reading them lists all routes. */
 const NETWORK_MAX_AGE_MS = 10 * 60_000;

@@ -16,7 +16,7 @@ import {
   bootId,
   maintenanceVersion,
 } from './gather-machine-facts';
-import { runningContainers } from './gather-components';
+import { listOfferedPods, runningContainers, staticPodSpecs } from './gather-components';
 import { kubernetesFacts } from './gather-kubernetes-facts';
 import { inspectTls } from './inspect-tls';
 import { listContainers } from './list-containers';
@@ -171,13 +171,25 @@ async function probeAsCluster(
         target.watchesContainers === true
           ? await listContainers(connection, Date.now() + timeoutMs).catch(() => undefined)
           : undefined;
-      const [facts, kubernetes, peers, rotation] = await Promise.all([
-        gatherMachineFacts(connection, target.role, boot, Date.now() + timeoutMs),
-        kubernetesFacts(connection, target, timeoutMs, identities),
+      const offered =
+        target.role === 'control-plane'
+          ? listOfferedPods(connection, Date.now() + timeoutMs)
+          : Promise.resolve([]);
+      const [facts, specs, kubernetes, peers, rotation] = await Promise.all([
+        gatherMachineFacts(connection, target, boot, Date.now() + timeoutMs),
+        offered.then(staticPodSpecs),
+        kubernetesFacts(offered, target, timeoutMs, identities),
         target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
         rotationFacts(connection, target, Date.now() + timeoutMs),
       ]);
-      const all: MachineFacts = { contact: 'configured', ...facts, ...kubernetes, ...peers, ...rotation };
+      const all: MachineFacts = {
+        contact: 'configured',
+        ...facts,
+        ...specs,
+        ...kubernetes,
+        ...peers,
+        ...rotation,
+      };
       const lacksLeader = target.role === 'control-plane' && all.etcd?.leaderId === undefined;
       const [log, affiliates, memory] = await Promise.all([
         apiServerLogFacts(connection, all, timeoutMs),

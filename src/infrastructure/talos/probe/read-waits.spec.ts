@@ -59,3 +59,20 @@ test.each([
   const { failedVolumes, volumesUnknown } = await talos.probe(target(endpoint, 'worker'));
   expect({ failedVolumes, volumesUnknown }).toEqual(expected);
 });
+
+test.each([
+  ['Waiting', true, [{ id: 'EPHEMERAL', message: 'no space' }]],
+  ['Running', true, undefined],
+  ['Running', false, [{ id: 'EPHEMERAL', message: 'no space' }]],
+])(
+  'with the kubelet %s and hasOnlySystemVolumes %s, a probe lists the failed volumes %j',
+  async (state, hasOnlySystemVolumes, expected) => {
+    const { endpoint } = await cluster({
+      ...configured,
+      serviceList: { messages: [{ services: [service('etcd', 'Running'), service('kubelet', state)] }] },
+      'VolumeStatuses.block.talos.dev': resourceOf('phase: failed\nerrorMessage: no space', 'EPHEMERAL'),
+    });
+    const facts = await talos.probe({ ...target(endpoint, 'control-plane'), hasOnlySystemVolumes });
+    expect(facts.failedVolumes).toEqual(expected);
+  },
+);

@@ -88,6 +88,7 @@ export async function probeMachines(
             watchesAgents: agentsOutdatedSince(cluster.conditions) !== undefined,
           }),
           ...(workers.length > 0 && { hasWorkers: true, servingNodes }),
+          ...(cluster.managed && role === 'control-plane' && { hasOnlySystemVolumes: true }),
           ...(observers.includes(machine.id) && { watchesPeers: true }),
           ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
           ...(cluster.restore !== undefined && { watchesRootCa: true }),
