@@ -5,10 +5,13 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuShares, perSecond, ratio, seconds } from './fleet/figures.mjs';
 import { withStack } from './fleet/stack.mjs';
-import { create, createTenants, destroy, measured, spread } from './fleet/workload.mjs';
+import { create, createTenants, destroy, measured, spread, untilBackedUp } from './fleet/workload.mjs';
 import { percentile, progress, report } from './measure.mjs';
 
 export const SMOKE = { clusters: 2, baseline: false, idleSeconds: 1 };
+
+/** The releases differ in their default, whose cost `backup-interval` measures. */
+const BACKUP_INTERVAL = '1h';
 
 /** Builds the last release, and returns its directory. */
 function baselineRelease() {
@@ -19,19 +22,12 @@ function baselineRelease() {
   }).trim();
 }
 
-/** Waits for each cluster's first backup, which is its only one in the first hour. */
-async function untilBackedUp(stack, count) {
-  for (const end = Date.now() + 600_000; Date.now() < end; await sleep(500)) {
-    const [{ n }] = await stack.query('SELECT count(DISTINCT cluster_id)::int AS n FROM etcd_backups');
-    if (n === count) return;
-  }
-  throw new Error('Not every cluster has a backup after 10 minutes.');
-}
-
 /** Takes all installations through each phase at the same time. @returns what each one used, apart from its idling */
 async function lifecycle(stacks, { clusters: count, idleSeconds }) {
   const inAll = (work) => Promise.all(stacks.map((stack, index) => work(stack, index)));
-  const fleets = await inAll(async (stack) => spread('fleet', count, await createTenants(stack, 1)));
+  const fleets = await inAll(async (stack) =>
+    spread('fleet', count, await createTenants(stack, 1), BACKUP_INTERVAL),
+  );
   const built = await inAll((stack, index) =>
     measured(stack, async () => {
       const created = await measured(stack, () => create(stack, fleets[index]));

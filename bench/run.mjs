@@ -14,6 +14,7 @@ const BENCHMARKS = [
   { name: 'planner', alias: 'B7', file: './planner.mjs' },
   { name: 'backup', alias: 'B8', file: './backup-stream.mjs' },
   { name: 'backup-fleet', file: './backup-fleet.mjs' },
+  { name: 'backup-interval', file: './backup-interval.mjs' },
   { name: 'growth', file: './growth.mjs' },
   { name: 'simulation', alias: 'B9', file: './worlds.mjs' },
   { name: 'gateways', alias: 'B10', file: './gateways.mjs' },

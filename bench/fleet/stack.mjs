@@ -248,7 +248,8 @@ class Stack {
       );
       writeFileSync(path.join(this.profiles, 'statements.json'), JSON.stringify(rows, null, 2));
     }
-    await this.admin?.end();
+    // The pool ends before its connection has closed, so it can still hear of the shutdown.
+    await this.admin?.on('error', () => undefined).end();
     await this.postgres?.stop();
   }
 }

@@ -11,12 +11,14 @@ const SMALL_LIMIT_MS = 5 * 60_000;
 export const MACHINES_PER_CLUSTER = 3;
 
 /** @typedef {{ name: string, token: string }} Tenant */
-/** @typedef {{ name: string, tenant: Tenant }} Cluster */
+/** @typedef {{ name: string, tenant: Tenant, backupInterval?: string }} Cluster */
 
-const template = (name) => `kind: Cluster
+/** @type {(cluster: Cluster) => string} */
+const template = ({ name, backupInterval }) => `kind: Cluster
 name: ${name}
 kubernetes: { version: v1.36.3 }
 talos: { version: v1.13.8 }
+${backupInterval ? `features: { backupConfiguration: { interval: ${backupInterval} } }` : ''}
 ---
 kind: ControlPlane
 managed: { enabled: true, size: m }
@@ -44,11 +46,12 @@ export async function createTenants(stack, count) {
   return tenants;
 }
 
-/** @type {(prefix: string, count: number, tenants: Tenant[]) => Cluster[]} */
-export const spread = (prefix, count, tenants) =>
+/** @type {(prefix: string, count: number, tenants: Tenant[], backupInterval?: string) => Cluster[]} */
+export const spread = (prefix, count, tenants, backupInterval) =>
   Array.from({ length: count }, (_, index) => ({
     name: `${prefix}-${index}`,
     tenant: tenants[index % tenants.length],
+    backupInterval,
   }));
 
 /** Starts one operation for each cluster. @returns {Promise<Map<string, number>>} when each was requested, by ID */
@@ -56,8 +59,9 @@ async function request(stack, clusters, toRequest) {
   const queue = clusters.values();
   const started = new Map();
   const client = async () => {
-    for (const { name, tenant } of queue) {
-      const [method, path, body] = toRequest(name);
+    for (const cluster of queue) {
+      const { tenant } = cluster;
+      const [method, path, body] = toRequest(cluster);
       const at = Date.now();
       started.set((await call(stack, tenant.token, method, `/${tenant.name}${path}`, body)).id, at);
     }
@@ -96,15 +100,16 @@ async function complete(stack, verb, pending) {
 const operation = (verb, toRequest) => async (stack, clusters) =>
   complete(stack, verb, await request(stack, clusters, toRequest));
 
-export const create = operation('created', (name) => [
+export const create = operation('created', (cluster) => [
   'POST',
   '/templates:sync',
-  { template: template(name) },
+  { template: template(cluster) },
 ]);
 /** @returns {Promise<number>} milliseconds until the response */
-export async function timeSync(stack, { name, tenant }) {
+export async function timeSync(stack, cluster) {
+  const { tenant } = cluster;
   const start = performance.now();
-  await call(stack, tenant.token, 'POST', `/${tenant.name}/templates:sync`, { template: template(name) });
+  await call(stack, tenant.token, 'POST', `/${tenant.name}/templates:sync`, { template: template(cluster) });
   return performance.now() - start;
 }
 
@@ -112,12 +117,21 @@ export async function timeSync(stack, { name, tenant }) {
 export const issueKubeconfig = (stack, { name, tenant }) =>
   call(stack, tenant.token, 'POST', `/${tenant.name}/clusters/${name}/kubeconfig`, {});
 
-export const upgrade = operation('upgraded', (name) => [
+export const upgrade = operation('upgraded', ({ name }) => [
   'POST',
   `/clusters/${name}/upgrade:start`,
   { talosVersion: 'v1.13.9' },
 ]);
-export const destroy = operation('deleted', (name) => ['DELETE', `/clusters/${name}`]);
+export const destroy = operation('deleted', ({ name }) => ['DELETE', `/clusters/${name}`]);
+
+/** Waits for each cluster's first backup. @type {(stack: object, count: number) => Promise<void>} */
+export async function untilBackedUp(stack, count) {
+  for (const end = Date.now() + 600_000; Date.now() < end; await sleep(POLL_MS)) {
+    const [{ n }] = await stack.query('SELECT count(DISTINCT cluster_id)::int AS n FROM etcd_backups');
+    if (n === count) return;
+  }
+  throw new Error('Not every cluster has a backup after 10 minutes.');
+}
 
 /** @returns {Promise<object>} how much each of the stack's counters grew during `work`, and its `result` */
 export async function measured(stack, work) {
