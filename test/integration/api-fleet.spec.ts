@@ -103,6 +103,8 @@ test('clusters are counted and found by the versions that they run, beside those
   expect(counts(clusters.runningTalosVersions)).toEqual({ '1.8.1': 2, '1.8.2': 1, unknown: 2 });
   expect(counts(clusters.talosVersions)).toEqual({ '1.8.2': 4 });
   expect(await names('runningTalosVersion=v1.8.1')).toEqual(['acme/halved', 'acme/well']);
+  expect(await names('runningTalosVersion=v1.8')).toEqual(['acme/halved', 'acme/well']);
+  expect(await names('runningTalosVersion=1.8.10')).toEqual([]);
   expect(await names('runningTalosVersion=unknown')).toEqual(['globex/asked', 'globex/bare']);
   expect(await names('runningKubernetesVersion=1.31.1')).toEqual([]);
   expect(await names('talosVersion=1.8.1')).toEqual([]);

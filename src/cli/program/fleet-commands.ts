@@ -52,7 +52,10 @@ export function declareFleetCommands(program: Command): void {
         'available, at-risk, unavailable, restoring or unknown (comma-separated)',
       ),
       option('--waits-for <reason>', 'wait reason, as shown by fleet status'),
-      option('--talos <version>', 'only clusters in which a machine runs this Talos version, or unknown'),
+      option(
+        '--talos <version>',
+        'only clusters in which a machine runs this Talos version or minor version, or unknown',
+      ),
       option('--kubernetes <version>', 'the same for Kubernetes'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),
       option('--provider <name>', 'only clusters with a machine on this provider of the platform'),

@@ -12,9 +12,11 @@ export function runsVersions(column: Prisma.Sql, filter: RunningFilter): Prisma.
       return Prisma.sql`true`;
     }
     const running = Prisma.sql`coalesce(${column} -> ${part}::text, '[]')`;
+    // With the dots, a minor version matches its releases, and 1.3 does not match 1.36.
+    const prefix = `${version.replace(/^v/, '')}.`;
     return version === UNKNOWN_VERSION
       ? Prisma.sql`${running} = '[]'`
-      : Prisma.sql`${running} @> to_jsonb(${version.replace(/^v/, '')}::text)`;
+      : Prisma.sql`EXISTS (SELECT FROM jsonb_array_elements_text(${running}) one WHERE starts_with(one || '.', ${prefix}))`;
   };
   return Prisma.sql`${runs('talos', filter.runningTalosVersion)} AND ${runs('kubernetes', filter.runningKubernetesVersion)}`;
 }

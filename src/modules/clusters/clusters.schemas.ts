@@ -268,7 +268,7 @@ export const ClusterParams = z.strictObject({ tenant: PathName, cluster: PathNam
 const VersionFilter = z.string().max(128).optional();
 const TargetFilter = VersionFilter.describe("The template's version, which the machines may not run yet.");
 const RunningFilter = VersionFilter.describe(
-  'A version that any machine of the cluster runs, or `unknown` if none has reported one.',
+  'A version or minor version that any machine of the cluster runs, or `unknown` if none has reported one.',
 );
 export const VersionFilters = {
   talosVersion: TargetFilter,
