@@ -14,7 +14,7 @@ export function warnOfHolds(cluster: ClusterRow | undefined): Violation[] {
     return [];
   }
   const [what, command] =
-    cluster.pause === null ? ['Upgrades and reboots are', 'resume-upgrade'] : ['All changes are', 'resume'];
+    cluster.pause === null ? ['Upgrades and reboots are', 'rollout resume'] : ['All changes are', 'resume'];
   const reason = `${what} paused by ${hold.by}: ${hold.reason}`;
   return [
     {
