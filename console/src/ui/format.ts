@@ -29,7 +29,7 @@ export const counted = (count: number, noun: string): string => `${count} ${noun
 const BYTES = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 export function bytes(count: number): string {
   const step = Math.min(BYTES.length - 1, Math.floor(Math.log2(Math.max(1, count)) / 10));
-  return `${(count / 1024 ** step).toLocaleString(undefined, { maximumFractionDigits: 1 })}\u00a0${BYTES[step]}`;
+  return `${(count / 1024 ** step).toLocaleString(undefined, { maximumFractionDigits: 1, useGrouping: false })}\u00a0${BYTES[step]}`;
 }
 
 /** Formats a machine's resources, such as `2 CPU, 4 GiB, 20 GiB disk`. */
