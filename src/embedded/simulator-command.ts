@@ -172,7 +172,11 @@ async function runMachinesCommand(
   } else if (verb === 'add') {
     await add(values);
   } else if (verb === 'remove' && name !== undefined) {
-    await call('DELETE', `/machines/${encodeURIComponent(name)}`);
+    const target = `/machines/${encodeURIComponent(name)}`;
+    // Deleting is idempotent, so only this reports a mistyped name.
+    await call('GET', target);
+    await call('DELETE', target);
+    console.log(`${name}: destroyed`);
   } else {
     fail(USAGE);
   }
