@@ -71,6 +71,12 @@ const heldRemovals = (): Promise<object[]> =>
         FROM machine_requests r JOIN machines m ON m.request_id = r.id
         WHERE m.drain -> 'budgets' <> '[]' AND m.reset_attempts IS NULL`);
 
+/** The boot IDs of the last release's machines that no sync removes. */
+const boots = (): Promise<object[]> =>
+  rows(`SELECT m.hostname, m.facts ->> 'bootId' AS boot FROM machines m JOIN clusters c ON c.id = m.cluster_id
+        WHERE c.name = 'untouched' OR (c.name IN ('existing', 'single') AND m.hostname NOT LIKE '%-workers-%')
+        ORDER BY 1`);
+
 /** Removes the worker of the cluster `single`, which a budget then holds. */
 async function holdRemoval(): Promise<object[]> {
   const [{ name }] = (await rows(`SELECT name FROM machine_requests WHERE name LIKE 'single-workers-%'`)) as [
@@ -146,6 +152,7 @@ beforeAll(async () => {
     diskBytes: 2 ** 35,
   });
   await sync('existing');
+  await sync('untouched', 'xs');
   await sync('single', 'xs', 1, EARLIER_TALOS);
   await operationsFinish();
 });
@@ -158,10 +165,12 @@ afterAll(async () => {
   await database.drop();
 });
 
-test('no operation fails, a waiting removal continues, and no kubectl call fails after one retry', async () => {
+test('no machine reboots, no operation fails, a waiting removal continues, and no kubectl call fails after one retry', async () => {
   await pollWithKubectl('single');
   await pollWithKubectl('existing');
   const held = await holdRemoval();
+  const booted = await boots();
+  expect(booted).toEqual(Array(6).fill({ hostname: expect.any(String), boot: expect.any(String) }));
   const reads = [
     'clusters',
     'machines',
@@ -207,6 +216,7 @@ test('no operation fails, a waiting removal continues, and no kubectl call fails
      WHERE state <> 'Ready' OR explain -> 'next' <> '[]' OR explain -> 'waiting' <> '[]'`,
   );
 
+  expect(await boots()).toEqual(booted);
   expect(await rows(`SELECT cluster_name FROM usage_periods WHERE ended_at IS NULL ORDER BY 1`)).toEqual(
     await rows('SELECT name AS cluster_name FROM clusters ORDER BY 1'),
   );
