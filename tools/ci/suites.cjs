@@ -389,6 +389,7 @@ const SUITES = [
       'security-review',
       'stays-patched',
       'template-changes',
+      'tour',
     ].map((name) => `test/e2e/${name}.spec.ts`),
     projects: ['e2e'],
     needs: [...SANDBOX, 'promtool', 'grpcurl'],
@@ -434,6 +435,7 @@ const SUITES = [
       'package-lock.json',
       'docs/how-to/gitops.md',
       'docs/how-to/write-a-provider.md',
+      'docs/tour.md',
     ],
     seconds: 400,
     slow: {
@@ -452,6 +454,7 @@ const SUITES = [
       'test/e2e/real-overload.spec.ts': 360,
       'test/e2e/real-recoveries.spec.ts': 300,
       'test/e2e/real-rotation.spec.ts': 360,
+      'test/e2e/tour.spec.ts': 130,
     },
     heavy: ['test/e2e/real-'],
     soak: true,
