@@ -6,7 +6,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import type { Affiliate } from '../../ports/discovery';
 import type { Lease } from '../../runtime/lease';
 import type { MachineRow } from '../cluster-rows';
-import { removeTraces } from './execute-departure';
+import { executeStep } from '../execute-step';
 import { deleteFormerRecords } from './execute-discovery';
 
 const machine = (hostname: string, facts: MachineFacts, history = {}): MachineRow =>
@@ -71,6 +71,6 @@ test.each([
     store: { recordEvent: async (_lease, { message }) => void seen.messages.push(message) },
   });
   const rows = clusterRows({ machines: [machine('a', { contact: 'unreachable', nodeId: 'id-a' })] });
-  await removeTraces(tools, step('RemoveTraces', 'a', '', { machineId: 'a' }), rows, {} as Lease);
+  await executeStep(tools, step('RemoveTraces', 'a', '', { machineId: 'a' }), rows, {} as Lease);
   expect(seen).toEqual({ deleted, messages });
 });
