@@ -47,8 +47,10 @@ function groupByCause(waits: readonly Wait[]): Map<string, { on: string; message
 /** Adds the clauses that each message has beyond the earlier ones. Of a clause and another that continues it, the longer one stays. */
 function mergeMessages(messages: readonly string[]): string {
   const clauses = messages.flatMap((message) => message.split('; '));
-  const extended = (clause: string): string =>
-    clauses.find((other) => other.startsWith(`${clause}, `)) ?? clause;
+  const extended = (clause: string): string => {
+    const longer = clauses.find((other) => other.startsWith(`${clause}, `));
+    return longer === undefined ? clause : extended(longer);
+  };
   const merged: string[] = [];
   for (const message of messages) {
     merged.push(
