@@ -31,8 +31,9 @@ const conventions: Middleware = {
     }
   },
   async onResponse({ request, response, schemaPath }) {
-    // A write has taken effect, so its response is never discarded.
-    if (request.method === 'GET' && isFromOlderServer(response, version)) {
+    // A write has taken effect, and the sign-in page cannot retry its list of issuers, which every release has.
+    const canDiscard = request.method === 'GET' && schemaPath !== '/api/v1/auth/issuers';
+    if (canDiscard && isFromOlderServer(response, version)) {
       throw olderServer();
     }
     if (response.ok) {
