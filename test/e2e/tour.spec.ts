@@ -25,30 +25,40 @@ const steps = sections
   .map((section) => ({ title: section.split('\n', 1)[0], blocks: blocksOf(section) }))
   .filter(({ blocks }) => blocks.length > 0);
 
-/** A line of a result: `...` stands for any text, and the random end of a machine's name for any other. */
+const MACHINE = /shop-cp-\w+/;
+
+/** The pattern of a result's line, in which `...` stands for any text. */
 function patternOf(line: string): RegExp {
-  const literal = (text: string): string =>
-    text
-      .replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
-      .replace(/(?<=shop-cp-)\w+/g, '\\w+')
-      .replace(/ +/g, ' +');
-  return new RegExp(
-    `^\\s*${line
-      .trim()
-      .split(/ *\.\.\. */)
-      .map(literal)
-      .join('.*')}\\s*$`,
-  );
+  const literal = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/ +/g, ' +');
+  const parts = line.trim().split(/ *\.\.\. */);
+  return new RegExp(`^\\s*${parts.map(literal).join('.*')}\\s*$`);
 }
 
-/** The first line of the result that is not printed after the lines before it. */
+/**
+ * The first line of the result that is not printed after the lines before it. Machines' names are random, so each one in
+ * the result stands for one real name, and no two for the same.
+ */
 function findMissing(result: string, printed: readonly string[]): string | undefined {
+  const names = new Map<string, string>();
+  const matches = (line: string, real: string): boolean => {
+    const [shown = ''] = MACHINE.exec(line) ?? [];
+    const [actual = ''] = MACHINE.exec(real) ?? [];
+    if (shown === '') {
+      return patternOf(line).test(real);
+    }
+    const isSame = names.has(shown) ? names.get(shown) === actual : ![...names.values()].includes(actual);
+    const isMatch = isSame && actual !== '' && patternOf(line.replaceAll(shown, actual)).test(real);
+    if (isMatch) {
+      names.set(shown, actual);
+    }
+    return isMatch;
+  };
   let from = 0;
   return result
     .split('\n')
     .filter((line) => !['', '...'].includes(line.trim()))
     .find((line) => {
-      from = printed.findIndex((one, index) => index >= from && patternOf(line).test(one)) + 1;
+      from = printed.findIndex((real, index) => index >= from && matches(line, real)) + 1;
       return from === 0;
     });
 }
@@ -62,11 +72,11 @@ beforeAll(async () => {
     value,
   ]);
   installation = await Installation.start({ ...AS_RELEASED, ...(Object.fromEntries(settings) as object) });
-  const home = join(installation.dir, 'home');
+  const home = join(installation.dir, 'my checkout');
   mkdirSync(join(home, '.data'), { recursive: true });
   symlinkSync(join(root, 'bin'), join(home, 'bin'));
   symlinkSync(installation.dir, join(home, '.data/tour'));
-  shell = openShell({ HOME: home, TMPDIR: home });
+  shell = openShell({ HOME: home, TMPDIR: home, QUORATE_ENDPOINT: 'not the tour' });
   // Like a user's shell, it goes on after a refusal.
   await shell.run('set +euo pipefail; shopt -s expand_aliases; exec 2>&1; cd');
   expect(await shell.run(setup?.commands ?? 'false')).toEqual([]);

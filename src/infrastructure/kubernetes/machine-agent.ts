@@ -5,7 +5,7 @@ import { dialMachine } from '../../platform/network/machine-dialer';
 
 const CONNECT_MS = 5_000;
 
-/** An HTTPS agent that connects through the machine dialer. A request notices its abort signal only once it is connected. */
+/** An HTTPS agent that connects through the machine dialer. A destroyed request reports its error only once it is connected. */
 export class MachineAgent extends Agent {
   override createConnection(
     options: RequestOptions,
