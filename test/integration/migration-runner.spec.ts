@@ -167,6 +167,7 @@ test('an applied migration whose line endings changed does not count as modified
 test('a database with tables but no record of migrations is refused', async () => {
   await sql.query('DROP TABLE _prisma_migrations');
   await expect(upgrade()).rejects.toThrow('no record of');
+  await expect(resolveMigration(database.adminUrl, NAME, 'applied')).rejects.toThrow('no record of');
 });
 
 test('no migration ends its transaction, which would leave it half applied after a failure', () => {

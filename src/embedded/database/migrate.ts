@@ -2,7 +2,7 @@ import { Client, escapeIdentifier, escapeLiteral } from 'pg';
 import { log } from '../messages';
 import { applyMigration } from './apply-migration';
 import { readMigrations, type Migration } from './migration-files';
-import { findPending, lockHistory, recordOutcome, type Outcome } from './migration-history';
+import { ensureTable, findPending, lockHistory, recordOutcome, type Outcome } from './migration-history';
 
 interface MigrateOptions {
   readonly migrations?: readonly Migration[];
@@ -38,6 +38,7 @@ export function migrate(
 export function resolveMigration(url: string, name: string, outcome: Outcome): Promise<void> {
   return withClient(url, async (client) => {
     await lockHistory(client, log);
+    await ensureTable(client);
     await recordOutcome(client, name, outcome);
   });
 }

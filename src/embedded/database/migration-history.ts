@@ -88,7 +88,7 @@ export async function recordOutcome(client: Client, name: string, outcome: Outco
   }
 }
 
-async function ensureTable(client: Client): Promise<void> {
+export async function ensureTable(client: Client): Promise<void> {
   const { rows } = await client.query<{ name: string }>(
     'SELECT tablename AS name FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1',
   );
