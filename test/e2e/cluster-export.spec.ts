@@ -134,7 +134,7 @@ describe('after an export', () => {
     );
     expect(
       await inNewCluster(
-        'kubectl get daemonsets,deployments,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings,endpointslices -A -o name',
+        'kubectl get daemonsets,deployments,services,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings,endpointslices -A -o name',
       ),
     ).not.toMatch(/quorate|konnectivity|coredns-local|kubernetes-ipv6/);
     expect(await inNewCluster('kubectl get endpoints -o jsonpath={..port}')).not.toContain('7446');

@@ -4,6 +4,7 @@ import { MEMBERS_CONFIG_MAP } from '../konnectivity/agent-manifests';
 import { DNS_DAEMON_SET } from '../konnectivity/node-local-dns';
 import { AGENT } from '../konnectivity/konnectivity';
 import { KONNECTIVITY_MARKER } from '../konnectivity/service-endpoints';
+import { ISSUER_SERVICE } from '../machine-config/in-cluster-issuer';
 import { RENEWAL_BINDING } from '../rotation/node-credentials';
 import { formatTime } from '../shared/format-time';
 import { safeName, SECRETS_KEY_FILE, type ExportPatches } from './export-patches';
@@ -117,6 +118,9 @@ kubectl -n ${AGENT.namespace} delete --ignore-not-found daemonset/${AGENT.name} 
   configmap/${KONNECTIVITY_MARKER.name}
 kubectl -n ${AUTOSCALER.namespace} delete --ignore-not-found deployment/${AUTOSCALER.name}
 kubectl -n ${AUTOSCALER.namespace} delete --ignore-not-found clusterrolebinding,clusterrole,rolebinding,role ${AUTOSCALER.user}
+for service in $(kubectl -n ${ISSUER_SERVICE.namespace} get services -o name | grep /${ISSUER_SERVICE.prefix}); do
+  kubectl -n ${ISSUER_SERVICE.namespace} delete "$service"
+done
 if kubectl -n kube-system delete --ignore-not-found daemonset/${DNS_DAEMON_SET.name} | grep deleted; then
   kubectl -n kube-system patch service kube-dns -p '{"spec":{"internalTrafficPolicy":"Cluster","trafficDistribution":null}}'
 fi

@@ -9,11 +9,11 @@ export const ISSUER_MANIFEST = 'quorate:issuer';
 /** Without this, the discovery document names a control-plane machine's own address, which pods may not reach. */
 export const IN_CLUSTER_KEYS_URL = 'https://kubernetes.default.svc/openid/v1/jwks';
 
-const NAMESPACE = 'kube-system';
+export const ISSUER_SERVICE = { namespace: 'kube-system', prefix: 'quorate-issuer-' } as const;
 const IN_CLUSTER = /^https:\/\/(quorate-issuer-[\w-]+)\.kube-system\.svc$/;
 
 export const inClusterIssuer = (clusterId: string): string =>
-  `https://quorate-issuer-${clusterId}.${NAMESPACE}.svc`;
+  `https://${ISSUER_SERVICE.prefix}${clusterId}.${ISSUER_SERVICE.namespace}.svc`;
 
 /** Clusters of releases up to 0.6.0 have their first endpoint as their issuer. */
 export const isInClusterIssuer = (issuer: string): boolean => IN_CLUSTER.test(issuer);
@@ -22,7 +22,7 @@ export function issuerManifest(issuer: string, dnsDomain: string): ManifestSpec 
   const service = {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: { name: IN_CLUSTER.exec(issuer)?.[1], namespace: NAMESPACE },
+    metadata: { name: IN_CLUSTER.exec(issuer)?.[1], namespace: ISSUER_SERVICE.namespace },
     spec: { type: 'ExternalName', externalName: `kubernetes.default.svc.${dnsDomain}` },
   };
   return { name: ISSUER_MANIFEST, mode: 'full', content: JSON.stringify(service) };
