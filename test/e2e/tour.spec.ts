@@ -23,7 +23,13 @@ const [, first = '', ...sections] = tour.split(/^## /m);
 const [start, setup] = blocksOf(first);
 const steps = sections
   .map((section) => ({ title: section.split('\n', 1)[0], blocks: blocksOf(section) }))
-  .filter(({ blocks }) => blocks.length > 0);
+  .filter(({ blocks }) => blocks.length > 0)
+  // A second run must not lose the other tenant's token, because the CLI would fall back to that of `demo`.
+  .flatMap((step) =>
+    step.title === 'See what a tenant cannot do'
+      ? [step, { ...step, title: `${step.title}, again` }]
+      : [step],
+  );
 
 const MACHINE = /shop-cp-\w+/;
 
@@ -95,5 +101,13 @@ test.each(steps)('the commands of "$title" print the results that the tour shows
       missing && `${commands}\ndid not print\n\n${missing}\n\nbut\n\n${printed.join('\n')}`,
     ).toBeUndefined();
     expect(result).not.toBe('');
+    expect(printed.filter((line) => line.startsWith('Timed out'))).toEqual([]);
   }
+});
+
+test('removing a simulated machine by a mistyped name fails, and says so', async () => {
+  expect(await shell.run('simulator machines remove shop-cp-typo; echo $?')).toEqual([
+    'simulator: there is no machine shop-cp-typo',
+    '1',
+  ]);
 });
