@@ -1,6 +1,7 @@
 /** Lost connections and failed requests. */
 import { READY_MS, until } from '../../e2e/support/installation';
-import { enter, installation, order, startConsole } from './fixture';
+import { visit } from '../support/browser';
+import { browser, enter, installation, order, startConsole, visitors } from './fixture';
 
 /** Matches the browser's error for an unreachable server. */
 const NETWORK_ERROR = /net::ERR_/;
@@ -87,6 +88,16 @@ describe('the console’s connection', () => {
     await notice.getByRole('button', { name: 'Try again' }).click();
     await page.getByRole('link', { name: 'mixed', exact: true }).waitFor();
     await page.unrouteAll({ behavior: 'wait' });
+  });
+
+  test('the sign-in page offers the identity providers that a server of 0.6.0 lists', async () => {
+    const visitor = await visit(browser, 'about:blank', /status of 401/);
+    visitors.push(visitor);
+    await visitor.page.route('**/auth/issuers', (route) =>
+      route.fulfill({ headers: { 'x-request-id': 'request-1' }, json: { items: [{ name: 'corp' }] } }),
+    );
+    await visitor.page.goto(installation.quickstart.url);
+    await visitor.page.getByRole('button', { name: 'Sign in with corp' }).waitFor();
   });
 
   test('does not retry a refused next page, and keeps the loaded rows', async () => {
