@@ -56,7 +56,7 @@ export async function run({ clusters = Number(process.env.BENCH_IDLE_CLUSTERS ??
     const watches = new GrpcMachineWatches(new ClientIdentities(() => new Date()));
     for (const key of keys) {
       const lease = { key, id: key, tenantId: '', owner: 'bench', fence: 1n };
-      idle.keep(lease, await watches.watch(target, { etcdAlarms: true }), 10 * ROUNDS * MINUTE);
+      idle.keep(lease, await watches.watch(target, { wholeCluster: false }), 10 * ROUNDS * MINUTE);
     }
     const round = async () => {
       now += MINUTE;

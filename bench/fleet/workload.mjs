@@ -6,7 +6,7 @@ import { progress } from '../measure.mjs';
 const CLIENTS = 8;
 const POLL_MS = 500;
 const PROGRESS_MS = 10_000;
-const LIMIT_MS = 60 * 60_000;
+const LIMIT_MS = 120 * 60_000;
 const SMALL_LIMIT_MS = 5 * 60_000;
 export const MACHINES_PER_CLUSTER = 3;
 
