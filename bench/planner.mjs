@@ -4,99 +4,21 @@ import { median, progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
 const { planCluster } = require('../dist/domain/planner/plan-cluster.js');
+require('../test/support/typescript.cjs').readTypeScript();
+const { aCluster, T0 } = require('../test/support/a-cluster.ts');
 
-const SHAPE = { cpus: 2, memoryBytes: 4, diskBytes: 8 };
+const CONTROL_PLANES = ['a', 'b', 'c', 'd', 'e'];
 
-function snapshot(controlPlanes, workers) {
-  const now = new Date('2026-01-01T00:00:00Z');
-  const names = Array.from({ length: controlPlanes }, (_, i) => `cp-${i}`);
-  const members = names.map((name) => ({ id: name, hostname: name, isLearner: false }));
-  const set = (id, role, replicas) => ({
-    id,
-    name: id,
-    role,
-    replicas,
-    sourceKind: role === 'worker' ? 'class' : 'managed',
-    wantedMachineIds: [],
-    retired: false,
-    upgradeParallelism: 1,
-    updateParallelism: 1,
-    supply: { providerId: 'p', shape: SHAPE },
-    requestSet: { id: `${id}-requests`, replicas, reshaped: false },
-  });
-  const machine = (name, setId, role) => ({
-    id: name,
-    setId,
-    role,
-    hostname: name,
-    requestId: `request-${name}`,
-    gone: false,
-    factsAt: now,
-    configHash: 'h',
-    kubernetes: { versions: { kubelet: '1.36.3', ...(role === 'control-plane' && { apiServer: '1.36.3' }) } },
-    desiredConfigHash: 'h',
-    configAppliedAt: now,
-    firstSeenAt: now,
-    locked: false,
-    history: { healthyAt: now },
-    facts: {
-      contact: 'configured',
-      stage: 'running',
-      ready: true,
-      talosVersion: '1.13.9',
-      bootId: 'boot',
-      kubernetesReady: true,
-      nodeReady: true,
-      ...(role === 'control-plane' && {
-        etcd: { memberId: name, members, leaderId: 'cp-0', isLearner: false, alarms: [] },
-      }),
-    },
-  });
-  const machines = [
-    ...names.map((name) => machine(name, 'cps', 'control-plane')),
-    ...Array.from({ length: workers }, (_, i) => machine(`w-${i}`, 'workers', 'worker')),
-  ];
-  return {
-    now,
-    machines,
-    wanted: [],
-    remediations: [],
-    unregistered: [],
-    manifests: [],
-    affiliatesCleaned: false,
-    cluster: {
-      id: 'c',
-      name: 'c',
-      managed: true,
-      generation: 1,
-      spec: {
-        talosVersion: '1.13.9',
-        kubernetesVersion: '1.36.3',
-        features: { backupIntervalSeconds: 0 },
-        controlPlane: { source: { kind: 'managed', size: 'l' } },
-        workers: [],
-        machines: [],
-      },
-      strays: [],
-      unprotectedUpgrade: false,
-      hasSecrets: true,
-      wasReady: true,
-      bootstrapMachineId: 'cp-0',
-      bootstrappedAt: now,
-    },
-    sets: [set('cps', 'control-plane', controlPlanes), set('workers', 'worker', workers)],
-    requests: machines.map((m) => ({
-      id: m.requestId,
-      name: m.hostname,
-      setId: m.setId,
-      phase: 'Provisioned',
-      createdAt: now,
-      neverClaimed: false,
-      givenUp: false,
-      outdated: false,
-      machineId: m.id,
-    })),
-  };
+/** A healthy cluster. The tests' builder is type-checked, so it has every field that the planner reads. */
+function snapshot(workers) {
+  const cluster = aCluster(CONTROL_PLANES.length)
+    .set({ id: 'workers', name: 'workers', role: 'worker', sourceKind: 'class', replicas: workers })
+    .with({ wasReady: true, bootstrapMachineId: 'a', bootstrappedAt: T0 });
+  const add = (name, values) =>
+    cluster.machine(name, 'ready', { history: { healthyAt: T0 }, ...values }).seen(name, { nodeReady: true });
+  for (const name of CONTROL_PLANES) add(name);
+  for (let i = 0; i < workers; i += 1) add(`w-${i}`, { setId: 'workers' });
+  return cluster.build();
 }
 
 /** Milliseconds of one plan: the median of batches. No pass sees a snapshot twice, and what was found in one is kept. */
@@ -115,7 +37,7 @@ function cost(given, batchSize) {
 export const SMOKE = { batchSize: 1 };
 
 export function run({ batchSize = 100 } = {}) {
-  const [small, large, largest] = [10, 100, 1000].map((workers) => cost(snapshot(5, workers), batchSize));
+  const [small, large, largest] = [10, 100, 1000].map((workers) => cost(snapshot(workers), batchSize));
   const growth = largest / large / (1005 / 105);
   return [
     report('plan of 5 control planes and 10 workers', `${small.toFixed(3)} ms`),
