@@ -20,6 +20,14 @@ import { progress, report } from './measure.mjs';
 /** At the default of 60 s, scrapes of 3,000 machines saturate the simulator's one thread, and probes time out. */
 const SETTINGS = { MONITORING_INTERVAL_SECONDS: 300 };
 
+/**
+ * Any backup that began after the request to delete a cluster is final, also a scheduled one. The cluster's row is gone,
+ * but its usage ended at that request.
+ */
+const FINAL_BACKUPS = `
+  SELECT count(DISTINCT cluster_id)::int AS backups FROM etcd_backups b
+  WHERE taken_at >= (SELECT max(ended_at) FROM usage_periods u WHERE u.cluster_id = b.cluster_id)`;
+
 /** Kills workers between the phases, because recovering an interrupted step takes minutes. */
 export const SMOKE = { sizes: [2], tenants: 2, idleMs: 1_000, killShare: Infinity };
 
@@ -92,9 +100,7 @@ async function lifecycle(stack, count, { tenants, idleMs, killShare }) {
   assert.deepEqual(await checkMachines(stack, count), machines, 'the upgrade changed the set of machines');
   await phase('delete', () => destroy(stack, clusters));
   await checkMachines(stack, 0);
-  const [{ backups }] = await stack.query(
-    `SELECT count(DISTINCT cluster_id)::int AS backups FROM etcd_backups WHERE reason = 'deletion'`,
-  );
+  const [{ backups }] = await stack.query(FINAL_BACKUPS);
   assert.equal(backups, count, `only ${backups} of ${count} clusters have a final backup`);
   // An inventory that was listed just before a machine was destroyed can record it again, until the next ones miss it.
   const [{ records }] = await stack.query('SELECT count(*)::int AS records FROM machines');
