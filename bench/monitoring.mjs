@@ -8,6 +8,7 @@ import { startDatabase } from './database.mjs';
 import { median, progress, report } from './measure.mjs';
 
 const require = createRequire(import.meta.url);
+const { METRIC_NAMES } = require('../dist/domain/monitoring/samples.js');
 const { BullmqCollectionQueue } = require('../dist/infrastructure/bullmq/bullmq-collection-queue.js');
 const { connectQueues } = require('../dist/infrastructure/bullmq/queue-connection.js');
 const { ControlPlaneCredentials } = require('../dist/infrastructure/monitoring/control-plane-credentials.js');
@@ -30,7 +31,7 @@ const ADD_CLUSTERS = `
   SELECT id, id, id, id, id, id, 'cp', now(), $2, $3, $4 FROM ids`;
 const ADD_SAMPLES = `
   INSERT INTO cluster_samples (cluster_id, tenant_id, at, up_seconds, down_seconds, hourly, metrics)
-  SELECT cluster_id, tenant_id, at, 60, 0, $3, array_fill(random()::real, ARRAY[13])
+  SELECT cluster_id, tenant_id, at, 60, 0, $3, array_fill(random()::real, ARRAY[${METRIC_NAMES.length}])
   FROM generate_series($1::timestamptz, $2, CASE WHEN $3 THEN interval '1 hour' ELSE '1 minute' END) at, cluster_monitors
   ORDER BY at`;
 
