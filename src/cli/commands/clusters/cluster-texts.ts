@@ -63,13 +63,18 @@ function machineLines(machines: readonly ClusterMachine[]): string[] {
 export const holdText = ({ by, at, reason }: Hold, now: number): string =>
   plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
 
+/** After a rollout is resumed, its conditions still say Paused until the next reconcile. */
+const afterResume = (condition: Condition): Condition =>
+  condition.reason === 'Paused'
+    ? { ...condition, status: 'Unknown', reason: 'Resumed', message: 'not checked since the pause ended' }
+    : condition;
+
 export function upgradeRunText(run: UpgradeRun, now: number): string {
   const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
   const lines = [
     `${cluster}: ${state}${hold === null ? '' : ` ${holdText(hold, now)}`}`,
     `Target: Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
-    // After a cluster is resumed, its conditions still say Paused until the next reconcile.
-    ...conditionLines(conditions.filter(({ reason }) => hold !== null || reason !== 'Paused')),
+    ...conditionLines(hold === null ? conditions.map(afterResume) : conditions),
   ];
   return `${lines.join('\n')}\n`;
 }
