@@ -69,6 +69,17 @@ describe('the platform in the console', () => {
     await page.getByRole('heading', { name: 'Support session ended' }).waitFor();
   });
 
+  test("a cluster's link to a support session shows the form without scrolling, once the page has loaded", async () => {
+    await order('linked');
+    const page = await enter(installation.quickstart.operatorToken);
+    await page.goto(`${installation.quickstart.url}/platform/clusters/demo/linked`);
+    await page.getByRole('link', { name: 'Open support session' }).first().click();
+    await page.getByRole('region', { name: 'Clusters' }).getByRole('link', { name: 'linked' }).waitFor();
+    await page.getByText('Control-plane hours').waitFor();
+    const button = await page.getByRole('button', { name: 'Open for 1 hour' }).boundingBox();
+    expect(button!.y + button!.height).toBeLessThan(page.viewportSize()!.height);
+  });
+
   test('shows operators the fleet health, with links from each figure to its list', async () => {
     await order('counted');
     const page = await enter(installation.quickstart.operatorToken);

@@ -1,7 +1,7 @@
 /** The operator's view of one tenant. */
 import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { Link, useParams } from 'react-router';
+import { Link, useParams, useSearchParams } from 'react-router';
 import { useRefusals, useMay } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { tenantQuery } from '../../api/tenant';
@@ -19,6 +19,9 @@ export function TenantPage() {
   const { data: tenant } = useQuery(tenantQuery(account));
   const maySeeFleet = useMay(PLATFORM, 'fleet', 'get');
   const isDeleted = tenant?.state === 'Deleted';
+  // A link from a cluster leads to the form, which the other sections would push off the screen as they load.
+  const isFormFirst = useSearchParams()[0].has('cluster');
+  const form = !isDeleted && <OpenSession tenant={account} />;
   return (
     <Page
       title={account}
@@ -33,10 +36,11 @@ export function TenantPage() {
         </>
       }
     >
+      {isFormFirst && form}
       {tenant !== undefined && <TenantDetails tenant={tenant} />}
       {!isDeleted && maySeeFleet && <TenantClusters tenant={account} />}
       {!isDeleted && refused('quota', 'get') === undefined && <QuotaSection tenant={account} />}
-      {!isDeleted && <OpenSession tenant={account} />}
+      {!isFormFirst && form}
       <StaffSessions tenant={account} />
       {!isDeleted && tenant?.hasAdmin === false && refused('invitation', 'list') === undefined && (
         <Invitations tenant={account} isFirstAdmin />
