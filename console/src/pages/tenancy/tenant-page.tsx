@@ -15,13 +15,7 @@ import { TenantDetails } from './tenant-details';
 
 export function TenantPage() {
   const { account = '' } = useParams();
-  const refused = useRefusals(account);
   const { data: tenant } = useQuery(tenantQuery(account));
-  const maySeeFleet = useMay(PLATFORM, 'fleet', 'get');
-  const isDeleted = tenant?.state === 'Deleted';
-  // A link from a cluster leads to the form, which the other sections would push off the screen as they load.
-  const isFormFirst = useSearchParams()[0].has('cluster');
-  const form = !isDeleted && <OpenSession tenant={account} />;
   return (
     <Page
       title={account}
@@ -32,10 +26,25 @@ export function TenantPage() {
           <Button component={Link} to={`/platform/audit/${account}`} variant="default">
             Audit log
           </Button>
-          {tenant !== undefined && !isDeleted && <TenantActions tenant={tenant} />}
+          {tenant !== undefined && tenant.state !== 'Deleted' && <TenantActions tenant={tenant} />}
         </>
       }
     >
+      <TenantSections account={account} />
+    </Page>
+  );
+}
+
+function TenantSections({ account }: { account: string }) {
+  const refused = useRefusals(account);
+  const { data: tenant } = useQuery(tenantQuery(account));
+  const maySeeFleet = useMay(PLATFORM, 'fleet', 'get');
+  const isDeleted = tenant?.state === 'Deleted';
+  // A link from a cluster leads to the form, which the other sections would push off the screen as they load.
+  const isFormFirst = useSearchParams()[0].has('cluster');
+  const form = !isDeleted && <OpenSession tenant={account} />;
+  return (
+    <>
       {isFormFirst && form}
       {tenant !== undefined && <TenantDetails tenant={tenant} />}
       {!isDeleted && maySeeFleet && <TenantClusters tenant={account} />}
@@ -45,6 +54,6 @@ export function TenantPage() {
       {!isDeleted && tenant?.hasAdmin === false && refused('invitation', 'list') === undefined && (
         <Invitations tenant={account} isFirstAdmin />
       )}
-    </Page>
+    </>
   );
 }
