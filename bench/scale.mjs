@@ -1,7 +1,8 @@
 // Creates, idles, upgrades and deletes 1,000 three-machine clusters in 20 tenants, on one process per role, two workers,
 // PostgreSQL and Redis, with monitoring and backups on. A worker is killed during the create and during the upgrade.
-// The baseline is the same run with 100 clusters. It fails if a machine is duplicated, replaced or left over, or if a
-// cluster is deleted without a final backup.
+// The baseline is the same run with 100 clusters, and comes first. The benchmark fails if a machine is duplicated,
+// replaced or left over, or if a cluster is deleted without a final backup.
+//   BENCH_SCALE_CLUSTERS  another number of clusters, for a host that cannot simulate 1,000
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuShares, ratio, seconds } from './fleet/figures.mjs';
@@ -135,7 +136,7 @@ function reportsOf(result, baseline) {
 
 /** @param {{ sizes?: number[], tenants?: number, idleMs?: number, killShare?: number }} options */
 export async function run({
-  sizes = [1000, 100],
+  sizes = [100, Number(process.env.BENCH_SCALE_CLUSTERS ?? 1000)],
   tenants = 20,
   idleMs = SETTINGS.MONITORING_INTERVAL_SECONDS * 1000,
   killShare = 0.5,
@@ -149,5 +150,5 @@ export async function run({
       ),
     );
   }
-  return results.flatMap((result) => reportsOf(result, results.at(-1)));
+  return results.flatMap((result) => reportsOf(result, results[0]));
 }
