@@ -76,7 +76,8 @@ describe('the platform in the console', () => {
     await page.getByRole('link', { name: 'Open support session' }).first().click();
     await page.getByRole('region', { name: 'Clusters' }).getByRole('link', { name: 'linked' }).waitFor();
     await page.getByText('Control-plane hours').waitFor();
-    const button = await page.getByRole('button', { name: 'Open for 1 hour' }).boundingBox();
+    const firstSection = page.getByRole('main').getByRole('region').first();
+    const button = await firstSection.getByRole('button', { name: 'Open for 1 hour' }).boundingBox();
     expect(button!.y + button!.height).toBeLessThan(page.viewportSize()!.height);
   });
 
