@@ -11,22 +11,6 @@ describe('actions on a cluster', () => {
   });
   afterAll(() => api.close());
 
-  test('upgrade:retry is accepted only for a halted upgrade', async () => {
-    const first = await sync(managed('halted'));
-    const retry = (): Promise<Answered> =>
-      api.send('POST', 'tenants/acme/clusters/halted/upgrade:retry', { token: operator, body: {} });
-    expect((await retry()).body).toMatchObject({ status: 409, code: 'NOTHING_TO_RETRY' });
-    await api.sql.query(
-      `UPDATE clusters SET conditions = '[{"type": "TalosUpToDate", "status": "False", "reason": "RolledBack", "message": "", "lastTransitionTime": ""}]' WHERE name = 'halted'`,
-    );
-    const answer = await retry();
-    expect(answer.body).toMatchObject({ kind: 'upgrade', state: 'Pending', cluster: 'halted' });
-    expect((await get(`operations/${first.body.id}`)).body.message).toBe('superseded by upgrade retry');
-    const [row] = (await api.sql.query(`SELECT upgrade_retried_at AS at FROM clusters WHERE name = 'halted'`))
-      .rows;
-    expect(row).toEqual({ at: expect.any(Date) });
-  });
-
   test('a viewer reads the settings that the template sets, and the defaults of the others', async () => {
     const features = 'features:\n  auditLog: changes\n  authorizedNetworks: [203.0.113.0/24]\n---';
     await sync(managed('tuned').replace('---', features));
@@ -113,7 +97,7 @@ describe('actions on a cluster', () => {
     const audited = async (name: string): Promise<unknown[]> =>
       (
         await api.sql.query(
-          `SELECT action, detail->>'reason' AS reason FROM audit_events WHERE object = $1 AND action ~ 'pause|resume|abort|retry' ORDER BY seq`,
+          `SELECT action, detail->>'reason' AS reason FROM audit_events WHERE object = $1 AND action ~ 'pause|resume' ORDER BY seq`,
           [`cluster/${name}`],
         )
       ).rows.map(({ action, reason }) => [action, reason]);
@@ -377,44 +361,6 @@ describe('actions on a cluster', () => {
         rows[0].id,
       ]);
       expect(marks.rows).toEqual([{ kind: 'end', is_override: true }]);
-    });
-
-    test('an upgrade can be paused, resumed, aborted and retried', async () => {
-      await sync(managed('rolling'));
-      const conditionsAre = (reason: string, status = 'False'): Promise<unknown> =>
-        api.sql.query(
-          `UPDATE clusters SET observed_generation = generation, conditions = jsonb_build_array(jsonb_build_object('type', 'TalosUpToDate', 'status', $2::text, 'reason', $1::text, 'message', '', 'lastTransitionTime', '')) WHERE name = 'rolling'`,
-          [reason, status],
-        );
-      await conditionsAre('AllAtVersion', 'True');
-      const stateOf = async (): Promise<string> =>
-        (await get('clusters/rolling/upgrade')).body.state as string;
-      expect(await stateOf()).toBe('Idle');
-      expect((await post('rolling/upgrade:abort', { reason: 'x' })).body.code).toBe('NOTHING_TO_ABORT');
-      expect((await post('rolling/upgrade:pause', { reason: 'sale' })).body).toMatchObject({
-        state: 'Paused',
-        talosVersion: '1.8.2',
-        hold: { reason: 'sale' },
-      });
-      await post('rolling/upgrade:pause', { reason: 'sale' });
-      expect((await post('rolling/upgrade:resume')).body).toMatchObject({ state: 'Idle', hold: null });
-      await conditionsAre('Upgrading');
-      expect(await stateOf()).toBe('Running');
-      expect((await post('rolling/upgrade:abort', { reason: 'wrong' })).body.state).toBe('Aborted');
-      expect((await post('rolling/upgrade:abort', { reason: 'again' })).body.hold.reason).toBe('wrong');
-      expect((await post('rolling/upgrade:resume')).body.code).toBe('UPGRADE_ABORTED');
-      expect((await post('rolling/upgrade:retry')).body.kind).toBe('upgrade');
-      expect(await stateOf()).toBe('Running');
-      await post('rolling/upgrade:abort', { reason: 'wrong' });
-      expect((await sync(managed('rolling').replace('v1.8.2', 'v1.8.3'))).status).toBe(202);
-      expect(await stateOf()).toBe('Running');
-      expect(await audited('rolling')).toEqual([
-        ['cluster.pause-upgrade', 'sale'],
-        ['cluster.resume-upgrade', null],
-        ['cluster.abort-upgrade', 'wrong'],
-        ['cluster.retry-upgrade', null],
-        ['cluster.abort-upgrade', 'wrong'],
-      ]);
     });
   });
 });

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import type { UpgradeHold } from '../../domain/planner/model/cluster-view';
-import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/upgrade-hold';
+import { heldReason, upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/upgrade-hold';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster-rows';
@@ -31,8 +31,29 @@ export function upgradeHoldOf({
   return holdOf({ cluster: { spec, upgradeHold: hold } });
 }
 
-export const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
+const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
   conditions.filter(({ type }) => RUN.includes(type));
+
+/** Returns the run's conditions, with `Unknown` for each that a later sync, resume, abort or retry has outdated. */
+export function currentRunConditions(cluster: ClusterOverview): readonly Condition[] {
+  const hold = upgradeHoldOf(cluster);
+  const isOutdated = ({ status, reason }: Condition): boolean => {
+    if (reason === 'Paused' || reason === 'Aborted') {
+      return hold === undefined || heldReason(hold) !== reason;
+    }
+    return status === 'True' && cluster.observedGeneration < cluster.generation;
+  };
+  return runConditions(cluster).map((condition) =>
+    isOutdated(condition)
+      ? {
+          ...condition,
+          status: 'Unknown',
+          reason: 'NotSeenYet',
+          message: 'not checked since the last change',
+        }
+      : condition,
+  );
+}
 
 /** Whether an upgrade is unfinished: a machine is outdated, or the latest template change is not reconciled yet. */
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>

@@ -9,7 +9,7 @@ import {
   presentCondition,
   presentHold,
 } from '../clusters/clusters.schemas';
-import { RUN_STATES, runConditions, runStateOf, upgradeHoldOf } from '../clusters/upgrade-run';
+import { currentRunConditions, RUN_STATES, runStateOf, upgradeHoldOf } from '../clusters/upgrade-run';
 import { OperationView } from '../operations/operations.schemas';
 
 export const UpgradeRunView = z
@@ -21,6 +21,9 @@ export const UpgradeRunView = z
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
     hold: HoldView.nullable().describe('Who paused or aborted it, when and why.'),
+    clusterPause: HoldView.nullable().describe(
+      'A pause of the whole cluster, which also holds a Running upgrade.',
+    ),
     conditions: z.array(ConditionView),
   })
   .meta({ id: 'UpgradeRun' });
@@ -33,7 +36,8 @@ export function presentUpgradeRun(row: ClusterOverview): z.output<typeof Upgrade
     talosVersion,
     kubernetesVersion,
     hold: upgradeHoldOf(row) === undefined ? null : presentHold(row.upgradeHold),
-    conditions: runConditions(row).map(presentCondition),
+    clusterPause: presentHold(row.pause),
+    conditions: currentRunConditions(row).map(presentCondition),
   };
 }
 

@@ -39,6 +39,10 @@ export function UpgradesPage() {
     return run.error === null ? <Loading /> : <ProblemNotice error={run.error} retry={run.refetch} />;
   }
   const { state, hold, conditions } = run.data;
+  const openWork = conditions
+    .filter(({ status }) => status !== 'True')
+    // The notice already names who paused or aborted the upgrade.
+    .map(({ message }) => message.split(/: (?:paused|aborted) by /)[0]);
   return (
     <>
       {state === 'Halted' && <TenantHalts />}
@@ -53,12 +57,9 @@ export function UpgradesPage() {
                 </p>
               </Notice>
             )}
-            {conditions
-              .filter(({ status }) => status !== 'True')
-              .map(({ type, message }) => (
-                // The notice above already names who paused or aborted the upgrade.
-                <p key={type}>{message.split(`: ${state.toLowerCase()} by `)[0]}</p>
-              ))}
+            {[...new Set(openWork)].map((text) => (
+              <p key={text}>{text}</p>
+            ))}
             <UpgradeActions isPaused={state === 'Paused'} ask={ask} />
           </div>
           <Rollout />

@@ -305,21 +305,14 @@ test('a pause or lock is shown with who set it, when and why', async () => {
   ]);
 });
 
-test('a resumed rollout whose condition still says Paused is not shown as having passed every check', async () => {
-  const conditions = [
-    { type: 'TalosUpToDate', status: 'False', reason: 'Paused', message: '3 of 3 machines not yet upgraded' },
-    { type: 'ConfigUpToDate', status: 'True', reason: 'UpToDate', message: '' },
-  ];
+test('a rollout that is resumed in a paused cluster names that pause', async () => {
+  const clusterPause = { by: 'token:ann', at: '2026-06-01T11:55:00.000Z', reason: 'sale' };
   const versions = { talosVersion: '1.13.9', kubernetesVersion: '1.36.0' };
   server.on('POST tenants/acme/clusters/shop/upgrade:resume', {
-    body: { cluster: 'shop', state: 'Running', ...versions, hold: null, conditions },
+    body: { cluster: 'shop', state: 'Running', ...versions, hold: null, clusterPause, conditions: [] },
   });
   await terminal.run('cluster', 'rollout', 'resume', 'shop');
-  expect(terminal.stdout.split('\n').slice(2)).toEqual([
-    '  ? TalosUpToDate (Resumed): not checked since the pause ended',
-    '  ✓ 1 of 2 checks passed',
-    '',
-  ]);
+  expect(terminal.stdout).toContain('shop: Running\nThe whole cluster is paused by token:ann 5m ago: sale\n');
 });
 
 test('a machine is locked and replaced by its name', async () => {

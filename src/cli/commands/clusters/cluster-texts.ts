@@ -63,18 +63,15 @@ function machineLines(machines: readonly ClusterMachine[]): string[] {
 export const holdText = ({ by, at, reason }: Hold, now: number): string =>
   plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
 
-/** After a rollout is resumed, its conditions still say Paused until the next reconcile. */
-const afterResume = (condition: Condition): Condition =>
-  condition.reason === 'Paused'
-    ? { ...condition, status: 'Unknown', reason: 'Resumed', message: 'not checked since the pause ended' }
-    : condition;
-
 export function upgradeRunText(run: UpgradeRun, now: number): string {
   const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
+  // A server of an older release does not send it.
+  const { clusterPause = null } = run as Partial<UpgradeRun>;
   const lines = [
     `${cluster}: ${state}${hold === null ? '' : ` ${holdText(hold, now)}`}`,
+    ...(clusterPause === null ? [] : [`The whole cluster is paused ${holdText(clusterPause, now)}`]),
     `Target: Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
-    ...conditionLines(hold === null ? conditions.map(afterResume) : conditions),
+    ...conditionLines(conditions),
   ];
   return `${lines.join('\n')}\n`;
 }
