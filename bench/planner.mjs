@@ -14,10 +14,13 @@ function snapshot(workers) {
   const cluster = aCluster(CONTROL_PLANES.length)
     .set({ id: 'workers', name: 'workers', role: 'worker', sourceKind: 'class', replicas: workers })
     .with({ wasReady: true, bootstrapMachineId: 'a', bootstrappedAt: T0 });
-  const add = (name, values) =>
-    cluster.machine(name, 'ready', { history: { healthyAt: T0 }, ...values }).seen(name, { nodeReady: true });
-  for (const name of CONTROL_PLANES) add(name);
-  for (let i = 0; i < workers; i += 1) add(`w-${i}`, { setId: 'workers' });
+  const names = Array.from({ length: workers }, (_, index) => `w-${index}`);
+  const add = (name, values, facts) =>
+    cluster
+      .machine(name, 'ready', { history: { healthyAt: T0 }, ...values })
+      .seen(name, { nodeReady: true, ...facts });
+  for (const name of CONTROL_PLANES) add(name, {}, { peersUp: [...CONTROL_PLANES, ...names] });
+  for (const name of names) add(name, { setId: 'workers' });
   return cluster.build();
 }
 
@@ -37,7 +40,9 @@ function cost(given, batchSize) {
 export const SMOKE = { batchSize: 1 };
 
 export function run({ batchSize = 100 } = {}) {
-  const [small, large, largest] = [10, 100, 1000].map((workers) => cost(snapshot(workers), batchSize));
+  const small = cost(snapshot(10), batchSize);
+  const large = cost(snapshot(100), batchSize);
+  const largest = cost(snapshot(1000), Math.ceil(batchSize / 10));
   const growth = largest / large / (1005 / 105);
   return [
     report('plan of 5 control planes and 10 workers', `${small.toFixed(3)} ms`),
