@@ -25,7 +25,7 @@ describe("a cluster's rollout", () => {
 
   const conditionsOf = async (name: string): Promise<unknown> =>
     (await get(`clusters/${name}/upgrade`)).body.conditions;
-  const unchecked = [{ status: 'Unknown', reason: 'NotSeenYet' }];
+  const unchecked = [{ status: 'Unknown', reason: 'NotReconciled' }];
 
   test('upgrade:retry is accepted only for a halted upgrade', async () => {
     const first = await sync(managed('halted'));
@@ -79,12 +79,17 @@ describe("a cluster's rollout", () => {
     ]);
   });
 
-  test('a check that passed before the latest sync is Unknown', async () => {
-    await sync(managed('synced'));
-    await reconcileTo('synced', 'AllAtVersion', 'True');
-    expect(await conditionsOf('synced')).toMatchObject([{ status: 'True', reason: 'AllAtVersion' }]);
-    await sync(managed('synced').replace('v1.8.2', 'v1.8.3'));
-    expect(await conditionsOf('synced')).toMatchObject(unchecked);
+  test.each([
+    ['AllAtVersion', 'True', 'Unknown'],
+    ['Upgrading', 'False', 'Unknown'],
+    ['RolledBack', 'False', 'False'],
+  ])('after a sync, a condition that was %s (%s) is %s', async (reason, before, after) => {
+    const name = reason.toLowerCase();
+    await sync(managed(name));
+    await reconcileTo(name, reason, before);
+    expect(await conditionsOf(name)).toMatchObject([{ status: before, reason }]);
+    await sync(managed(name).replace('v1.8.2', 'v1.8.3'));
+    expect(await conditionsOf(name)).toMatchObject([{ status: after }]);
   });
 
   test.each([

@@ -128,6 +128,7 @@ type ConfigReason =
 
 type UpgradeReason =
   | 'AllAtVersion'
+  | 'NotReconciled'
   | 'VersionAhead'
   | 'Upgrading'
   | 'Locked'

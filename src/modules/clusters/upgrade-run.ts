@@ -34,21 +34,24 @@ export function upgradeHoldOf({
 const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
   conditions.filter(({ type }) => RUN.includes(type));
 
-/** Returns the run's conditions, with `Unknown` for each that a later sync, resume, abort or retry has outdated. */
+/**
+ * Returns the run's conditions, with `Unknown` for those from before the latest sync and for those that name an ended
+ * pause or abort. A halt stays until a reconcile lifts it.
+ */
 export function currentRunConditions(cluster: ClusterOverview): readonly Condition[] {
   const hold = upgradeHoldOf(cluster);
-  const isOutdated = ({ status, reason }: Condition): boolean => {
-    if (reason === 'Paused' || reason === 'Aborted') {
-      return hold === undefined || heldReason(hold) !== reason;
+  const isOutdated = ({ reason }: Condition): boolean => {
+    if (cluster.observedGeneration < cluster.generation) {
+      return !HALTED.includes(reason);
     }
-    return status === 'True' && cluster.observedGeneration < cluster.generation;
+    return (reason === 'Paused' || reason === 'Aborted') && reason !== (hold && heldReason(hold));
   };
   return runConditions(cluster).map((condition) =>
     isOutdated(condition)
       ? {
           ...condition,
           status: 'Unknown',
-          reason: 'NotSeenYet',
+          reason: 'NotReconciled',
           message: 'not checked since the last change',
         }
       : condition,
