@@ -72,7 +72,7 @@ export function Frame({ account, destinations: all, banner }: FrameProps) {
         </p>
         <AccountMenu />
       </Sidebar>
-      <main id="main" ref={main} tabIndex={-1} className={classes.main}>
+      <main id="main" ref={main} tabIndex={-1} className={classes.main} data-path={pathname}>
         {banner}
         <FreezeNotice isOperator={account === PLATFORM} />
         <LiveNotice />

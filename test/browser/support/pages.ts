@@ -3,8 +3,12 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page, Request } from 'playwright-core';
 import ts from 'typescript';
+import { until } from '../../e2e/support/installation';
 import { barriers, cutOff } from './browser';
 
+const RENDER_MS = 60_000;
+/** The frame names the path that it has rendered, without a support session's prefix. Some pages have no frame. */
+const SHOWS_THE_ADDRESS = `location.pathname.endsWith(document.querySelector('main')?.dataset.path ?? '')`;
 const ROUTES = join(__dirname, '../../../console/src/shell/routes.tsx');
 
 /** Lists the path patterns of all routes, such as `/t/:tenant/clusters`. Reads the source, because Jest cannot load pages. */
@@ -130,11 +134,12 @@ export async function faultsOf(page: Page, path: string): Promise<string[]> {
 
 /** Opens a page without a reload. The former page stays until the next one has loaded. */
 export async function open(page: Page, path: string): Promise<void> {
-  await settle(page, () =>
-    page.evaluate(
+  await settle(page, async () => {
+    await page.evaluate(
       `history.pushState(null, '', ${JSON.stringify(path)}); dispatchEvent(new PopStateEvent('popstate'))`,
-    ),
-  );
+    );
+    await until(`the console shows ${path}`, RENDER_MS, () => page.evaluate<boolean>(SHOWS_THE_ADDRESS));
+  });
   await page.getByRole('heading', { level: 1 }).waitFor();
   await page.locator('[aria-busy="true"]').first().waitFor({ state: 'detached' });
 }
