@@ -54,25 +54,29 @@ export function expiredBackups(backups: readonly KeptBackup[], retention: Retent
   const kept = new Set([
     ...whole.slice(0, 1),
     ...newestFirst.filter((b) => b.proven).slice(0, 1),
+    ...thinOut(newestFirst, retention),
     // A broken backup may become readable again, but must not displace an intact one.
-    ...[newestFirst, whole].flatMap((some) => thinOut(some, retention)),
+    ...(whole.length < newestFirst.length ? thinOut(whole, retention) : []),
   ]);
   return newestFirst.filter((b) => !kept.has(b)).map((b) => b.id);
 }
 
-const thinOut = (newestFirst: readonly KeptBackup[], retention: Retention): KeptBackup[] => [
-  ...newestFirst.slice(0, retention.last),
-  ...periodsOf(retention).flatMap((period) => newestOfEach(newestFirst, period)),
-];
+const thinOut = (newestFirst: readonly KeptBackup[], retention: Retention): KeptBackup[] =>
+  newestFirst
+    .slice(0, retention.last)
+    .concat(...periodsOf(retention).map((period) => newestOfEach(newestFirst, period)));
 
 function newestOfEach<T extends Dated>(newestFirst: readonly T[], period: Period): T[] {
-  const seen = new Map<number, T>();
+  const newest: T[] = [];
+  let lastIndex: number | undefined;
   for (const backup of newestFirst) {
-    if (!seen.has(indexOf(period, backup.takenAt))) {
-      seen.set(indexOf(period, backup.takenAt), backup);
+    const index = indexOf(period, backup.takenAt);
+    if (index !== lastIndex && newest.length < period.count) {
+      newest.push(backup);
     }
+    lastIndex = index;
   }
-  return [...seen.values()].slice(0, period.count);
+  return newest;
 }
 
 /** The scheduled backups to come. */

@@ -87,7 +87,10 @@ test.each([
   { more: { reason: 'minor-upgrade' }, afterHours: 14 * 24 + 1, isKept: false },
   { more: { inUse: true }, afterHours: 25, isKept: true },
 ])('a backup with $more is kept after $afterHours hours: $isKept', ({ more, afterHours, isKept }) => {
-  const kept = run([backupAt(T0, more)], T0, afterHours * HOUR);
+  // Only the last day has 5-minute backups. Of earlier ones, thinning would have left at most one of each hour.
+  const hourlyMs = Math.max(0, afterHours - 24) * HOUR;
+  const earlier = run([backupAt(T0, more)], T0, hourlyMs, HOUR);
+  const kept = run(earlier, T0 + hourlyMs, afterHours * HOUR - hourlyMs);
   expect(kept.some(({ id }) => id === String(T0))).toBe(isKept);
 });
 

@@ -52,7 +52,7 @@ export function thinBackups(backups: readonly ClusterBackup[], now: Date): strin
   const requested = new Set(backups.filter(isRequested).map(({ id }) => id));
   const held = new Set([
     ...keptByReason(backups).flatMap(([id, until]) => (until > now.getTime() ? [id] : [])),
-    ...backups.flatMap(({ id, inUse }) => (inUse ? [id] : [])),
+    ...backups.filter(({ inUse }) => inUse).map(({ id }) => id),
   ]);
   const periodic = automatic.length - expiredBackups(automatic, { ...DEFAULT_RETENTION, last: 0 }).length;
   const expired = new Set(expiredBackups(automatic, DEFAULT_RETENTION).filter((id) => !held.has(id)));
