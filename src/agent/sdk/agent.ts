@@ -310,7 +310,7 @@ export class Agent {
     if (provider.capacity === undefined) {
       return Infinity;
     }
-    const { signal, end } = limitTime(CAPACITY_LIMIT_MS, [this.stopping.signal], new Error('timed out'));
+    const { signal, end } = limitTime(CAPACITY_LIMIT_MS, [this.stopping.signal]);
     let capacity: Capacity;
     try {
       capacity = toCapacity(await unlessAborted(provider.capacity(signal), signal));
@@ -332,7 +332,7 @@ export class Agent {
     if (provider.list === undefined) {
       return Infinity;
     }
-    const limit = limitTime(listLimitMs, [signal], new Error('timed out'));
+    const limit = limitTime(listLimitMs, [signal]);
     const listedAtMs = performance.now();
     let machines;
     try {
@@ -352,13 +352,13 @@ export class Agent {
     }
     const refs = new Set(answer.installedMachineRefs);
     const installed = machines.filter(({ machineRef }) => refs.has(machineRef));
-    const finishing = limitTime(FINISH_LIMIT_MS, [signal], new Error('timed out'));
+    const finishing = limitTime(FINISH_LIMIT_MS, [signal]);
     await finishInstallations(provider, installed, this.log, finishing.signal).finally(finishing.end);
     return this.options.inventoryMs ?? INVENTORY_MS;
   }
 
   private async removeExpiredDisks(): Promise<number> {
-    const { signal, end } = limitTime(DISK_SWEEP_MS, [this.stopping.signal], new Error('timed out'));
+    const { signal, end } = limitTime(DISK_SWEEP_MS, [this.stopping.signal]);
     try {
       await unlessAborted(Promise.resolve(this.options.provider.removeExpiredDisks?.(signal)), signal);
     } catch (error) {

@@ -57,7 +57,7 @@ export async function fetchCa({
 }
 
 async function read(url: string, signal: AbortSignal): Promise<string> {
-  const limit = limitTime(CALL_MS, [signal], new Error('timed out'));
+  const limit = limitTime(CALL_MS, [signal]);
   try {
     const answer = await fetch(url, { signal: limit.signal });
     const text = await answer.text();

@@ -72,7 +72,7 @@ export class HeldState implements ProviderState {
     const { fencingToken } = this;
     this.end('the lease was released');
     if (fencingToken !== 0n) {
-      const { signal, end } = limitTime(RELEASE_MS, [], new Error('timed out'));
+      const { signal, end } = limitTime(RELEASE_MS, []);
       await this.call(ProviderServiceService.releaseState, { fencingToken }, signal).then(end, end);
     }
   }

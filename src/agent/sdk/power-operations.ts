@@ -67,7 +67,7 @@ export class PowerOperations {
       log.warn('dropped an expired power operation');
       return;
     }
-    const limit = limitTime(OPERATION_LIMIT_MS, [this.ending], new Error('timed out'));
+    const limit = limitTime(OPERATION_LIMIT_MS, [this.ending]);
     let state: PowerState = 'unknown';
     try {
       state = await unlessAborted(this.perform(operation, limit.signal), limit.signal);

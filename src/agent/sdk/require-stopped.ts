@@ -12,7 +12,7 @@ export const notStopped = (state: PowerState): ProviderError =>
 
 /** @throws unless the machine is stopped or absent. */
 export async function requireStopped(provider: BaseProvider, work: Work): Promise<void> {
-  const { signal, end } = limitTime(LOOKUP_LIMIT_MS, [work.signal], notStopped('unknown'));
+  const { signal, end } = limitTime(LOOKUP_LIMIT_MS, [work.signal], () => notStopped('unknown'));
   const state = await unlessAborted(stateOf(provider, { ...work, signal }), signal).finally(end);
   if (state !== 'stopped' && state !== 'absent') {
     throw notStopped(state);

@@ -63,7 +63,7 @@ export interface WorkContext {
 /** Runs a claimed request and reports the result, unless the lease was lost. Never rejects. */
 export async function runWork(context: WorkContext, request: MachineRequest): Promise<void> {
   const { lease, log, stop, limitMs } = context;
-  const late = new ProviderError('DEPENDENCY', 'the infrastructure request timed out');
+  const late = (): Error => new ProviderError('DEPENDENCY', 'the infrastructure request timed out');
   const limit = limitTime(limitMs, [lease.signal, stop], late);
   try {
     await perform(context, request, limit.signal);

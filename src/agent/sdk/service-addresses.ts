@@ -49,7 +49,7 @@ export class ServiceAddressSync {
 
   private async run(revision: bigint): Promise<void> {
     const { log, stopping, intervalMs } = this.options;
-    const { signal, end } = limitTime(ROUND_LIMIT_MS, [stopping], new Error('timed out'));
+    const { signal, end } = limitTime(ROUND_LIMIT_MS, [stopping]);
     try {
       await unlessAborted(this.round(revision, signal), signal);
       this.failures = [];

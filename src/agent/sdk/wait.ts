@@ -36,14 +36,14 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   });
 }
 
-/** Returns a signal that aborts with any of `signals`, or with `late` on timeout. Call `end` when done. */
+/** Returns a signal that aborts with any of `signals`, or with the error of `late` on timeout. Call `end` when done. */
 export function limitTime(
   ms: number,
   signals: readonly AbortSignal[],
-  late: Error,
+  late: () => Error = () => new Error('timed out'),
 ): { readonly signal: AbortSignal; readonly end: () => void } {
   const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(late), ms);
+  const timer = setTimeout(() => limit.abort(late()), ms);
   return { signal: AbortSignal.any([...signals, limit.signal]), end: () => clearTimeout(timer) };
 }
 

@@ -239,7 +239,7 @@ export class ProxmoxApi {
 
   private async sendOnce(method: Method, path: string, body?: Body, url?: string): Promise<unknown> {
     throwIfAborted(this.signal);
-    const { signal, end } = limitTime(CALL_MS, [this.signal], new Error('the call timed out'));
+    const { signal, end } = limitTime(CALL_MS, [this.signal], () => new Error('the call timed out'));
     const headers = {
       Authorization: `PVEAPIToken=${this.access.token}`,
       ...(body && { 'Content-Type': body.type, 'Content-Length': String(body.content.length) }),

@@ -18,7 +18,7 @@ export class ControlApiClient {
   async call<T>(method: string, path: string, signal: AbortSignal, body?: object): Promise<T | undefined> {
     let response: Response;
     let text: string;
-    const limit = limitTime(TIMEOUT_MS, [signal], new Error('timed out'));
+    const limit = limitTime(TIMEOUT_MS, [signal]);
     try {
       response = await fetch(`${this.base}${path}`, {
         method,
