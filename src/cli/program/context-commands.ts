@@ -72,7 +72,7 @@ export function declareContextCommands(program: Command): void {
     about: 'Print a sign-in link for the web console',
     examples: ['quorate console', 'xdg-open "$(quorate console)"', 'quorate console --tenant platform'],
     local: 'no-output',
-    options: SERVER(),
+    options: SERVER,
     run: () => load().printConsoleLink,
   });
   declareContexts(program);

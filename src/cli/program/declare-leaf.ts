@@ -77,13 +77,15 @@ export const required = (flags: string, about: string): Option => declare(flags,
 export const aliasOf = (original: Option, flags: string): Option =>
   Object.assign(new Option(flags).hideHelp(), { attributeName: () => original.attributeName() });
 
-const OUTPUT = (): Option => option('-o, --output <format>', 'table, wide, json, yaml or name', 'table');
-export const WATCH = (): Option => option('-w, --watch', 'watch for changes');
-export const SERVER = (): Option[] => [
+/** Hundreds of commands share these flags, which keep no values of their own. */
+const OUTPUT = option('-o, --output <format>', 'table, wide, json, yaml or name', 'table');
+export const SERVER: readonly Option[] = [
   option('--endpoint <url>', 'the server (QUORATE_ENDPOINT)').helpGroup('Connection:'),
   option('--tenant <name>', 'the tenant (QUORATE_TENANT)').helpGroup('Connection:'),
   option('--context <name>', 'the saved context to use (QUORATE_CONTEXT)').helpGroup('Connection:'),
 ];
+
+export const WATCH = (): Option => option('-w, --watch', 'watch for changes');
 
 export const examplesText = (examples: readonly string[]): string =>
   `Examples:\n${examples.map((line) => `  ${line}\n`).join('')}`;
@@ -105,10 +107,10 @@ export function leaf<const Usage extends string>(parent: Command, spec: LeafSpec
   }
   spec.options?.forEach((one) => command.addOption(one));
   if (spec.local !== 'no-output') {
-    command.addOption(OUTPUT());
+    command.addOption(OUTPUT);
   }
   if (spec.local === undefined) {
-    SERVER().forEach((one) => command.addOption(one));
+    SERVER.forEach((one) => command.addOption(one));
   }
   command.addHelpText('before', examplesText(spec.examples));
   // Accept names as `-o name` prints them, such as `cluster/demo-xs`.
