@@ -197,13 +197,14 @@ async function* linesOf(client: Client, head: string, parts: readonly Part[]): A
   yield Buffer.from(head);
   let count = 0;
   for (const { table, from, line } of parts) {
-    await client.query(`DECLARE kept NO SCROLL CURSOR FOR SELECT to_jsonb(t)::text AS row FROM ${from} t`);
+    await client.query(
+      `CLOSE ALL; DECLARE kept NO SCROLL CURSOR FOR SELECT to_jsonb(t)::text AS row FROM ${from} t`,
+    );
     for (let fetched = ROWS_AT_ONCE; fetched === ROWS_AT_ONCE; count += fetched) {
       const { rows } = await client.query<{ row: string }>(`FETCH ${ROWS_AT_ONCE} FROM kept`);
       fetched = rows.length;
       yield Buffer.from(rows.map(({ row }) => line(table, row)).join(''));
     }
-    await client.query('CLOSE kept');
   }
   yield Buffer.from(endLine(count));
 }
