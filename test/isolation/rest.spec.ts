@@ -182,9 +182,9 @@ describe('isolation over REST', () => {
     async (role) => {
       const token = await api.token('acme', role);
       for (const operation of inTenant()) {
+        const absent = await send(operation, 'nobody', token);
         for (const tenant of ['globex', 'platform']) {
           const foreign = await send(operation, tenant, token);
-          const absent = await send(operation, 'nobody', token);
           expect([nameOf(operation), foreign.status, foreign.body.code]).toEqual([
             nameOf(operation),
             404,

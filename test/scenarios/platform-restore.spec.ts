@@ -134,7 +134,7 @@ async function expectHeld(...expected: RegExp[]): Promise<void> {
 }
 
 beforeAll(async () => {
-  world = await ClusterFixture.start({}, 'real');
+  world = await ClusterFixture.start({}, 'real', { awaitsJournal: true });
   await addToken('acme', 'acme');
   await addToken('acme', 'leaked');
   await addToken('platform', 'platform', 'platform-admin');

@@ -83,7 +83,7 @@ async function fill(count: number): Promise<unknown[]> {
 }
 
 beforeAll(async () => {
-  world = await ClusterFixture.start({ WORKER_NAME: 'worker' });
+  world = await ClusterFixture.start({ WORKER_NAME: 'worker' }, 'modelled', { awaitsJournal: true });
   await select(
     'INSERT INTO tenants (id, name, display_name) SELECT gen_random_uuid(), n, n FROM unnest($1::text[]) n',
     TENANTS,

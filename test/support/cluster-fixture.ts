@@ -48,13 +48,18 @@ const loginsOf = ({ appUrl, systemUrl, adminUrl }: TestDatabase) => ({
 });
 
 /** Short polls: a scenario would otherwise wait for timers. */
-const WORKER_OPTIONS = {
+const workerOptions = (awaitsJournal: boolean) => ({
   modules: [DiscoveryModule],
-  // These then share the sweep's tick. A scenario is long, and waits for few of them.
-  intervals: { backups: 1_000, fleetUpgrades: 1_000 },
+  intervals: {
+    // These then share the sweep's tick. A scenario is long, and waits for few of them.
+    backups: 1_000,
+    fleetUpgrades: 1_000,
+    // Each record needs a new connection. A reconcile still writes one before a step that needs it.
+    ...(!awaitsJournal && { journal: 60_000 }),
+  },
   override: (builder: TestingModuleBuilder) =>
     builder.overrideProvider(PollLimit).useValue({ longestPollMs: 2_000 }),
-};
+});
 
 export class ClusterFixture {
   /** Disks for new machines. */
@@ -79,6 +84,7 @@ export class ClusterFixture {
     /** What its worker is configured with. */
     public env: Readonly<Record<string, string>>,
     private worker: TestingModule,
+    private readonly options: ReturnType<typeof workerOptions>,
   ) {}
 
   get sql(): Client {
@@ -91,7 +97,7 @@ export class ClusterFixture {
   static async start(
     settings: Readonly<Record<string, string>> = {},
     etcd: 'modelled' | 'real' = 'modelled',
-    { partitions = false } = {},
+    { partitions = false, awaitsJournal = false } = {},
   ): Promise<ClusterFixture> {
     const database = await createTestDatabase();
     const sql = await connectAdmin(database);
@@ -126,7 +132,16 @@ export class ClusterFixture {
       ...queueBackend(),
       ...settings,
     };
-    const world = new ClusterFixture(database, sql, dir, cloud, env, await startWorker(env, WORKER_OPTIONS));
+    const options = workerOptions(awaitsJournal);
+    const world = new ClusterFixture(
+      database,
+      sql,
+      dir,
+      cloud,
+      env,
+      await startWorker(env, options),
+      options,
+    );
     world.startProvider();
     return world;
   }
@@ -144,7 +159,7 @@ export class ClusterFixture {
     this.env = { ...this.env, ...loginsOf(this.database) };
     await fill(this.env);
     this.connection = await connectAdmin(this.database);
-    this.worker = await startWorker(this.env, WORKER_OPTIONS);
+    this.worker = await startWorker(this.env, this.options);
     this.startProvider();
   }
 
@@ -152,8 +167,8 @@ export class ClusterFixture {
   async restartWorker(meanwhile?: () => Promise<void>, ...more: readonly Type[]): Promise<void> {
     await stopWorker(this.worker);
     await meanwhile?.();
-    const modules = [...WORKER_OPTIONS.modules, ...more];
-    this.worker = await startWorker(this.env, { ...WORKER_OPTIONS, modules });
+    const modules = [...this.options.modules, ...more];
+    this.worker = await startWorker(this.env, { ...this.options, modules });
   }
 
   private async stopPlatform(): Promise<void> {

@@ -1,4 +1,5 @@
 // npm run test:world -- [--seed N] [--histories M] [--mutant NAME]: see run-scenarios.ts
+require('../support/optimize-less.cjs');
 require('./load.cjs');
 const { main } = require('./run-scenarios');
 

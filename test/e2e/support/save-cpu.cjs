@@ -1,9 +1,6 @@
 // Preloaded into each process of a test installation, to save CPU time that tests nothing.
 const path = require('node:path');
-const { setFlagsFromString } = require('node:v8');
-
-// Optimizing Prisma's WebAssembly takes each process over a second, which a test is too short to win back.
-setFlagsFromString('--liftoff-only');
+require('../../support/optimize-less.cjs');
 
 // Reading the source maps is a quarter of the time that loading takes. Stack traces name the lines in dist instead.
 process.setSourceMapsEnabled(false);
