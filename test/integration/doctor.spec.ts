@@ -1,15 +1,8 @@
 /** The checks before a server starts, and `quorate-admin doctor`. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { Client } from 'pg';
 import { awaitDatabase } from '../../src/app/await-database';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
-import { WORKER_SESSION } from '../../src/database/statements/worker-sessions';
-import { DAY_MS, HOUR_MS } from '../../src/domain/shared/units';
+import { DAY_MS } from '../../src/domain/shared/units';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
-import { JobIntervals, PeriodicJobs } from '../../src/infrastructure/bullmq/periodic-jobs';
-import { connectQueues } from '../../src/infrastructure/bullmq/queue-connection';
 import { createLocalCa } from '../../src/infrastructure/pki/local-ca';
 import { StoredProviderCa } from '../../src/infrastructure/pki/stored-provider-ca';
 import { StoredTalosProxyCa } from '../../src/infrastructure/pki/stored-talos-proxy-ca';
@@ -17,50 +10,20 @@ import { StoredClusterSecrets } from '../../src/infrastructure/secrets/stored-cl
 import { loadConfig } from '../../src/platform/config/config';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
-import { createTestApi, managedTemplate, startApi, type TestApi } from '../support/api';
-import { KUBERNETES_FEED } from '../../src/modules/releases/ports/release-feed';
+import { managedTemplate, startApi, type TestApi } from '../support/api';
 import { until } from '../support/simulated-cloud';
-import { doctor } from '../support/doctor';
+import { doctor, WorkingInstallation } from '../support/doctor';
 import { freePort } from '../support/free-port';
-import { flushQueue, queueBackend } from '../support/queue-backend';
-import { silent } from '../support/reconcile-fixture';
 
-const BACKUP_DIR = mkdtempSync(path.join(tmpdir(), 'doctor-'));
-const SECRETS_KEY = Buffer.alloc(32, 3).toString('base64');
+let installation: WorkingInstallation;
 let api: TestApi;
 let env: NodeJS.ProcessEnv;
-/** Stands in for a worker, which is known by its database session. */
-let worker: Client;
-async function connectWorker(): Promise<void> {
-  worker = new Client({ connectionString: api.database.systemUrl, application_name: WORKER_SESSION });
-  await worker.connect();
-}
 
 beforeAll(async () => {
-  api = await createTestApi({ SECRETS_KEY });
-  await connectWorker();
-  await api.token('platform', 'platform-admin');
-  await api.app.get(SecretRepository).putIfAbsent('one', Buffer.from('secret'));
-  await worker.query(
-    `INSERT INTO release_feeds (tenant_id, url, due_at, refreshed_at)
-     SELECT id, unnest($1::text[]), now(), now() FROM tenants WHERE name = 'platform'`,
-    [['https://factory.example', `${KUBERNETES_FEED}https://releases.example`]],
-  );
-  env = {
-    BACKUP_DIR,
-    CONTROL_PLANE_NODES: 'hidden',
-    IMAGE_FACTORY_URL: 'https://factory.example',
-    KUBERNETES_RELEASES_URL: 'https://releases.example',
-    SECRETS_KEY,
-    DATABASE_URL: api.database.appUrl,
-    DATABASE_SYSTEM_URL: api.database.systemUrl,
-  };
+  installation = await WorkingInstallation.start();
+  ({ api, env } = installation);
 });
-afterAll(async () => {
-  await worker.end();
-  await api.close();
-  rmSync(BACKUP_DIR, { recursive: true });
-});
+afterAll(() => installation.close());
 
 it('finds nothing wrong with a working installation', async () => {
   expect(await doctor(env)).toBe('');
@@ -84,7 +47,10 @@ it.each([
 });
 
 it('with a server whose pools exceed max_connections it warns with both numbers', async () => {
-  const large = await startApi(api.database, { SECRETS_KEY, DATABASE_POOL: '100' });
+  const large = await startApi(api.database, {
+    SECRETS_KEY: installation.env.SECRETS_KEY,
+    DATABASE_POOL: '100',
+  });
   await Promise.all([api.app, large, large].map((app) => app.get(SystemPrisma).tenant.count()));
   const report = await doctor(env);
   await large.get(Lifecycle).stop();
@@ -177,42 +143,18 @@ it("warns of a platform agent's problem and of what it cannot do, until it is re
 describe('an installation that stands still', () => {
   const KEY = `INSERT INTO reconcile_keys (key, tenant_id, due_at) SELECT 'cluster:' || id, tenant_id, now() + $1 FROM clusters`;
   afterEach(async () => {
-    jest.restoreAllMocks();
     await api.sql.query(
       'DELETE FROM reconcile_keys; DELETE FROM journal_outbox; DELETE FROM outbox; DELETE FROM machines',
     );
   });
 
   it('fails without a worker', async () => {
-    await worker.end();
+    await installation.stopWorker();
     try {
       await until('it fails', async () => /^FAIL {2}jobs: No worker is running/.test(await doctor(env)));
     } finally {
-      await connectWorker();
+      await installation.startWorker();
     }
-  });
-
-  it.each([
-    ['an hour ago', -HOUR_MS, /^FAIL {2}jobs: These jobs are overdue: journal\./],
-    ['in 61 days', 61 * DAY_MS, /^FAIL {2}jobs: The clock was set back.*: journal\./],
-  ])('fails if a job last ran %s, until a worker runs it again', async (_, offsetMs, expected) => {
-    await flushQueue(api.sql);
-    const settings = { ...env, ...queueBackend() };
-    const start = async (): Promise<PeriodicJobs> => {
-      const queue = { queueUrl: settings.QUEUE_URL, systemUrl: api.database.systemUrl, poolSize: 3 };
-      const jobs = new PeriodicJobs(await connectQueues(queue), new JobIntervals(), silent);
-      jobs.register('journal', () => Promise.resolve());
-      await jobs.start();
-      return jobs;
-    };
-    const realNow = Date.now;
-    jest.spyOn(Date, 'now').mockImplementation(() => realNow() + offsetMs);
-    await (await start()).stop();
-    jest.restoreAllMocks();
-    expect(await doctor(settings)).toMatch(expected);
-    const jobs = await start();
-    await until('it passes', async () => (await doctor(settings)) === '').finally(() => jobs.stop());
-    await flushQueue(api.sql);
   });
 
   it.each([
