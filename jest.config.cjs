@@ -1,7 +1,11 @@
+const { createHash } = require('node:crypto');
 const { availableParallelism, totalmem } = require('node:os');
 const { isOnPath } = require('./tools/ci/programs.cjs');
-const { SUITES } = require('./tools/ci/suites.cjs');
+const { SPEC_ROOTS, SUITES } = require('./tools/ci/suites.cjs');
 const { countWorkers } = require('./tools/ci/workers.cjs');
+
+// On Node 20, the AWS SDK warns that its later versions need Node 22. Ours is pinned.
+process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = 'true';
 
 // Jest 30 can require() ES modules only from Node 24.9 on: compile the ESM-only packages to CommonJS instead.
 const esm = [
@@ -22,10 +26,12 @@ const esm = [
   'path-to-regexp',
 ];
 const base = {
+  // All projects share one cache of compiled files.
+  id: createHash('sha256').update(__dirname).digest('hex').slice(0, 32),
+  roots: SPEC_ROOTS.map((folder) => `<rootDir>/${folder}`),
   testEnvironment: 'node',
-  transform: { '^.+\\.[mc]?[tj]s$': '@swc/jest' },
+  transform: { '^.+\\.[mc]?[tj]s$': '<rootDir>/test/support/jest/compile.cjs' },
   transformIgnorePatterns: [`/node_modules/(?!(.*/node_modules/)?(${esm.join('|')})/)`],
-  modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.data/'],
 };
 const sharedModules = {
   testEnvironment: '<rootDir>/test/support/jest/shared-environment.cjs',
@@ -72,6 +78,8 @@ module.exports = {
     hostBytes: totalmem(),
     limitBytes: process.constrainedMemory(),
   }),
+  // A worker with a large heap needs more than the default half second to exit, and Jest would report a leak.
+  workerGracefulExitTimeout: 5_000,
   testSequencer: '<rootDir>/test/support/jest/slowest-first.cjs',
   // Long, so that only hung tests time out on a busy machine. Jest ignores this setting in projects.
   testTimeout: 120_000,

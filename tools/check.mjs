@@ -1,7 +1,8 @@
 // npm run check: every gate that needs no running system, two at a time. One table at the end; red is non-zero.
 //   node tools/check.mjs [name ...]       only these
-//   node tools/check.mjs --files FILE...  all of them, but the linters and Prettier only for these files
+//   node tools/check.mjs --files FILE...  all of them, but only as far as a change of these files can affect them
 import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { checkPackageLock, checkWords, listFiles } from './check/text-rules.mjs';
@@ -13,7 +14,8 @@ const bin = (name) => path.join(root, 'node_modules', '.bin', name);
 const tsc = path.join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
 
 const words = process.argv.slice(2);
-const [names, files] = words[0] === '--files' ? [[], words.slice(1)] : [words, undefined];
+const [names, changed] = words[0] === '--files' ? [[], words.slice(1)] : [words, undefined];
+const files = changed?.filter((file) => existsSync(path.join(root, file)));
 
 const LINTED = ['src', 'test', 'console', 'tools/ci'];
 const LINT_RULES = ['.oxlintrc.json', 'eslint', 'tools/check/'];
@@ -39,7 +41,17 @@ function cacheFlags(name) {
   return ['--cache', '--cache-strategy=content', `--cache-location=node_modules/.cache/${name}.json`];
 }
 
-/** Longest first, so that the short ones fill the second lane. */
+/** A change of the packages or of the checks themselves can affect every check. */
+const TOOLING = ['package', 'tsconfig', 'tools/'];
+/** The console imports from the server only what the import rules allow. */
+const CONSOLE = ['console/', 'docs/reference/', 'src/domain/shared/'];
+
+const isAffected = ({ reads }) =>
+  changed === undefined ||
+  reads === undefined ||
+  changed.some((file) => [...TOOLING, ...reads].some((start) => file.startsWith(start)));
+
+/** Longest first, so that the short ones fill the second lane. A gate without `reads` runs for every change. */
 const gates = [
   {
     name: 'lint',
@@ -59,6 +71,7 @@ const gates = [
   {
     name: 'console',
     says: 'tsc, the console',
+    reads: CONSOLE,
     run: program(process.execPath, tsc, '--noEmit', '-p', 'console'),
   },
   {
@@ -102,6 +115,7 @@ const gates = [
   {
     name: 'schema',
     says: 'migrations match schema.prisma',
+    reads: ['prisma', 'src/embedded/'],
     run: program(process.execPath, 'tools/db.mjs', 'drift-migrations'),
   },
   {
@@ -122,6 +136,7 @@ const gates = [
   {
     name: 'console-actions',
     says: 'every console action has a CLI command',
+    reads: CONSOLE,
     run: program(process.execPath, 'tools/console-actions.mjs', '--check'),
   },
   { name: 'shell', says: 'ShellCheck', run: shellCheck },
@@ -183,7 +198,9 @@ if (unknown.length > 0) {
   );
   process.exit(64);
 }
-const results = await runAll(gates.filter((gate) => names.length === 0 || names.includes(gate.name)));
+const results = await runAll(
+  gates.filter((gate) => (names.length === 0 ? isAffected(gate) : names.includes(gate.name))),
+);
 function describe({ ok, skipped, name, says, seconds }) {
   if (skipped) return `skip  ${name.padEnd(24)}  ${says}: ${skipped}`;
   return `${ok ? 'ok  ' : 'FAIL'}  ${name.padEnd(15)} ${seconds.padStart(6)} s  ${says}`;

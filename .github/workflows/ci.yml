@@ -57,7 +57,7 @@ jobs:
         env:
           STAGE: ${{ matrix.stage }}
 
-  # The README's two commands, on a fresh clone.
+  # The README's commands, on a fresh clone.
   macos:
     runs-on: macos-15
     timeout-minutes: 45
@@ -81,4 +81,6 @@ jobs:
           done
           bin/quorate.mjs cluster create demo-xs --recommended --wait
       - run: npm test
+        if: ${{ !cancelled() }}
+      - run: npm run test:rest
         if: ${{ !cancelled() }}

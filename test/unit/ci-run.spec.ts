@@ -12,7 +12,6 @@ const suite = (name: string, tier: string, more: object = {}) => ({
   stage: name,
   tier,
   commands: [name],
-  seconds: 1,
   ...more,
 });
 

@@ -13,7 +13,6 @@ interface Suite {
   files?: string[];
   covers?: string[];
   heavy?: string[];
-  slow?: Record<string, number>;
   commands?: string[];
 }
 
@@ -66,7 +65,7 @@ describe('the table of suites', () => {
 
   test('has no path that matches nothing', () => {
     const prefixes = suites.flatMap((suite) =>
-      [suite.files, suite.covers, suite.heavy, Object.keys(suite.slow ?? {})].flatMap((list) => list ?? []),
+      [suite.files, suite.covers, suite.heavy].flatMap((list) => list ?? []),
     );
     expect(prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
   });

@@ -1,13 +1,16 @@
 // Turns suites into jobs, which are shell commands, and runs one.
 const { spawn } = require('node:child_process');
-const { closeSync, mkdtempSync, openSync, readFileSync, rmSync } = require('node:fs');
+const { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } = require('node:fs');
 const { tmpdir } = require('node:os');
 const path = require('node:path');
+const { RECORDED } = require('./durations.cjs');
 const { pathWith } = require('./programs.cjs');
 const { ROOT, isUnder, specsOf } = require('./select.cjs');
+const { JEST, jestOn } = require('./suites.cjs');
 
 /**
  * @typedef {import('./suites.cjs').Suite} Suite
+ * @typedef {import('./durations.cjs').Durations} Durations
  *
  * @typedef {object} Job
  * @property {string} title
@@ -18,48 +21,68 @@ const { ROOT, isUnder, specsOf } = require('./select.cjs');
  * @property {boolean} [prepares] whether it is the suite's `prepare`, which reports no tests
  * @property {Job} [after] a job that must succeed first
  *
- * @typedef {{ job: Job, code: number, output: string, seconds: number }} Result
+ * @typedef {object} Result
+ * @property {Job} job
+ * @property {number} code
+ * @property {string} output
+ * @property {number} seconds
+ * @property {Durations} specs those of the spec files that it ran
  */
+
+/** Spec files share a job only up to this duration, so that the run does not end with one long job. */
+const JOB_SECONDS = 600;
+
+/**
+ * What has no recorded duration fills a job.
+ * @type {(name: string, durations: Durations) => number}
+ */
+const secondsOf = (name, durations) => durations[name] ?? JOB_SECONDS;
 
 /**
  * @param {Suite} suite
- * @returns {Job[]} one job for each slow or heavy spec file, and one for each shard of the others
+ * @param {Durations} durations
+ * @returns {Job[]} one job for each spec file, unless they share jobs
  */
-function jestJobs(suite) {
-  const { name, projects = [], slow = {}, heavy, shards = 1, load = 'normal' } = suite;
-  // Without --forceExit, the timers of in-process servers would keep Jest running.
-  const jest = `npx jest --runInBand --forceExit --selectProjects ${projects.join(' ')}`;
-  /** @type {(specs: string[]) => string} */
-  const commandOf = (specs) => `${jest} --runTestsByPath ${specs.join(' ')}`;
-  const specs = specsOf(suite);
-  const single = specs.filter((spec) => spec in slow || isUnder(spec, heavy));
-  const others = specs.filter((spec) => !single.includes(spec));
-  /** @type {Job[]} */
-  const jobs = single.map((spec) => ({
-    title: spec,
-    suite,
-    command: commandOf([spec]),
-    seconds: slow[spec] ?? suite.seconds,
-    load: isUnder(spec, heavy) ? 'heavy' : load,
-  }));
-  for (let shard = 0; shard < Math.min(shards, others.length); shard += 1) {
-    const own = others.filter((_, index) => index % shards === shard);
-    const part = shards > 1 ? `, shard ${shard + 1}` : '';
-    const title = own.length > 1 ? `${name}${part}: ${own.length} files` : own.join();
-    jobs.push({ title, suite, command: commandOf(own), seconds: suite.seconds, load });
+function jestJobs(suite, durations) {
+  const { name, projects = [], heavy, sharesJobs, load = 'normal' } = suite;
+  /** @type {{ specs: string[], seconds: number, load: Job['load'] }[]} */
+  const groups = [];
+  for (const spec of specsOf(suite).sort((a, b) => secondsOf(b, durations) - secondsOf(a, durations))) {
+    const seconds = secondsOf(spec, durations);
+    const isHeavy = isUnder(spec, heavy);
+    const group = groups.find(
+      (one) => sharesJobs && !isHeavy && one.load === load && one.seconds + seconds <= JOB_SECONDS,
+    );
+    if (group === undefined) {
+      groups.push({ specs: [spec], seconds, load: isHeavy ? 'heavy' : load });
+    } else {
+      group.specs.push(spec);
+      group.seconds += seconds;
+    }
   }
-  return jobs;
+  return groups.map(({ specs, ...group }) => ({
+    ...group,
+    title: specs.length > 1 ? `${name}: ${specs[0]} and ${specs.length - 1} more` : specs.join(),
+    suite,
+    command: jestOn(projects.join(' '), ...specs),
+  }));
 }
 
 /**
  * @param {Suite} suite
+ * @param {Durations} [durations]
  * @returns {Job[]}
  */
-function jobsOf(suite) {
-  const { name, commands, prepare, seconds, load = 'normal' } = suite;
+function jobsOf(suite, durations = RECORDED) {
+  const { name, commands, prepare, load = 'normal' } = suite;
   const jobs =
-    commands?.map((command) => ({ title: `${name}: ${command}`, suite, command, seconds, load })) ??
-    jestJobs(suite);
+    commands?.map((command) => ({
+      title: `${name}: ${command.replace(JEST, 'jest')}`,
+      suite,
+      command,
+      seconds: secondsOf(command, durations),
+      load,
+    })) ?? jestJobs(suite, durations);
   if (prepare === undefined) {
     return jobs;
   }
@@ -104,6 +127,8 @@ async function runJob(job) {
   const folder = mkdtempSync(path.join(tmpdir(), 'quorate-job-'));
   const file = path.join(folder, 'output');
   const log = openSync(file, 'a');
+  const durationsFile = path.join(folder, 'durations');
+  writeFileSync(durationsFile, '');
   const slot = takeSlot();
   const niceness = job.load === 'background' ? '19' : '0';
   const child = spawn('nice', ['-n', niceness, 'bash', '-c', job.command], {
@@ -114,6 +139,7 @@ async function runJob(job) {
       ...job.suite.env,
       PATH: pathWith(job.suite.needs ?? []),
       TEST_JOB_SLOT: String(slot),
+      TEST_DURATIONS_FILE: durationsFile,
     },
   });
   const stop = () => child.kill();
@@ -127,10 +153,12 @@ async function runJob(job) {
   slots.delete(slot);
   closeSync(log);
   const output = readFileSync(file, 'utf8');
+  const lines = readFileSync(durationsFile, 'utf8').split('\n').slice(0, -1);
+  const specs = Object.fromEntries(lines.map((line) => JSON.parse(line)));
   rmSync(folder, { recursive: true });
   const seconds = (Date.now() - started) / 1000;
   console.log(`\n=== ${job.title} (${Math.round(seconds)} s)\n${output}`);
-  return { job, code, output, seconds };
+  return { job, code, output, seconds, specs };
 }
 
 module.exports = { jobsOf, runJob };

@@ -1,6 +1,7 @@
 // The program behind .ci/run. It uses only Node, because node_modules may not exist yet.
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
+const { recordDurations } = require('./durations.cjs');
 const { installPrograms } = require('./programs.cjs');
 const { runSuites } = require('./run-suites.cjs');
 const { ROOT, specsOf, stagesOf, suitesOfRun } = require('./select.cjs');
@@ -11,10 +12,11 @@ const ALL = suitesOfRun('full');
 const NAMES = new Set(ALL.flatMap(({ stage, name, tier }) => (tier === 'gate' ? [stage] : [stage, name])));
 
 const USAGE = `Usage:
-  .ci/run                 the gate (check and npm test), and then the default suites
+  .ci/run                 the gate (check, npm test and test:rest), and then the default suites
   .ci/run gate            only the gate
   .ci/run full            every stage
   .ci/run STAGE | SUITE   one of: ${[...NAMES].join(', ')}
+  .ci/run --record [RUN]  also save the durations in tools/ci/durations.json
   .ci/run --stages [RUN]  list the stages of a run, such as push, each with the pattern of its spec files`;
 
 /** @param {Suite[]} suites */
@@ -49,7 +51,8 @@ async function setUp(suites) {
  */
 async function main(args) {
   const lists = args[0] === '--stages';
-  const [word = lists ? 'full' : 'default', ...surplus] = args.slice(lists ? 1 : 0);
+  const records = args[0] === '--record';
+  const [word = lists ? 'full' : 'default', ...surplus] = args.slice(lists || records ? 1 : 0);
   const run = word === 'all' ? 'default' : word;
   const suites = suitesOfRun(run);
   if (suites.length === 0 || surplus.length > 0) {
@@ -62,10 +65,13 @@ async function main(args) {
   }
   await setUp(suites);
   const others = ALL.filter((suite) => !suites.includes(suite)).map(({ name }) => name);
-  const { ok, report } = await runSuites(suites, {
+  const { ok, report, results } = await runSuites(suites, {
     leftOut: others.length > 0 ? [`Only .ci/run full has all of these: ${others.join(', ')}.`] : [],
     skipsUnavailable: run === 'default',
   });
+  if (records) {
+    recordDurations(results);
+  }
   console.log(report);
   return ok ? 0 : 1;
 }

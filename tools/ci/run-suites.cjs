@@ -18,11 +18,16 @@ const UNAVAILABLE = 3;
  * @param {string[]} [options.leftOut] what the caller did not select
  * @param {boolean} [options.skipsUnavailable] whether a suite whose input is not available here is left out, or fails
  * @param {(job: Job) => Promise<Result>} [options.run]
- * @returns {Promise<{ ok: boolean, report: string }>}
+ * @returns {Promise<{ ok: boolean, report: string, results: Result[] }>}
  */
 async function runSuites(suites, { leftOut = [], skipsUnavailable = false, run = runJob } = {}) {
   /** @type {(selected: Suite[]) => Promise<Result[]>} */
-  const pool = (selected) => runPool(selected.flatMap(jobsOf), availableParallelism(), run);
+  const pool = (selected) =>
+    runPool(
+      selected.flatMap((suite) => jobsOf(suite)),
+      availableParallelism(),
+      run,
+    );
   const others = suites.filter(({ tier }) => tier !== 'gate');
   const results = await pool(suites.filter(({ tier }) => tier === 'gate'));
   const notes = [];
@@ -39,7 +44,7 @@ async function runSuites(suites, { leftOut = [], skipsUnavailable = false, run =
     notes.push(`Because the gate failed: ${others.map(({ name }) => name).join(', ')}.`);
   }
   const report = describeRun(results, [...notes, ...leftOut], process.uptime());
-  return { ok: totalOf(results).failed === 0, report };
+  return { ok: totalOf(results).failed === 0, report, results };
 }
 
 module.exports = { runSuites };

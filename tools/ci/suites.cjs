@@ -16,12 +16,11 @@ const path = require('node:path');
  * @property {string[]} [needs] its programs, by their names in programs.cjs
  * @property {Record<string, string>} [env]
  * @property {string[]} [covers] what it tests or reads without importing it
- * @property {number} seconds how long a job takes on two cores, to start the longest first
- * @property {Record<string, number>} [slow] the spec files that are jobs of their own, with their seconds
- * @property {number} [shards] how many jobs share the other spec files, so that the run does not end with one long job
+ * @property {boolean} [sharesJobs] whether its spec files share jobs, and with them the loaded modules and PostgreSQL
  * @property {Load} [load]
  * @property {string[]} [heavy] the spec files whose load is `heavy`
  * @property {string} [sampleOf] a suite that has all of its tests, and replaces it when both are selected
+ * @property {boolean} [daily] whether `npm test` runs it; `npm run test:all` runs the whole stage `test`
  * @property {boolean} [soak] whether `npm run test:soak` runs it
  */
 
@@ -32,6 +31,9 @@ const path = require('node:path');
  * @typedef {'background' | 'light' | 'normal' | 'heavy' | 'alone'} Load
  */
 
+/** The folders that Jest searches for spec files and for what they import. */
+const SPEC_ROOTS = ['src', 'test', 'console/src'];
+
 const SERVERS = ['redis-server', 'etcd', 'etcdctl', 'openssl', 'ps'];
 const CLIENTS = ['kubectl', 'talosctl', 'helm'];
 const TUNNELS = ['ip', 'nft', 'wg', 'wireguard-go', 'go'];
@@ -40,6 +42,8 @@ const SANDBOX = [...SERVERS, ...CLIENTS, ...TUNNELS, ...CONTAINERS];
 
 const DEPENDENCIES = ['package-lock.json', '.swcrc', 'jest.config.cjs', 'test/support/jest/'];
 const DATABASE = ['prisma/', 'src/embedded/database/', 'test/support/global-'];
+/** Worker threads load the built files, which no test imports. */
+const TEMPLATE_THREADS = ['src/infrastructure/templates/'];
 const FEATURE_LAYERS = ['domain', 'modules', 'gateways', 'infrastructure', 'cli/commands'];
 /** The planner, and all that executes and stores its steps. */
 const RECONCILING = [
@@ -50,15 +54,24 @@ const RECONCILING = [
   'src/database/statements/',
   'src/infrastructure/prisma/',
 ];
+const ON_REDIS = ['queue', 'cluster-life', 'clock-steps', 'doctor-queue'].map(
+  (name) => `test/integration/${name}.spec.ts`,
+);
 const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wireguard/', 'src/app/link'];
+
+/** A larger young generation saves most garbage collections. Jest's workers inherit the flag. */
+const JEST = 'node --max-semi-space-size=64 node_modules/jest/bin/jest.js';
 
 /** @type {(first: number, runs: number, flags?: string) => string} */
 const simulate = (first, runs, flags = '') =>
   `node test/world/main.cjs --seed ${first} --histories ${runs} ${flags}`.trim();
 
-/** @type {(project: string, ...specs: string[]) => string} */
+/**
+ * Without --forceExit, the timers of in-process servers would keep Jest running.
+ * @type {(project: string, ...specs: string[]) => string}
+ */
 const jestOn = (project, ...specs) =>
-  `npx jest --runInBand --forceExit --selectProjects ${project} --runTestsByPath ${specs.join(' ')}`;
+  `${JEST} --runInBand --forceExit --selectProjects ${project} --runTestsByPath ${specs.join(' ')}`;
 
 /**
  * A feature's folders have its name in every layer.
@@ -77,18 +90,42 @@ const SUITES = [
     tier: 'gate',
     commands: ['node tools/check.mjs'],
     needs: ['shellcheck'],
-    seconds: 240,
     load: 'background',
   },
   {
-    // Pure rules and single parts: no database, no processes.
+    // The pure rules, and the reconcilers and handlers on fakes.
+    name: 'rules',
+    stage: 'test',
+    tier: 'gate',
+    daily: true,
+    files: ['src/domain/', 'src/reconcile/', 'src/modules/', 'test/unit/simulated-commands.spec.ts'],
+    projects: ['unit'],
+    // One command, for all suites of this stage.
+    commands: ['npm test && npm run test:rest'],
+    covers: [...DEPENDENCIES, 'templates/', 'test/fixtures/', 'docs/'],
+  },
+  {
+    // A cluster's life, what tenants and staff are refused, and the isolation of every route and table.
+    name: 'main-job',
+    stage: 'test',
+    tier: 'gate',
+    daily: true,
+    files: [
+      ...['main-job', 'api-support', 'api-template-sync'].map((name) => `test/integration/${name}.spec.ts`),
+      ...['rest', 'provider-rpc', 'database', 'machinery'].map((name) => `test/isolation/${name}.spec.ts`),
+    ],
+    projects: ['integration'],
+    commands: [],
+    covers: [...DEPENDENCIES, ...DATABASE, 'proto/', ...TEMPLATE_THREADS],
+  },
+  {
+    // The other single parts, and the tools: no database.
     name: 'unit',
     stage: 'test',
     tier: 'gate',
     files: ['src/', 'console/src/', 'test/unit/', 'test/conformance/'],
     projects: ['unit'],
-    // One command, for this suite and the next.
-    commands: ['npm test'],
+    commands: [],
     covers: [
       ...DEPENDENCIES,
       'package.json',
@@ -107,13 +144,6 @@ const SUITES = [
       'test/fixtures/',
       'docs/',
     ],
-    seconds: 240,
-    slow: {
-      'test/unit/proxmox-stage.spec.ts': 30,
-      'src/agent/check/check-provider.spec.ts': 20,
-      'src/platform/lifecycle/watchdog.spec.ts': 15,
-      'src/platform/http/unread-responses.spec.ts': 10,
-    },
   },
   {
     // Real PostgreSQL, in process.
@@ -127,31 +157,22 @@ const SUITES = [
     covers: [
       ...DEPENDENCIES,
       ...DATABASE,
+      ...TEMPLATE_THREADS,
       'proto/',
       'templates/',
       'test/fixtures/',
       'docs/reference/openapi.json',
       'docs/how-to/portal.md',
-      // Worker threads load the built files.
-      'src/infrastructure/templates/',
     ],
-    seconds: 240,
-    slow: {
-      'test/integration/template-files.spec.ts': 80,
-      'test/integration/api-hostile-texts.spec.ts': 45,
-      'test/integration/cluster-life.spec.ts': 30,
-      'test/integration/await-database.spec.ts': 30,
-    },
   },
   {
-    // Every combination of some inputs. `npm test` has a sample of each sweep.
+    // Every combination of some inputs. The gate has a sample of each sweep.
     name: 'sweeps',
     stage: 'scenarios',
     tier: 'default',
     files: ['test/sweeps/'],
     projects: ['sweeps'],
-    covers: [...DEPENDENCIES, ...DATABASE, 'docs/reference/openapi.json', 'src/infrastructure/templates/'],
-    seconds: 200,
+    covers: [...DEPENDENCIES, ...DATABASE, ...TEMPLATE_THREADS, 'docs/reference/openapi.json'],
   },
   {
     // Clusters on simulated machines.
@@ -162,9 +183,7 @@ const SUITES = [
     projects: ['scenarios'],
     needs: SERVERS,
     covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
-    seconds: 250,
-    shards: 4,
-    slow: { 'test/scenarios/backups.spec.ts': 125, 'test/scenarios/talos-behavior.spec.ts': 105 },
+    sharesJobs: true,
     load: 'light',
   },
   {
@@ -175,8 +194,6 @@ const SUITES = [
     files: ['test/world/'],
     projects: ['scenarios'],
     covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
-    seconds: 250,
-    slow: { 'test/world/regressions.spec.ts': 230 },
   },
   {
     name: 'fleet-outage',
@@ -185,14 +202,12 @@ const SUITES = [
     files: ['test/world/fleet-outage'],
     projects: ['scenarios'],
     covers: ['src/domain/planner/remediation/', 'src/domain/remediation/', 'test/world/fleet-outage'],
-    seconds: 95,
   },
   {
     name: 'seeds',
     stage: 'scenarios',
     tier: 'push',
     commands: [simulate(21, 40), simulate(61, 40)],
-    seconds: 45,
     load: 'background',
   },
   {
@@ -200,12 +215,9 @@ const SUITES = [
     name: 'redis',
     stage: 'scenarios',
     tier: 'default',
-    commands: [
-      'node tools/ci/with-redis.cjs npx jest test/integration/queue.spec.ts test/integration/cluster-life.spec.ts test/integration/clock-steps.spec.ts test/integration/doctor.spec.ts --selectProjects integration --runInBand --forceExit',
-    ],
+    commands: [`node tools/ci/with-redis.cjs ${jestOn('integration', ...ON_REDIS)}`],
     needs: ['redis-server'],
     covers: ['src/infrastructure/bullmq/', 'src/infrastructure/redis/'],
-    seconds: 110,
   },
   {
     name: 'world',
@@ -220,7 +232,6 @@ const SUITES = [
       simulate(1, 0, '--replacements'),
     ],
     covers: [...RECONCILING, 'test/world/'],
-    seconds: 200,
     load: 'background',
   },
   {
@@ -242,8 +253,7 @@ const SUITES = [
       'tools/add-proxmox.sh',
       'tools/env-file.sh',
     ],
-    seconds: 600,
-    slow: { 'test/contract/kubernetes-adapters.spec.ts': 100, 'test/contract/talos-config.spec.ts': 130 },
+    sharesJobs: true,
     heavy: ['test/contract/kubernetes-adapters'],
     soak: true,
   },
@@ -256,19 +266,6 @@ const SUITES = [
     projects: ['e2e'],
     needs: [...SERVERS, ...CLIENTS, 'grpcurl'],
     covers: [...DEPENDENCIES, 'src/', 'bin/', 'prisma/', 'proto/', 'templates/', 'tools/', 'README.md'],
-    seconds: 200,
-    slow: {
-      'test/e2e/real-quickstart.spec.ts': 240,
-      'test/e2e/main-job.spec.ts': 100,
-      'test/e2e/start.spec.ts': 20,
-      'test/e2e/outlives-the-api.spec.ts': 100,
-      'test/e2e/moves-basics.spec.ts': 90,
-      'test/e2e/lost-site-basics.spec.ts': 90,
-      'test/e2e/pool-changes-basics.spec.ts': 90,
-      'test/e2e/cluster-export-basics.spec.ts': 70,
-      'test/e2e/incidents-basics.spec.ts': 60,
-      'test/e2e/autoscaling-basics.spec.ts': 50,
-    },
     heavy: ['test/e2e/real-'],
   },
   {
@@ -286,17 +283,6 @@ const SUITES = [
       'src/modules/browser-sessions/',
       'src/platform/http/',
     ],
-    seconds: 90,
-    slow: {
-      'test/browser/console/control-planes.spec.ts': 200,
-      'test/browser/console/dialogs.spec.ts': 180,
-      'test/browser/console/platform.spec.ts': 160,
-      'test/browser/console/clusters.spec.ts': 130,
-      'test/browser/console/templates.spec.ts': 90,
-      'test/browser/console/settings.spec.ts': 80,
-      'test/browser/console/navigation.spec.ts': 70,
-      'test/browser/console/connection.spec.ts': 60,
-    },
     soak: true,
   },
   {
@@ -309,7 +295,6 @@ const SUITES = [
       jestOn('browser', 'test/browser/console/templates.spec.ts', 'test/browser/console/navigation.spec.ts'),
     ],
     needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
-    seconds: 160,
   },
   {
     name: 'kills',
@@ -319,7 +304,6 @@ const SUITES = [
     projects: ['e2e'],
     needs: [...SERVERS, ...CLIENTS],
     covers: [...RECONCILING, 'src/infrastructure/bullmq/'],
-    seconds: 240,
     load: 'heavy',
     soak: true,
   },
@@ -329,10 +313,9 @@ const SUITES = [
     tier: 'default',
     sampleOf: 'kills',
     commands: [
-      "npx jest test/e2e/survives-kills --selectProjects e2e --testNamePattern 'is created once despite random server kills'",
+      `${jestOn('e2e', 'test/e2e/survives-kills.spec.ts')} --testNamePattern 'is created once despite random server kills'`,
     ],
     needs: [...SERVERS, ...CLIENTS],
-    seconds: 90,
     load: 'heavy',
   },
   {
@@ -345,7 +328,6 @@ const SUITES = [
     prepare: 'node tools/previous-release.mjs',
     needs: [...SERVERS, ...CLIENTS, 'haproxy'],
     covers: ['prisma/', 'proto/', 'src/database/statements/', 'src/domain/patch/', 'tools/previous-release'],
-    seconds: 240,
     load: 'heavy',
     soak: true,
   },
@@ -358,7 +340,6 @@ const SUITES = [
     projects: ['contract'],
     needs: SANDBOX,
     covers: ['deploy/helm/', 'src/agent/providers/kubevirt/', 'docs/how-to/kubernetes.md'],
-    seconds: 240,
     load: 'heavy',
     soak: true,
   },
@@ -437,25 +418,6 @@ const SUITES = [
       'docs/how-to/write-a-provider.md',
       'docs/tour.md',
     ],
-    seconds: 400,
-    slow: {
-      'test/e2e/autoscaling.spec.ts': 300,
-      'test/e2e/cluster-export.spec.ts': 240,
-      'test/e2e/data-disks.spec.ts': 420,
-      'test/e2e/incidents.spec.ts': 300,
-      'test/e2e/keeps-every-key.spec.ts': 240,
-      'test/e2e/kept-workers.spec.ts': 150,
-      'test/e2e/lost-site.spec.ts': 350,
-      'test/e2e/monitoring.spec.ts': 240,
-      'test/e2e/outlives-its-machine.spec.ts': 240,
-      'test/e2e/package.spec.ts': 600,
-      'test/e2e/real-control-plane.spec.ts': 300,
-      'test/e2e/real-moves.spec.ts': 420,
-      'test/e2e/real-overload.spec.ts': 360,
-      'test/e2e/real-recoveries.spec.ts': 300,
-      'test/e2e/real-rotation.spec.ts': 360,
-      'test/e2e/tour.spec.ts': 130,
-    },
     heavy: ['test/e2e/real-'],
     soak: true,
   },
@@ -478,8 +440,6 @@ const SUITES = [
       'tools/prepare.mjs',
       'tools/setup',
     ],
-    seconds: 240,
-    slow: { 'test/services/database-failover.spec.ts': 500 },
     load: 'heavy',
     soak: true,
   },
@@ -502,7 +462,6 @@ const SUITES = [
       'src/simulator/link/',
       'src/domain/metrics-server/',
     ],
-    seconds: 900,
     load: 'alone',
     soak: true,
   },
@@ -516,7 +475,6 @@ const SUITES = [
     commands: ['npm run test:omni'],
     needs: [...SERVERS, ...TUNNELS],
     covers: [...LINK, 'test/omni/', 'src/agent/providers/omni/', 'proto/omni/', 'deploy/omni/'],
-    seconds: 300,
     load: 'heavy',
   },
   {
@@ -539,7 +497,6 @@ const SUITES = [
       'docs/tested.md',
       'docs/how-to/restore-the-platform.md',
     ],
-    seconds: 540,
     load: 'alone',
     soak: true,
   },
@@ -573,7 +530,6 @@ const SUITES = [
         (page) => `docs/how-to/${page}.md`,
       ),
     ],
-    seconds: 2100,
     load: 'alone',
   },
   {
@@ -590,15 +546,6 @@ const SUITES = [
       'docs/reference/openapi.json',
       'docs/how-to/terraform.md',
     ],
-    seconds: 60,
-    slow: {
-      // It starts first, and builds the provider for the others.
-      'test/terraform/source.spec.ts': 300,
-      'test/terraform/example.spec.ts': 150,
-      'test/terraform/interruptions.spec.ts': 140,
-      'test/terraform/dependencies.spec.ts': 120,
-      'test/terraform/resources.spec.ts': 90,
-    },
   },
   {
     name: 'terraform-basics',
@@ -607,7 +554,6 @@ const SUITES = [
     sampleOf: 'terraform',
     commands: [jestOn('terraform', 'test/terraform/source.spec.ts', 'test/terraform/resources.spec.ts')],
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
-    seconds: 400,
   },
   {
     // Sample files with their verdicts, which are not part of the repository.
@@ -619,7 +565,6 @@ const SUITES = [
     commands: ['node tools/check-cases.mjs'],
     env: { QUORATE_CASES_DIR: process.env.QUORATE_CASES_DIR ?? '../shared/cases' },
     covers: ['src/domain/templates/', 'src/domain/machine-config/', 'src/domain/version/', 'test/cases/'],
-    seconds: 20,
     // A case fails if it takes two seconds.
     load: 'alone',
   },
@@ -631,10 +576,9 @@ const SUITES = [
     commands: ['npm run bench -- --smoke'],
     needs: [...SANDBOX, 'chromium-headless-shell'],
     covers: ['bench/'],
-    seconds: 600,
     load: 'alone',
     soak: true,
   },
 ];
 
-module.exports = { SUITES };
+module.exports = { JEST, SPEC_ROOTS, SUITES, jestOn };

@@ -1,0 +1,13 @@
+// @swc/jest, with one cache for all projects. Its own cache key has a project's settings, which do not affect the result.
+const swc = require('@swc/jest');
+
+module.exports = {
+  createTransformer() {
+    const transformer = swc.createTransformer();
+    return {
+      ...transformer,
+      getCacheKey: (source, file, options) =>
+        transformer.getCacheKey(source, file, { ...options, configString: '' }),
+    };
+  },
+};
