@@ -49,9 +49,9 @@ function updateDurations(recorded, results) {
   );
 }
 
-/** @param {Result[]} results */
-function recordDurations(results) {
-  writeFileSync(FILE, `${JSON.stringify(updateDurations(RECORDED, results), null, 2)}\n`);
+/** @param {Durations} durations */
+function saveDurations(durations) {
+  writeFileSync(FILE, `${JSON.stringify(durations, null, 2)}\n`);
 }
 
-module.exports = { RECORDED, recordDurations, updateDurations };
+module.exports = { RECORDED, saveDurations, updateDurations };

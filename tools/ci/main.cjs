@@ -1,7 +1,7 @@
 // The program behind .ci/run. It uses only Node, because node_modules may not exist yet.
 const { spawn } = require('node:child_process');
 const { once } = require('node:events');
-const { recordDurations } = require('./durations.cjs');
+const { RECORDED, saveDurations, updateDurations } = require('./durations.cjs');
 const { installPrograms } = require('./programs.cjs');
 const { runSuites } = require('./run-suites.cjs');
 const { ROOT, specsOf, stagesOf, suitesOfRun } = require('./select.cjs');
@@ -70,7 +70,7 @@ async function main(args) {
     skipsUnavailable: run === 'default',
   });
   if (records) {
-    recordDurations(results);
+    saveDurations(updateDurations(RECORDED, results));
   }
   console.log(report);
   return ok ? 0 : 1;
