@@ -1,17 +1,18 @@
 // Which of the spec files that a change can affect `npm run test:changed` runs at once.
 const { suiteOfSpec } = require('./select.cjs');
 
-/** The sum of the chosen files' recorded durations. Jest's workers share it, so two cores take about a third as long. */
-const BUDGET_SECONDS = 200;
+/** The sum of the chosen files' recorded durations. With Jest's start, two cores take about a minute and a half. */
+const BUDGET_SECONDS = 120;
 
 /**
- * A feature has its name in every layer, and in its tests.
+ * A feature has its name in every layer, and in its tests. Those of the manual check every page.
  * @param {string} file
  * @returns {string[]} the words of its path after the layer, in the singular
  */
 const wordsOf = (file) =>
   file
-    .replace(/^([^/]+\/){1,2}|(\.spec)?\.\w+$/g, '')
+    .replace(/\.md$/, '/manual')
+    .replace(/^(src|test|console)\/([^/]+\/)?|(\.spec)?\.\w+$/g, '')
     .split(/\W/)
     .map((word) => word.replace(/s$/, ''));
 
