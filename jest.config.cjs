@@ -25,15 +25,18 @@ const esm = [
   'github-slugger',
   'path-to-regexp',
 ];
+/** Projects with the same ID share one cache of compiled files, and one resolver, which has the `moduleNameMapper`. */
+const idOf = (kind) => createHash('sha256').update(`${__dirname} ${kind}`).digest('hex').slice(0, 32);
+
 const base = {
-  // All projects share one cache of compiled files.
-  id: createHash('sha256').update(__dirname).digest('hex').slice(0, 32),
+  id: idOf('separate modules'),
   roots: SPEC_ROOTS.map((folder) => `<rootDir>/${folder}`),
   testEnvironment: 'node',
   transform: { '^.+\\.[mc]?[tj]s$': '<rootDir>/test/support/jest/compile.cjs' },
   transformIgnorePatterns: [`/node_modules/(?!(.*/node_modules/)?(${esm.join('|')})/)`],
 };
 const sharedModules = {
+  id: idOf('shared modules'),
   testEnvironment: '<rootDir>/test/support/jest/shared-environment.cjs',
   runtime: '<rootDir>/test/support/jest/shared-runtime.cjs',
   moduleNameMapper: {

@@ -101,8 +101,8 @@ describe('the pool on two cores', () => {
     expect(seen).toEqual(['b', 'bc', 'bcd', 'cda']);
   });
 
-  test('runs two heavy jobs one after the other, beside a normal one', async () => {
-    expect(await starts(['a', 'normal', 9], ['H', 'heavy', 2], ['I', 'heavy', 1])).toEqual(['H', 'Ha', 'aI']);
+  test('runs two heavy jobs in the given order, beside a normal one', async () => {
+    expect(await starts(['a', 'normal', 9], ['H', 'heavy', 1], ['I', 'heavy', 2])).toEqual(['H', 'Ha', 'aI']);
   });
 
   test.each(['background', 'light'])('runs a %s job beside three others', async (load) => {

@@ -47,6 +47,8 @@ describe('npm test', () => {
     [['test/scenarios/backups.spec.ts'], [SETUP, jestWith('unit integration scenarios')]],
     [['./test/e2e/start.spec.ts'], [SETUP, jestWith('unit integration e2e')]],
     [[path.join(ROOT, 'test/e2e/tour.spec.ts')], [SETUP, jestWith('unit integration e2e')]],
+    [['test/scenarios'], [SETUP, jestWith('unit integration scenarios')]],
+    [['test/'], [jestWith('unit integration')]],
     [['kube-prism.spec.ts'], [SETUP, jestWith('unit integration scenarios')]],
     [['test/network/network.spec.ts'], ['npm run test:network -- "$@"']],
     [
@@ -56,9 +58,16 @@ describe('npm test', () => {
   ])(
     'with the arguments of case %# runs the projects and scripts that have those files',
     (patterns, commands) => {
-      expect(planTest('daily', patterns).commands).toEqual(commands);
+      expect(planTest('daily', { patterns }).commands).toEqual(commands);
     },
   );
+
+  test.each([
+    ['the name of a test searches the whole stage', { testNamePattern: 'a' }, jestWith('unit integration')],
+    ['projects runs only those', { selectProjects: ['scenarios'] }, expect.stringMatching(/"\$@"$/)],
+  ])('with %s', (_, selection, command) => {
+    expect(planTest('daily', { patterns: [], ...selection }).commands).toEqual([command]);
+  });
 });
 
 describe('test:changed', () => {
@@ -68,13 +77,21 @@ describe('test:changed', () => {
   const SOURCE = 'src/modules/usage/usage.repository.ts';
 
   test.each([
-    ['all, if they fit', [60, 50, 40], [DAILY, NEAR, FAR]],
-    ['those of its feature and of npm test before a quicker other one', [90, 80, 40], [DAILY, NEAR]],
-    ['a quick other one if a nearer one does not fit', [190, 80, 40], [DAILY, FAR]],
+    ['all, if they fit', [40, 30, 20], [DAILY, NEAR, FAR]],
+    ['those of its feature and of npm test before a quicker other one', [60, 50, 20], [DAILY, NEAR]],
+    ['a quick other one if a nearer one does not fit', [110, 50, 20], [DAILY, FAR]],
   ])('after a change to a repository chooses %s', (_, [near, daily, far], chosen) => {
     expect(chooseSpecs([FAR, NEAR, DAILY], [SOURCE], { [NEAR]: near, [DAILY]: daily, [FAR]: far })).toEqual(
       chosen,
     );
+  });
+
+  test.each([
+    ['docs/how-to/proxmox.md', 'console/src/manual/manual.spec.ts'],
+    ['tools/ci/suites.cjs', 'test/unit/ci-stages.spec.ts'],
+    ['src/domain/planner/remediation/plan-remediation.ts', 'src/domain/planner/plan-cluster.spec.ts'],
+  ])('after a change to %s chooses %s before quicker ones', (changed, spec) => {
+    expect(chooseSpecs([FAR, NEAR, spec], [changed], { [FAR]: 70, [NEAR]: 70, [spec]: 100 })).toEqual([spec]);
   });
 
   test('chooses a changed spec file however long it takes', () => {

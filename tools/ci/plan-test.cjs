@@ -1,6 +1,6 @@
 // Which commands `npm test`, `npm run test:rest` and `npm run test:all` run.
 const path = require('node:path');
-const { ROOT, specsOf, suitesOfRun } = require('./select.cjs');
+const { ROOT, isUnder, specsOf, suitesOfRun } = require('./select.cjs');
 const { JEST, SUITES } = require('./suites.cjs');
 
 /** @typedef {import('./suites.cjs').Suite} Suite */
@@ -23,22 +23,26 @@ function jestOn(suites, filter = '') {
 
 /**
  * @param {string} pattern
- * @returns {Suite[]} those with a spec file of that name or path
+ * @returns {Suite[]} those with a spec file of that name or path, or with that folder
  */
 function suitesNamedBy(pattern) {
-  const end = `/${path.isAbsolute(pattern) ? path.relative(ROOT, pattern) : path.normalize(pattern)}`;
-  return SUITES.filter((suite) => specsOf(suite).some((spec) => `/${spec}`.endsWith(end)));
+  const name = path.isAbsolute(pattern) ? path.relative(ROOT, pattern) : path.normalize(pattern);
+  const withFile = SUITES.filter((suite) => specsOf(suite).some((spec) => `/${spec}`.endsWith(`/${name}`)));
+  return withFile.length > 0 ? withFile : SUITES.filter(({ files }) => isUnder(`${name}/`, files));
 }
 
 /**
- * Patterns replace the part. They search the whole stage `test`, and one that names a spec file also searches its suite.
+ * The caller's selection replaces the part. A pattern searches the whole stage `test`, and also the suite that it names.
  * @param {string} part `daily`, `rest` or `all`
- * @param {string[]} patterns those among the caller's arguments
+ * @param {{ patterns: string[], testNamePattern?: string, selectProjects?: string[] }} selection from Jest's arguments
  * @returns {{ commands: string[], needs: string[] }} shell commands that take those arguments, and their programs
  */
-function planTest(part, patterns) {
+function planTest(part, { patterns, testNamePattern, selectProjects }) {
+  if (selectProjects !== undefined) {
+    return { commands: [`${JEST} "$@"`], needs: [] };
+  }
   if (patterns.length === 0) {
-    return { commands: [jestOn(STAGE, FILTERS[part])], needs: [] };
+    return { commands: [jestOn(STAGE, testNamePattern === undefined ? FILTERS[part] : '')], needs: [] };
   }
   const named = patterns.map(suitesNamedBy);
   const others = [...new Set(named.flat())].filter((suite) => !STAGE.includes(suite));

@@ -32,7 +32,7 @@ function fits(job, running, cores) {
 }
 
 /**
- * Heavy jobs run one after another, so they start before the others. Those that run alone come last.
+ * Heavy jobs run one after another, so they start before the others, in the table's order. Those that run alone come last.
  * @type {Record<Job['load'], number>}
  */
 const RANK = { heavy: 0, normal: 1, light: 1, background: 1, alone: 2 };
@@ -44,7 +44,9 @@ const RANK = { heavy: 0, normal: 1, light: 1, background: 1, alone: 2 };
  * @returns {Promise<Result[]>} in the order in which they ended, without the jobs whose preparation failed
  */
 async function runPool(jobs, cores, run) {
-  const waiting = new Set(jobs.toSorted((a, b) => RANK[a.load] - RANK[b.load] || b.seconds - a.seconds));
+  const waiting = new Set(
+    jobs.toSorted((a, b) => RANK[a.load] - RANK[b.load] || (a.load === 'heavy' ? 0 : b.seconds - a.seconds)),
+  );
   /** @type {Map<Job, Promise<Result>>} */
   const running = new Map();
   /** @type {Result[]} */

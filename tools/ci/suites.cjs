@@ -100,9 +100,10 @@ const SUITES = [
     daily: true,
     files: ['src/domain/', 'src/reconcile/', 'src/modules/', 'test/unit/simulated-commands.spec.ts'],
     projects: ['unit'],
-    // One command, for all suites of this stage.
-    commands: ['npm test && npm run test:rest'],
-    covers: [...DEPENDENCIES, 'templates/', 'test/fixtures/', 'docs/'],
+    // These run all suites of this stage, and each uses every core.
+    commands: ['npm test', 'npm run test:rest'],
+    covers: [...DEPENDENCIES, 'templates/', 'test/fixtures/'],
+    load: 'heavy',
   },
   {
     // A cluster's life, what tenants and staff are refused, and the isolation of every route and table.

@@ -1,4 +1,4 @@
-// @swc/jest, with one cache for all projects. Its own cache key has a project's settings, which do not affect the result.
+// @swc/jest, with a cache that projects can share. Its own cache key has a project's settings, which do not affect the result.
 const swc = require('@swc/jest');
 
 module.exports = {
