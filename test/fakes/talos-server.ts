@@ -79,7 +79,12 @@ export async function startFakeTalos({
     (key: string) =>
     (call: ServerWritableStream<unknown, unknown>): void => {
       received.push({ method: key, request: call.request, organization: undefined });
-      [answers[key] ?? []].flat().forEach((message) => call.write(message));
+      const given = answers[key] ?? [];
+      if (given instanceof Refusal) {
+        call.emit('error', { code: given.code, details: given.details });
+        return;
+      }
+      [given].flat().forEach((message) => call.write(message));
       call.end();
     };
   server.addService(MachineServiceService, {

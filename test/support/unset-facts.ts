@@ -75,6 +75,7 @@ const UNSET_MACHINE = {
   factsAt: undefined,
   linked: undefined,
   upgradeReplacement: undefined,
+  installerRun: undefined,
   imageReplacement: undefined,
   installFailure: undefined,
   rejoin: undefined,

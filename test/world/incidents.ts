@@ -25,6 +25,7 @@ import { blockUpgrade, platformMaintenance } from './platform-maintenance';
 import { loseRestoredEtcd, restoreOldThenLose } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
+import { interruptUpgrade } from './upgrades/interrupt-upgrade';
 import { patchByReplacement } from './upgrades/patch-by-replacement';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
@@ -96,6 +97,7 @@ const EPISODES = {
   drainProvider,
   patchByReplacement,
   blockBoot,
+  interruptUpgrade,
   loseSite: toCluster(loseSite),
   loseRestoredEtcd: toCluster(loseRestoredEtcd),
   rollHungPool: toCluster(rollHungPool),

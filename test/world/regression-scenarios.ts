@@ -6,6 +6,7 @@ import { DEPARTURE_SCENARIOS } from './departures/departure-scenarios';
 import { PLACEMENT_SCENARIOS } from './placement-scenarios';
 import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario, Scenario } from './scenario';
+import { INTERRUPTED_UPGRADE_SCENARIOS } from './upgrades/interruption-scenarios';
 import { REPLACEMENT_SCENARIOS } from './upgrades/replacement-scenarios';
 
 interface Regression {
@@ -924,6 +925,7 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
     })),
   ),
   ...SAFEGUARD_SCENARIOS,
+  ...INTERRUPTED_UPGRADE_SCENARIOS,
   ...PLACEMENT_SCENARIOS,
   ...DEPARTURE_SCENARIOS,
   ...REPLACEMENT_SCENARIOS,

@@ -3,6 +3,7 @@ import type { ConfigChange } from '../../domain/machines/config-change';
 import { isGone, type Presence } from '../../domain/machines/machine-presence';
 import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
+import type { InstallerRun } from '../../domain/machines/installer-run';
 import type { Repair } from '../../domain/machines/repair';
 import type {
   ConfigRejection,
@@ -83,10 +84,14 @@ const configOf = (
 
 const upgradesOf = (
   m: MachineRecord,
-): Pick<MachineRow, 'upgrade' | 'upgradeReplacement' | 'imageReplacement' | 'kubernetes'> => ({
+): Pick<
+  MachineRow,
+  'upgrade' | 'upgradeReplacement' | 'installerRun' | 'imageReplacement' | 'kubernetes'
+> => ({
   upgrade: m.upgrade === null ? undefined : (withSentAt(m.upgrade) as SentUpgrade),
   upgradeReplacement:
     m.upgradeReplacement === null ? undefined : (withAt(m.upgradeReplacement) as UpgradeReplacement),
+  installerRun: m.installerRun === null ? undefined : installerRunFrom(m.installerRun),
   imageReplacement:
     m.imageReplacement === null ? undefined : (withAt(m.imageReplacement) as ImageReplacement),
   kubernetes: m.kubernetes === null ? undefined : kubernetesFrom(m.kubernetes),
@@ -135,6 +140,11 @@ const powerOf = ({
   ...given('undelivered', powerAction as PowerAction | null),
   ...(powerStateAt !== null && { report: { state: powerState as PowerState, at: powerStateAt } }),
 });
+
+function installerRunFrom(stored: unknown): InstallerRun {
+  const run = stored as Omit<InstallerRun, 'startedAt'> & { startedAt: string };
+  return { ...run, startedAt: new Date(run.startedAt) };
+}
 
 function withAt(stored: unknown): { readonly at: Date } {
   const { at, ...rest } = stored as { at: string };

@@ -240,8 +240,17 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
     sentAt: VALUE,
     schematicId: SCHEMATIC,
     bootId: NAME,
+    recordsInstaller: VALUE,
     failure: WORD,
     successorFault: MESSAGE,
+  },
+  installerRun: {
+    bootId: NAME,
+    version: VERSION,
+    schematicId: SCHEMATIC,
+    startedAt: VALUE,
+    state: WORD,
+    isRepeat: VALUE,
   },
   upgradeReplacement: { state: WORD, target: VERSION, at: VALUE },
   kubernetes: {

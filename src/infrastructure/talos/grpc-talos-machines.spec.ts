@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { VersionResponse } from '../../generated/proto/talos/machine/machine';
+import type { InstallerGuard } from '../../reconcile/ports/talos-machines';
 import { Refusal, resourceOf } from '../../../test/fakes/talos-server';
 import { cluster, machine, talos, target, useTalosMachines } from '../../../test/support/talos-machines';
 
@@ -110,16 +111,25 @@ describe('bootstrap', () => {
 describe('upgrade', () => {
   const image = 'ghcr.io/siderolabs/installer:v1.14.0';
   const acted = { messages: [{}] };
-  const exit = (value: number): unknown[] => [
-    { progress: { response: { $case: 'message', value: 'its words' } } },
+  const exit = (value: number, ...output: string[]): unknown[] => [
+    ...output.map((text) => ({ progress: { response: { $case: 'message', value: text } } })),
     { progress: { response: { $case: 'exitCode', value } } },
   ];
   const answers = {
     upgrade: acted,
     reboot: acted,
+    read: [{ bytes: Buffer.from('boot\n') }],
     'images.pull': [{ response: { $case: 'name', value: 'pulled' } }],
     'lifecycle.upgrade': exit(0),
   };
+  /** A guard that knows of a run in the boot `used`, and notes what it is told. */
+  const guard = (told: string[] = []): InstallerGuard => ({
+    hasRun: (bootId) => bootId === 'used',
+    begin: async (bootId) => {
+      told.push(bootId);
+      return async (end) => void told.push(end);
+    },
+  });
   /** Upgrades a machine and returns the calls that it received in order, including the check before the reboot. */
   async function upgraded(observed: string, over: object = {}, lastWord = async () => undefined) {
     const { endpoint, received } = await cluster({ ...answers, ...over });
@@ -127,7 +137,8 @@ describe('upgrade', () => {
       received.push({ method: 'last word', request: undefined, organization: undefined });
       return lastWord();
     };
-    const call = { observed, target: '1.14.0', managed: true, image, beforeReboot };
+    const told: string[] = [];
+    const call = { observed, target: '1.14.0', managed: true, image, installer: guard(told), beforeReboot };
     const failure = await talos.upgrade(target(endpoint), call).then(
       () => undefined,
       (error: unknown) => error,
@@ -136,9 +147,10 @@ describe('upgrade', () => {
       asked: received.map(({ method }) => method),
       requests: received.map((r) => r.request),
       failure,
+      told,
     };
   }
-  const written = ['images.pull', 'lifecycle.upgrade'];
+  const written = ['read', 'images.pull', 'lifecycle.upgrade'];
 
   it.each([
     ['1.12.11', ['upgrade']],
@@ -160,7 +172,7 @@ describe('upgrade', () => {
 
   it('installs the image under the name that the pull returned', async () => {
     const { requests } = await upgraded('1.13.9');
-    expect(requests[1]).toMatchObject({ source: { imageName: 'pulled' } });
+    expect(requests[2]).toMatchObject({ source: { imageName: 'pulled' } });
   });
 
   it.each([
@@ -169,6 +181,39 @@ describe('upgrade', () => {
   ])('does not reboot after %s', async (_, over) => {
     const failure = { kind: 'refused', code: 'INSTALLER_FAILED' };
     expect(await upgraded('1.13.9', over)).toMatchObject({ asked: written, failure });
+  });
+
+  it.each([
+    ['exits with 0', exit(0), ['finished']],
+    ['fails its checks', exit(1, 'pre-flight checks failed'), ['unchanged']],
+    [
+      'fails after it wrote the GRUB config',
+      exit(1, 'writing /boot/grub/gr', 'ub.cfg to disk\n'),
+      ['failed'],
+    ],
+    ['fails after it began to set the EFI variables', exit(1, 'updating EFI variables\n'), ['failed']],
+    ['reports no exit code', [], []],
+    ['is not allowed', new Refusal(status.PERMISSION_DENIED, 'not authorized'), ['unchanged']],
+    ['meets another one that still runs', new Refusal(status.FAILED_PRECONDITION, 'in progress'), []],
+  ])('tells the guard the boot and the end of an installer that %s', async (_, answer, end) => {
+    expect((await upgraded('1.13.9', { 'lifecycle.upgrade': answer })).told).toEqual(['boot', ...end]);
+  });
+
+  it('tells the guard of no installer if the pull fails', async () => {
+    const { told, failure } = await upgraded('1.13.9', {
+      'images.pull': new Refusal(status.NOT_FOUND, 'no tag'),
+    });
+    expect({ told, failure }).toMatchObject({ told: [], failure: { code: 'IMAGE_UNAVAILABLE' } });
+  });
+
+  it('only checks and reboots if an installer has run in this boot', async () => {
+    const { asked } = await upgraded('1.13.9', { read: [{ bytes: Buffer.from('used') }] });
+    expect(asked).toEqual(['read', 'last word', 'reboot']);
+  });
+
+  it('runs no installer on a machine that reports no boot ID', async () => {
+    const failure = { code: 'MACHINE_REFUSED' };
+    expect(await upgraded('1.13.9', { read: [] })).toMatchObject({ asked: ['read'], failure });
   });
 
   it('does not reboot if the beforeReboot check fails', async () => {
@@ -186,6 +231,7 @@ describe('upgrade', () => {
         target: '1.12.0',
         managed: true,
         image,
+        installer: guard(),
         beforeReboot: async () => undefined,
       };
       await expect(talos.upgrade(target(endpoint), call)).rejects.toMatchObject({

@@ -10,6 +10,7 @@ import type { MachineProjection, StuckObject } from '../../domain/planner/model/
 import type { Presence } from '../../domain/machines/machine-presence';
 import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
+import type { InstallerRun } from '../../domain/machines/installer-run';
 import type { Repair } from '../../domain/machines/repair';
 import type {
   MachineRequestView,
@@ -175,6 +176,7 @@ export interface MachineRow extends Presence {
   readonly resetAttempts: ResetAttempts | undefined;
   readonly upgrade: SentUpgrade | undefined;
   readonly upgradeReplacement: UpgradeReplacement | undefined;
+  readonly installerRun: InstallerRun | undefined;
   readonly imageReplacement: ImageReplacement | undefined;
   /** The machine's Kubernetes versions and upgrade state. Undefined until its first config. */
   readonly kubernetes: MachineKubernetes | undefined;

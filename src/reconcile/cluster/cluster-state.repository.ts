@@ -7,6 +7,7 @@ import type { PortRange } from '../../domain/clusters/gateway-ports';
 import type { ConfigChange } from '../../domain/machines/config-change';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
 import type { MachineHistory } from '../../domain/machines/machine-history';
+import type { InstallerRun } from '../../domain/machines/installer-run';
 import type { Repair } from '../../domain/machines/repair';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { GateReason, RemediationOutcome, StepOf } from '../../domain/planner/model/cluster-step';
@@ -351,6 +352,8 @@ export abstract class ClusterStateRepository {
   /** Records a call to reset or shut down a machine, without recording that it was wiped. */
   abstract recordResetAttempt(lease: Lease, machineId: string, attempts: ResetAttempts): Promise<void>;
   abstract recordImageReplacement(lease: Lease, machineId: string, attempt: ImageReplacement): Promise<void>;
+  /** Records a run of a machine's installer, before it starts and when it ends. Null means that it changed nothing. */
+  abstract recordInstallerRun(lease: Lease, machineId: string, run: InstallerRun | null): Promise<void>;
   /** Records a machine's Talos upgrade. Call it before the upgrade is sent. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
   /** Records or clears a machine's upgrade by replacement, together with the failure that halts it. */

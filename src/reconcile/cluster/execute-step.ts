@@ -48,6 +48,7 @@ import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
 import { recordDeparture, returnToService } from './teardown/record-departure';
 import { listClaims, recordLocalVolumes } from './teardown/record-local-volumes';
+import { rebootsMachine, warnOfInstalledImage } from './upgrades/warn-of-installed-image';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
 import { withOperatorPatchHidden } from './config/hide-operator-patch';
@@ -289,7 +290,7 @@ export async function executeStep(
   }
 }
 
-/** Records what the step skips or destroys. */
+/** Records what the step skips or destroys, and an installed image that it starts. */
 async function warnBefore(
   tools: StepTools,
   step: ClusterStep,
@@ -302,6 +303,9 @@ async function warnBefore(
   }
   if ('skippedDrain' in step && step.skippedDrain !== undefined) {
     await store.recordEvent(lease, { type: 'Warning', reason: 'DrainSkipped', message: step.skippedDrain });
+  }
+  if ('machineId' in step && rebootsMachine(step, rows)) {
+    await warnOfInstalledImage(tools, step, rows, lease);
   }
   if ('wipes' in step && step.wipes !== undefined) {
     await recordLocalVolumes(tools, step.wipes, rows, lease);

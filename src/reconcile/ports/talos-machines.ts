@@ -81,6 +81,17 @@ export const WIPE: ResetOptions = {
   reboot: true,
 };
 
+/** `unchanged`: the installer failed before it switched the boot slots. `failed`: it failed later. */
+export type InstallerEnd = 'finished' | 'failed' | 'unchanged';
+
+/** Keeps the installer from running twice in one boot. Up to Talos 1.12 it is not asked, because every run ends the boot. */
+export interface InstallerGuard {
+  /** Whether an installer has run in this boot, so that only the reboot is left. If it throws, the machine stays up. */
+  hasRun(bootId: string): boolean;
+  /** Call it just before the installer starts, and call its result only if the installer's end is known. */
+  begin(bootId: string): Promise<(end: InstallerEnd) => Promise<void>>;
+}
+
 export interface TalosUpgrade {
   /** The running version, without `v`. The client refuses to downgrade a managed machine. */
   readonly observed: string;
@@ -88,6 +99,7 @@ export interface TalosUpgrade {
   readonly managed: boolean;
   /** Installer image of the target version. */
   readonly image: string;
+  readonly installer: InstallerGuard;
   /**
    * A final check between installation and reboot, for Talos versions that do not check etcd. If it throws, the machine
    * stays up.
@@ -165,7 +177,7 @@ export abstract class TalosMachines {
   ): Promise<'started' | 'already-bootstrapped' | 'not-yet'>;
 
   /**
-   * Installs Talos and reboots. Returns once the machine has pulled the image and accepted the call.
+   * Installs Talos, unless an installer has run in this boot, and reboots. Returns once the machine has pulled the image and accepted the call.
    * @throws DomainError `refused` if the upgrade is invalid or rejected, with `INSTALLER_FAILED` if the installer fails;
    * `unavailable` if the machine is unreachable or busy.
    */

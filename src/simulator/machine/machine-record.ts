@@ -12,6 +12,12 @@ export interface MachinePorts {
   etcdTls?: number;
 }
 
+export interface BootImage {
+  readonly version: string;
+  readonly schematic: string;
+  readonly image?: string;
+}
+
 export interface MachineRecord {
   readonly ref: string;
   readonly machineId: string;
@@ -46,8 +52,10 @@ export interface MachineRecord {
   installedImage?: string | undefined;
   /** The installer did not format the boot partition, so the machine runs from its boot medium. */
   lacksBootLoader?: true;
-  /** The Talos system that the next boot will start. */
-  written?: { readonly version: string; readonly schematic: string; readonly image?: string };
+  /** The default boot slot, if an installer has switched to it since the last boot. */
+  written?: BootImage;
+  /** The other boot slot, if it no longer holds the running system. */
+  fallback?: BootImage;
   power: 'on' | 'off';
   /** The OS was wiped from the disk, so the machine cannot boot. */
   diskWiped: boolean;

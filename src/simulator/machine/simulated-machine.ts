@@ -22,7 +22,7 @@ import { pause } from './notifier';
 import { keepCertificateValid, obtainProxyKeys, renewCertificate } from './services/node-certificates';
 import { newNodeId, stableHostname } from './services/node-identity';
 import { whyUnbootable } from './lifecycle/running-image';
-import { bootWritten } from './lifecycle/upgrade-machine';
+import { bootDefaultSlot } from './lifecycle/boot-slots';
 import { findBootBlocker, type BootBlocker } from './lifecycle/boot-blocker';
 import { installMachine } from './lifecycle/install-machine';
 import { sealVolumes, unsealVolumes } from '../link/disk-encryption';
@@ -135,7 +135,7 @@ export class SimulatedMachine implements Machine {
       return;
     }
     this.life = new AbortController();
-    bootWritten(this);
+    bootDefaultSlot(this);
     this.bootId = randomUUID();
     this.kernelLog = new KernelLog();
     this.leaving = false;

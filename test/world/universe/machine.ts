@@ -3,6 +3,7 @@ import { trustedBundle } from '../../../src/domain/machine-config/secrets/rotate
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
 import type { ClaimedRequest } from '../../../src/modules/providers/machines/machine-request.repository';
+import { BootSlots } from './boot-slots';
 import type { Clock } from './clock';
 import type { Etcd } from './etcd';
 import { KubernetesParts, type Period } from './kubernetes-parts';
@@ -98,6 +99,7 @@ export class Machine {
   /** When it went down, if it has not reached discovery since. Talos keeps no peers across boots. */
   lostPeersAt: number | undefined;
   boots = 1;
+  readonly slots = new BootSlots();
   config: Config | undefined;
   kubernetes = new KubernetesParts();
   /** When its API server, which was serving, is down for the latest config or reboot that the server asked for. */
@@ -183,6 +185,7 @@ export class Machine {
     this.isHung = false;
     this.talosHangsUntil = 0;
     this.boots += 1;
+    this.talosVersion = this.slots.boot(this.talosVersion);
     this.startKubelet();
     this.etcdEnded = this.etcdEnded === 'removed' ? 'removed' : undefined;
   }

@@ -15,6 +15,7 @@ import {
   type TalosUpgrade,
 } from '../../../src/reconcile/ports/talos-machines';
 import type { Exemptions } from '../exemptions';
+import { runInstaller, writeSlot } from './run-installer';
 import type { Actor, Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { SeededRandom } from './seeded-random';
@@ -212,12 +213,12 @@ export class FakeTalosApi extends TalosMachines {
   /** Older Talos checks all etcd members first, and refuses with exactly two. */
   async upgrade(
     target: ConfiguredTarget,
-    { observed, target: version, managed, beforeReboot }: TalosUpgrade,
+    { observed, target: version, managed, installer, beforeReboot }: TalosUpgrade,
   ): Promise<void> {
     refuseIllegalUpgrade({ observed, target: version, managed });
     const onlyWrites = talosHas('lifecycleService', observed);
     if (onlyWrites) {
-      await this.world.clock.sleep(this.world.random.between(1_000, 90_000));
+      await runInstaller(this.world, target, version, installer);
       await beforeReboot?.();
     }
     return this.call(target, 'Upgrade', { version }, (machine, etcd) => {
@@ -227,10 +228,10 @@ export class FakeTalosApi extends TalosMachines {
           throw refused('etcd is not healthy enough for an upgrade');
         }
       }
-      machine.reboot('asked');
-      if (!this.world.random.chance(this.world.faultRates.rollbacks)) {
-        machine.talosVersion = version;
+      if (!onlyWrites) {
+        writeSlot(this.world, machine, version);
       }
+      machine.reboot('asked');
     });
   }
 

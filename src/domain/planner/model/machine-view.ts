@@ -4,6 +4,7 @@ import type { ConfigChange } from '../../machines/config-change';
 import type { Departure } from '../../machines/departure';
 import type { InstallFailure } from '../../link/install-failure';
 import type { InstallationState, Rejoin } from '../../machines/installation';
+import type { InstallerRun } from '../../machines/installer-run';
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { Presence } from '../../machines/machine-presence';
 import type { Repair, RepairRequest } from '../../machines/repair';
@@ -108,6 +109,8 @@ export interface ConfigRejection {
 export interface MachineUpgradeView {
   readonly upgrade: SentUpgrade | undefined;
   readonly upgradeReplacement: UpgradeReplacement | undefined;
+  /** It may be from an earlier boot; see `pendingRun`. */
+  readonly installerRun: InstallerRun | undefined;
   readonly kubernetes: MachineKubernetes;
 }
 
@@ -127,6 +130,8 @@ export interface SentUpgrade {
   readonly schematicId?: string;
   /** The machine's boot ID before the upgrade. A different boot ID means that it has rebooted. */
   readonly bootId: string;
+  /** Any installer that ran for it is in `installerRun`. Releases up to 0.7 did not record that. */
+  readonly recordsInstaller?: true;
   readonly failure?: 'RolledBack' | 'UpgradeTimedOut';
   /** This machine was not touched. The one that was to replace it failed in this way. */
   readonly successorFault?: string;

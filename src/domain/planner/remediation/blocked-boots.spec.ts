@@ -161,7 +161,13 @@ describe('a correction reaches', () => {
   });
 
   it('a waiting worker that missed the call for its upgrade', () => {
-    const missed = { ...upgrade, schematicId: 'good', bootId: 'now', sentAt: ago(UPGRADE_LOST_MS) };
+    const missed = {
+      ...upgrade,
+      schematicId: 'good',
+      bootId: 'now',
+      sentAt: ago(UPGRADE_LOST_MS),
+      recordsInstaller: true as const,
+    };
     const given = upgrading(pool(3), 'z').marked('z', { upgrade: missed, wantedSchematic: 'good' });
     expect(planCluster(given.build()).steps).toMatchObject([{ type: 'EndUpgrade', failure: null }]);
   });

@@ -31,6 +31,7 @@ import { observeRollout, talosVersionState } from '../observe/changes/observe-ta
 import { configAccepted, configUpToDate } from '../config/config-conditions';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { agentRolloutConditions } from '../manifests/agent-rollout';
+import { describeInstalledImage } from './describe-installed-image';
 import { directRoutesConditions } from './direct-routes-condition';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
@@ -138,6 +139,14 @@ const describeFailure = (hostnames: string, { failure, successorFault }: SentUpg
 
 /** TalosUpToDate does not affect Ready: the control plane serves during a rolling upgrade. */
 function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const condition = judgeTalosVersions(snapshot);
+  const [installed] = snapshot.machines.flatMap((m) => describeInstalledImage(snapshot, m) ?? []);
+  return installed === undefined
+    ? condition
+    : { ...condition, message: `${condition.message}; ${installed}` };
+}
+
+function judgeTalosVersions(snapshot: ClusterSnapshot): ConditionDraft {
   const type = 'TalosUpToDate';
   const { target, ahead, behind, failed, inFlight: disrupted } = observeRollout(snapshot);
   const inFlight = disrupted.filter((m) => m.upgrade?.kind === 'upgrade');

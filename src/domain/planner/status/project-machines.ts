@@ -16,6 +16,7 @@ import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import type { ConditionReason } from '../../shared/condition-names';
 import { describeServices, describeVolumes, withWaits } from '../observe/health/describe-waits';
 import { volumesCondition } from './volume-status';
+import { describeInstalledImage } from './describe-installed-image';
 
 export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {
   return snapshot.sets.flatMap((set) => {
@@ -62,6 +63,7 @@ function fromMachine(
     conditions: [
       ...conditions,
       ...waitConditions(snapshot, machine),
+      ...installedConditions(snapshot, machine),
       ...(isLeader(machine) ? [LEADS] : []),
       ...(departure ? [departure] : []),
     ],
@@ -85,6 +87,14 @@ function waitConditions(snapshot: ClusterSnapshot, machine: MachineView): Condit
       : [{ type: 'ServicesStarted', status: 'False', reason: 'ServiceWaiting', message } as const]),
     ...(volumes === undefined ? [] : [volumesCondition(volumes)]),
   ];
+}
+
+/** A machine has this condition between its installer and its reboot. It does not affect its health. */
+function installedConditions(snapshot: ClusterSnapshot, machine: MachineView): ConditionDraft[] {
+  const message = describeInstalledImage(snapshot, machine);
+  return message === undefined
+    ? []
+    : [{ type: 'UpgradeInstalled', status: 'True', reason: 'AwaitsReboot', message }];
 }
 
 const CAUSES: Readonly<Record<DepartureReason, string>> = {

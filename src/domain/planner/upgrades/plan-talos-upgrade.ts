@@ -6,7 +6,8 @@
 import { findUnreadyPod } from '../../machines/component-instances';
 import { isLeaving } from '../../machines/departure';
 import { describeTimeWait } from '../../machines/describe-unready';
-import { minorsUp } from '../../version/parse-version';
+import { deservesAnotherRun, mayStillRun } from '../../machines/installer-run';
+import { compareVersions, minorsUp } from '../../version/parse-version';
 import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
@@ -29,6 +30,7 @@ import {
   talosVersionState,
   type Rollout,
 } from '../observe/changes/observe-talos-versions';
+import { pendingRun } from '../observe/changes/observe-installed-image';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
@@ -78,22 +80,18 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   if (isSuperseded(machine, upgrade)) {
     return end('the machine waits for an extension service, and another change is due', null);
   }
-  const sentForMs = snapshot.now.getTime() - upgrade.sentAt.getTime();
-  const hasRebooted = facts?.bootId !== upgrade.bootId;
-  // Forget an upgrade call that never reached the machine, so that a later unrelated failure is not blamed on it.
-  if (
-    (isMachineReady(machine) || lacksOnlyExtension(machine)) &&
-    !hasRebooted &&
-    sentForMs >= UPGRADE_LOST_MS
-  ) {
+  // Forget an upgrade call that did not reboot the machine, so that a later unrelated failure is not blamed on it.
+  if (isLost(snapshot, machine, upgrade)) {
     return end('the machine did not reboot', null);
   }
   if (
     isMachineReady(machine) &&
-    hasRebooted &&
+    facts?.bootId !== upgrade.bootId &&
     talosVersionState(machine, upgrade.target, upgrade.schematicId) === 'behind'
   ) {
-    return end(describeRollback(machine, upgrade), 'RolledBack');
+    return deservesAnotherRun(machine.installerRun, upgrade.bootId)
+      ? end(`${describeRollback(machine, upgrade)}; its installer may not have finished`, null)
+      : end(describeRollback(machine, upgrade), 'RolledBack');
   }
   const cause = causeOf(snapshot, machine);
   return hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
@@ -102,6 +100,16 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
         'UpgradeTimedOut',
       )
     : waitingFor(hostname, doing(upgrade) + cause);
+}
+
+function isLost({ now }: ClusterSnapshot, machine: MachineView, { bootId, sentAt }: SentUpgrade): boolean {
+  const run = pendingRun(machine);
+  return (
+    (isMachineReady(machine) || lacksOnlyExtension(machine)) &&
+    machine.facts?.bootId === bootId &&
+    now.getTime() - sentAt.getTime() >= UPGRADE_LOST_MS &&
+    (run === undefined || !mayStillRun(run, now))
+  );
 }
 
 function describeRollback(machine: MachineView, { target }: SentUpgrade): string {
@@ -197,15 +205,24 @@ function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Roll
   );
 }
 
-function upgradeOf(snapshot: ClusterSnapshot, machine: MachineView, to: string, because: string): Decision {
-  const { id: machineId, hostname, facts, role, wantedSchematic: schematicId } = machine;
+/** A machine whose installer has run in this boot first reboots into that image, even if the target has changed. */
+function upgradeOf(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  target: string,
+  because: string,
+): Decision {
+  const { id: machineId, hostname, facts, role, wantedSchematic } = machine;
+  const installed = pendingRun(machine);
+  const { version: to, schematicId } = installed ?? { version: target, schematicId: wantedSchematic };
   const from = facts?.talosVersion;
   const bootId = facts?.bootId;
   if (from === undefined || bootId === undefined) {
     return waitingFor(hostname, 'the upgrade is blocked: the Talos version or boot ID is unknown');
   }
-  if (machine.awaitsImage === true) {
-    return waitingFor(hostname, 'the upgrade is blocked: the installer image is not available yet');
+  const obstacle = findImageObstacle(machine, to, target);
+  if (obstacle !== undefined) {
+    return waitingFor(hostname, `the upgrade is blocked: ${obstacle}`);
   }
   const minors = minorsUp(from, to);
   if (minors === undefined || minors > 1) {
@@ -228,6 +245,15 @@ function upgradeOf(snapshot: ClusterSnapshot, machine: MachineView, to: string, 
     forfeitLeadership,
     ...(schematicId !== undefined && { schematicId }),
   };
-  const upgrade = step('UpgradeTalos', hostname, because, fields);
+  const why =
+    installed === undefined ? because : `rebooting into Talos ${to}, whose installer has already run`;
+  const upgrade = step('UpgradeTalos', hostname, why, fields);
   return { steps: [{ ...upgrade, disruptive: role === 'control-plane' }], waiting: [] };
+}
+
+function findImageObstacle({ awaitsImage }: MachineView, to: string, target: string): string | undefined {
+  if (compareVersions(to, target) > 0) {
+    return `a reboot may start Talos ${to}, which would not be downgraded; upgrade to that version, or replace the machine`;
+  }
+  return awaitsImage === true ? 'the installer image is not available yet' : undefined;
 }

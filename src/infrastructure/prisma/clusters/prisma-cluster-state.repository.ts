@@ -20,6 +20,7 @@ import type {
 } from '../../../domain/planner/model/machine-view';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { MachineShape } from '../../../domain/sizes/size-tiers';
+import type { InstallerRun } from '../../../domain/machines/installer-run';
 import type { Repair } from '../../../domain/machines/repair';
 import type {
   ClusterRow,
@@ -399,6 +400,10 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   recordImageReplacement(lease: Lease, machineId: string, imageReplacement: ImageReplacement): Promise<void> {
     return this.changeMachine(lease, machineId, { imageReplacement });
+  }
+
+  recordInstallerRun(lease: Lease, machineId: string, installerRun: InstallerRun | null): Promise<void> {
+    return this.changeMachine(lease, machineId, { installerRun });
   }
 
   recordUpgradeSent(lease: Lease, machineId: string, { sentAt, ...upgrade }: SentUpgrade): Promise<void> {

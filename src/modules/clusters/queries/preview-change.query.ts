@@ -15,6 +15,7 @@ import {
   previewSkippedDrain,
   previewSuccession,
 } from '../../../domain/preview/dry-run';
+import { previewInstalledImage } from '../../../domain/preview/preview-installed-image';
 import type { Consequence } from '../../../domain/preview/list-consequences';
 import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { OperationRepository } from '../../operations/operation.repository';
@@ -143,8 +144,9 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
     }
     const { snapshot } = existing(await this.inspector.inspect(cluster.id), cluster.name);
     const no = checkMachineAction(snapshot, machine.name, verb);
+    const installed = previewInstalledImage(snapshot, machine.name, verb);
     if (asked.isOverride && no?.isOverridable === true) {
-      return { consequences: previewOverride(machine.name, no) };
+      return { consequences: [...previewOverride(machine.name, no), ...installed] };
     }
     const isOnlyMember =
       machine.role === 'control-plane' && items.filter(({ role }) => role === 'control-plane').length === 1;
@@ -154,7 +156,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
         : previewRepair(machine.name, verb, no, isOnlyMember);
     const isRemoved = verb === 'remediate' && no === undefined;
     const losses = isRemoved ? await this.dataLosses(cluster.id, machine.name) : [];
-    return { consequences: [...consequences, ...losses], blocked: no };
+    return { consequences: [...consequences, ...installed, ...losses], blocked: no };
   }
 
   private async dataLosses(clusterId: string, hostname: string): Promise<Consequence[]> {

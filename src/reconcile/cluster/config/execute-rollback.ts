@@ -9,6 +9,7 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
+import { warnOfInstalledImage } from '../upgrades/warn-of-installed-image';
 import { patchesHash } from './reverted-patches';
 import { openConfig } from './seal-config';
 import { sendConfig } from './send-config';
@@ -54,6 +55,7 @@ export async function rollBackConfig(
   let verdict = await sendConfig(talos, config, 'live');
   if (verdict.outcome === 'needs-reboot') {
     const { talosVersion = rows.cluster.spec.talosVersion, bootId = '' } = facts ?? {};
+    await warnOfInstalledImage(tools, step, rows, lease);
     await store.recordUpgradeSent(lease, id, { kind: 'config', target: talosVersion, bootId, sentAt: now() });
     verdict = await sendConfig(talos, config, 'reboot');
   }

@@ -9,6 +9,7 @@ import { machineConfigInput } from '../config/machine-config-inputs';
 import { normal, oneLine } from '../step-events';
 import { findMachine, findSet, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
+import { guardInstaller } from '../upgrades/guard-installer';
 import { readInstallerVariant } from './prepare-installer';
 
 /** The attempt is recorded first, so that a machine that is installing the image is not told again after a crash. */
@@ -32,7 +33,15 @@ export async function replaceImage(
       schematicId,
     );
     const { managed } = rows.cluster;
-    await talos.upgrade(target, { observed: from, target: to, managed, image, mode: 'maintenance' });
+    const installer = guardInstaller(tools, lease, machine, { version: to, schematicId });
+    await talos.upgrade(target, {
+      observed: from,
+      target: to,
+      managed,
+      image,
+      installer,
+      mode: 'maintenance',
+    });
   } catch (error) {
     if (!(error instanceof DomainError)) {
       throw error;

@@ -13,6 +13,7 @@ import { stageTuning } from '../config/stage-tuning';
 import { probeMachines, withFacts } from '../observe/probe-machines';
 import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare-installer';
 import { findMachine, findSet, targetOf } from '../step-target';
+import { guardInstaller, keepUnrecordedRun } from './guard-installer';
 
 /** Upgrades Talos on a machine. It is recorded first, so that after a crash no other control-plane machine is disrupted. */
 export async function upgradeTalos(
@@ -33,12 +34,9 @@ export async function upgradeTalos(
       await talos.forfeitLeadership(target);
     }
   };
-  const sent = {
-    kind: 'upgrade',
-    target: to,
-    bootId,
-    ...(schematicId !== undefined && { schematicId }),
-  } as const;
+  const schematic = schematicId === undefined ? {} : { schematicId };
+  const sent = { kind: 'upgrade', target: to, bootId, recordsInstaller: true, ...schematic } as const;
+  await keepUnrecordedRun(tools, lease, machine);
   await handOver();
   const what = from === to ? `another image of Talos ${to}` : `Talos ${from} to ${to}`;
   await store
@@ -61,6 +59,7 @@ export async function upgradeTalos(
       target: to,
       managed: rows.cluster.managed,
       image,
+      installer: guardInstaller(tools, lease, machine, { version: to, ...schematic }, bootId),
       beforeReboot,
     });
   };
@@ -94,7 +93,7 @@ async function requireQuorumBeforeReboot(
   }
 }
 
-/** Clears the record of a Talos upgrade that certainly did not start. A failed installer halts the upgrade instead. */
+/** Clears the record of a Talos upgrade that certainly rebooted nothing. A failed installer halts the upgrade instead. */
 async function clearUnsentUpgrade(
   { store }: StepTools,
   machine: MachineRow,
@@ -107,24 +106,25 @@ async function clearUnsentUpgrade(
       .withEvent({ type: 'Warning', reason: 'RolledBack', message })
       .recordUpgradeEnd(lease, machine.id, 'RolledBack');
   }
-  if (error instanceof DomainError && error.code === 'MACHINE_NEEDED') {
+  if (error instanceof DomainError && ['MACHINE_NEEDED', 'MACHINE_REBOOTED'].includes(error.code)) {
     await store.recordUpgradeEnd(lease, machine.id, null);
   }
   throw error;
 }
 
-export function endUpgrade(
-  { store }: StepTools,
+export async function endUpgrade(
+  tools: StepTools,
   step: StepOf<'EndUpgrade'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { hostname } = findMachine(rows, step.machineId);
-  return store
+  const machine = findMachine(rows, step.machineId);
+  await keepUnrecordedRun(tools, lease, machine);
+  return tools.store
     .withEvent({
       type: step.failure === null ? 'Normal' : 'Warning',
       reason: step.failure ?? 'MachineIsBack',
-      message: `${hostname}: ${step.because}`,
+      message: `${machine.hostname}: ${step.because}`,
     })
     .recordUpgradeEnd(lease, step.machineId, step.failure);
 }

@@ -1,6 +1,7 @@
 import { status } from '@grpc/grpc-js';
 import type { UpgradeRequest } from '../../../generated/proto/talos/machine/machine';
 import { findInstallerFault, versionOfInstaller } from '../../config/check-installer';
+import { installToOtherSlot } from './boot-slots';
 import { pullInstaller } from './pull-installer';
 import type { Machine } from '../machine-environment';
 import { failedPrecondition, invalidArgument, TalosError, unimplemented } from '../api/talos-error';
@@ -25,16 +26,12 @@ export async function upgradeMachine(
   machine.leave(
     'upgrading',
     async () => {
-      // A system that fails its first boot rolls back.
-      const fault = whyNotRun(machine, version);
-      if (fault !== undefined) {
+      const fault = whyInstallerFails(machine, version);
+      if (fault === undefined) {
+        installToOtherSlot(machine, { version, schematic, image });
+      } else {
         machine.log(`upgrade to ${version}: ${fault}`);
-        return;
       }
-      machine.record.installedVersion = version;
-      machine.record.installedSchematic = schematic;
-      machine.record.installedImage = image;
-      machine.save();
     },
     () => machine.powerOnAgain(),
   );
@@ -66,37 +63,15 @@ export function writeTalos(
   if (!machine.images.has(imageKey(image, containerd))) {
     throw new TalosError(status.NOT_FOUND, `image "${image}": not found`);
   }
-  const config = machine.world.files.readConfig(machine.record.ref);
-  const fault = findInstallerFault({ host: machine.talosVersion, target, config });
+  const fault = whyInstallerFails(machine, target);
   if (fault !== undefined) {
     return { messages: [fault], exitCode: 1 };
   }
-  machine.record.written = { version: target, schematic: pullInstaller(machine.world, image), image };
-  machine.save();
-  return { messages: ['installation complete'], exitCode: 0 };
+  installToOtherSlot(machine, { version: target, schematic: pullInstaller(machine.world, image), image });
+  return { messages: ['writing /boot/grub/grub.cfg to disk\n', 'installation complete'], exitCode: 0 };
 }
 
-/** At power-on, boots the new system, or rolls back if it fails. */
-export function bootWritten(machine: Machine): void {
-  const { written } = machine.record;
-  if (written === undefined) {
-    return;
-  }
-  delete machine.record.written;
-  if (machine.fault.kind === 'roll-back') {
-    machine.log(`upgrade to ${written.version}: the new image failed to boot (injected fault)`);
-  } else {
-    machine.record.installedVersion = written.version;
-    machine.record.installedSchematic = written.schematic;
-    machine.record.installedImage = written.image;
-  }
-  machine.save();
-}
-
-function whyNotRun(machine: Machine, target: string): string | undefined {
-  if (machine.fault.kind === 'roll-back') {
-    return 'the new image failed to boot (injected fault)';
-  }
+function whyInstallerFails(machine: Machine, target: string): string | undefined {
   const config = machine.world.files.readConfig(machine.record.ref);
   return findInstallerFault({ host: machine.talosVersion, target, config });
 }

@@ -1,0 +1,48 @@
+/** Lets a machine's installer switch its boot slots at most once in each boot; see `installer-run.ts`. */
+import { beginRun, mayStillRun, type InstallerImage } from '../../../domain/machines/installer-run';
+import { pendingRun } from '../../../domain/planner/observe/changes/observe-installed-image';
+import { DomainError } from '../../../domain/shared/errors';
+import type { InstallerGuard } from '../../ports/talos-machines';
+import type { Lease } from '../../runtime/lease';
+import type { MachineRow } from '../cluster-rows';
+import type { StepTools } from '../step-tools';
+
+/** @param plannedBootId the boot for which the upgrade was planned. A probe in maintenance mode reads none. */
+export function guardInstaller(
+  { store, now }: StepTools,
+  lease: Lease,
+  machine: MachineRow,
+  image: InstallerImage,
+  plannedBootId?: string,
+): InstallerGuard {
+  const last = pendingRun(machine) ?? machine.installerRun;
+  return {
+    hasRun(bootId) {
+      if (plannedBootId !== undefined && bootId !== plannedBootId) {
+        throw new DomainError('stale', 'MACHINE_REBOOTED', 'the machine has rebooted since its last probe');
+      }
+      if (last?.bootId === bootId && mayStillRun(last, now())) {
+        throw new DomainError('unavailable', 'MACHINE_BUSY', 'an earlier installer may still be running');
+      }
+      return last?.bootId === bootId;
+    },
+    async begin(bootId) {
+      const run = beginRun(last, { ...image, bootId, startedAt: now() });
+      await store.recordInstallerRun(lease, machine.id, run);
+      return (end) =>
+        store.recordInstallerRun(lease, machine.id, end === 'unchanged' ? null : { ...run, state: end });
+    },
+  };
+}
+
+/** Stores a run that only an earlier release's upgrade record implies. Call it before that record is replaced or cleared. */
+export async function keepUnrecordedRun(
+  { store }: StepTools,
+  lease: Lease,
+  machine: MachineRow,
+): Promise<void> {
+  const run = pendingRun(machine);
+  if (run !== undefined && run !== machine.installerRun) {
+    await store.recordInstallerRun(lease, machine.id, run);
+  }
+}
