@@ -51,6 +51,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     leaderlessSince,
     agentlessSince,
     overloadedAt,
+    overloadedSince,
     ...texts
   } = rest as Record<string, string>;
   return {
@@ -72,6 +73,7 @@ export function historyFrom(stored: unknown): MachineHistory {
     ...dated('leaderlessSince', leaderlessSince),
     ...dated('agentlessSince', agentlessSince),
     ...dated('overloadedAt', overloadedAt),
+    ...dated('overloadedSince', overloadedSince),
     ...dated('healthyAt', healthyAt),
     ...dated('unhealthySince', unhealthySince),
   };

@@ -58,6 +58,8 @@ export interface MachineHistory extends StartupProgress {
   readonly agentlessSince?: Date;
   /** When a probe last showed that its API server lacks memory. Absent once that has ended. */
   readonly overloadedAt?: Date;
+  /** When that overload began. Absent if an earlier release found it. */
+  readonly overloadedSince?: Date;
   /** Its latest addresses, which no other machine may claim while it is unreachable. */
   readonly addresses?: readonly string[];
   /** The names for which its API server serves a chain. Absent until the chain's file is seen, and after a wipe. */
@@ -185,7 +187,11 @@ function rememberOverload(
   at: Date,
 ): MachineHistory {
   const overloadedAt = trackOverload(history.overloadedAt, facts, outages, at);
-  return overloadedAt === undefined ? {} : { overloadedAt };
+  if (overloadedAt === undefined) {
+    return {};
+  }
+  const overloadedSince = history.overloadedAt === undefined ? at : history.overloadedSince;
+  return { overloadedAt, ...(overloadedSince && { overloadedSince }) };
 }
 
 function rememberOutages(

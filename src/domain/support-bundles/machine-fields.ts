@@ -180,6 +180,7 @@ const HISTORY = {
   leaderlessSince: VALUE,
   agentlessSince: VALUE,
   overloadedAt: VALUE,
+  overloadedSince: VALUE,
   addresses: ADDRESS,
   chainNames: ADDRESS,
   contradictsProvider: VALUE,

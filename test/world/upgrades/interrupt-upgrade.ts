@@ -69,4 +69,3 @@ export async function interruptUpgrade(simulation: IncidentTarget, luck: number)
   lasting(simulation, 5 * MINUTE);
   await orders.change(cluster.tenant, cluster.name, (spec) => ({ ...spec, talosVersion: '1.13.8' }));
 }
-

@@ -142,6 +142,49 @@ test('of three overloaded members, one that becomes unreachable is repaired, and
   expect(stepsOf(given)).toEqual(['PowerCycle c']);
 });
 
+describe('a member of three that alone is overloaded', () => {
+  const alone = (...phases: Phase[]): SnapshotBuilder =>
+    probed(living(3), 'c', ...phases).marked('c', { power: { askedAt: LATE } });
+  const requested = { action: 'Reboot', at: ago(120 * MINUTE_MS), request: { at: 'earlier' } } as const;
+  const kubelet = { action: 'RestartKubelet', at: ago(3 * MINUTE_MS) } as const;
+
+  // prettier-ignore
+  test.each<[string, SnapshotBuilder]>([
+    ['its memory is full', alone([FULL, 600])],
+    ['its API server was killed twice', alone([KILLED, 600])],
+    ['its kubelet was restarted in vain', alone([FULL, 600]).marked('c', { repair: kubelet })],
+    ['its last reboot helped for more than a day', alone([FULL, 600]).marked('c', repaired('Reboot', 25 * 60))],
+    ['an operator rebooted it before the overload', alone([FULL, 600]).marked('c', { repair: requested })],
+  ])('is rebooted if %s', (_what, given) => {
+    expect(stepsOf(given)).toEqual(['Reboot c']);
+    expect(planOf(given).steps.at(-1)).toMatchObject({ disruptive: true });
+  });
+
+  // prettier-ignore
+  test.each<[string, SnapshotBuilder]>([
+    ['it has been unhealthy for only three minutes', alone([FULL, 180])],
+    ['its reboot is under way', alone([FULL, 600]).marked('c', repaired('Reboot', 1))],
+    ['it stayed overloaded after its reboot', alone([FULL, 1200]).marked('c', repaired('Reboot', 10))],
+    ['the overload returned hours after its reboot', alone([FULL, 600]).marked('c', repaired('Reboot', 5 * 60))],
+    ['it stayed overloaded for a day after its reboot', alone([FULL, 26 * 3600]).marked('c', repaired('Reboot', 25 * 60))],
+    ['a peer that serves between its kills is overloaded too', probed(alone([FULL, 600]), 'b', [killed(9, 4), 20])],
+    ["a peer's API server is not ready", probed(alone([FULL, 600]), 'b', [DOWN, 20])],
+    ['a peer is unreachable', probed(alone([FULL, 600]), 'b', [UNREACHABLE, 20])],
+    ['it is protected', alone([FULL, 600]).marked('c', { kept: word })],
+    ['a circuit breaker is open', alone([FULL, 600]).marked('c', { remediationPaused: true })],
+    ['the cluster is paused', alone([FULL, 600]).with({ pause: word })],
+    ['a resize replaces it', alone([FULL, 600]).requested('c', { outdated: true })],
+  ])('is neither repaired nor replaced if %s', (_what, given) => {
+    expect(stepsOf(given).filter((one) => one.endsWith(' c'))).toEqual([]);
+  });
+
+  test('is not rebooted if release 0.7.0 found the overload', () => {
+    const given = alone([FULL, 600]);
+    const { overloadedSince: _, ...history } = given.build().machines.at(-1)?.history ?? {};
+    expect(stepsOf(given.marked('c', { history }))).toEqual([]);
+  });
+});
+
 test('a user may still replace an overloaded member', () => {
   const given = probed(living(3), 'c', [KILLED, 600]).marked('c', { replacementAsked: word });
   expect(stepsOf(given)).toEqual(['Remediate c']);

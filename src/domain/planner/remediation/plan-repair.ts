@@ -12,6 +12,7 @@ import { memberOf } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
 import { hasHungTooLong, HUNG_LIMIT_MS, maySpareHungMachine, NODE_STILL_READY } from './hung-talos-api';
+import { needsOverloadReboot } from './lone-overload';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
 import { isOverloaded, OVERLOADED } from '../observe/health/observe-overload';
 import type { HealthProblem } from '../observe/health/unhealthy-machines';
@@ -55,6 +56,9 @@ export function planRepair(
   refusal: string | undefined,
 ): Contribution | undefined {
   const { machine, message } = problem;
+  if (refusal === OVERLOADED) {
+    return planOverloadReboot(snapshot, problem);
+  }
   if (!isRepairable(snapshot, machine, refusal)) {
     return undefined;
   }
@@ -68,6 +72,21 @@ export function planRepair(
   const untried = REPAIR_ACTIONS.slice(last === undefined ? 0 : REPAIR_ACTIONS.indexOf(last.action) + 1);
   const action = untried.find((one) => applies(one, machine) && isSafe(snapshot, one, machine, refusal));
   return action === undefined ? undefined : sendRepair(snapshot, machine, { action }, problem);
+}
+
+/** A member that alone is overloaded gets one reboot, and no other repair. */
+function planOverloadReboot(snapshot: ClusterSnapshot, problem: HealthProblem): Contribution | undefined {
+  const { machine, message } = problem;
+  const last = lastRepair(snapshot, problem);
+  if (last?.action === 'Reboot' && isUnderWay(snapshot, last)) {
+    return waitingFor(machine.hostname, `${message}; ${REPAIR_WORDS.Reboot}`);
+  }
+  const isDue =
+    needsOverloadReboot(snapshot, machine) &&
+    isRepairable(snapshot, machine, undefined) &&
+    applies('Reboot', machine) &&
+    isSafe(snapshot, 'Reboot', machine, undefined);
+  return isDue ? sendRepair(snapshot, machine, { action: 'Reboot' }, problem) : undefined;
 }
 
 function planHungRepair(snapshot: ClusterSnapshot, problem: HealthProblem): Contribution | undefined {

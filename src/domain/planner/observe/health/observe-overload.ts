@@ -1,6 +1,6 @@
 /**
  * Finds the control-plane machines that have too little memory for their API server. The load is in etcd, so a reboot, a
- * new machine of the same size and a restore would all bring it back.
+ * new machine of the same size and a restore would all bring it back. `lone-overload.ts` has the one exception.
  */
 import { hasOutage } from '../../../machines/machine-outages';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
