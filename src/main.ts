@@ -23,7 +23,7 @@ async function main(): Promise<void> {
   await runServer({
     config,
     prepare: (warn) => awaitDatabase(config.values, warn),
-    module: AppModule.forRoles(config, metrics),
+    module: () => AppModule.forRoles(config, metrics),
     adapter: () => createFastifyAdapter({ trustedProxies: config.values.TRUSTED_PROXIES }),
     configureHttp: (app) => {
       const fastify = app.getHttpAdapter().getInstance();

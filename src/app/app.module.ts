@@ -1,6 +1,7 @@
 /** The composition root: starts the configured roles on the shared platform module. */
 import { Module, type DynamicModule, type Type } from '@nestjs/common';
 import type { Config, Role } from '../platform/config/config';
+import { drillMode } from '../platform/drill-mode';
 import type { Metrics } from '../platform/metrics/metrics';
 import type * as api from './api.module';
 import type * as discovery from './discovery.module';
@@ -31,9 +32,9 @@ const ROLE_MODULES: Readonly<Record<Role, () => Type[]>> = {
 @Module({})
 export class AppModule {
   static forRoles(config: Config, metrics: Metrics): DynamicModule {
-    const roles = config.values.ROLES.filter((role) => config.has(role)).flatMap((role) =>
-      ROLE_MODULES[role](),
-    );
+    // Every other role acts on machines, or serves them and their agents, so a recovery drill leaves it out.
+    const runs = (role: Role): boolean => config.has(role) && (role === 'api' || !drillMode.isOn);
+    const roles = config.values.ROLES.filter(runs).flatMap((role) => ROLE_MODULES[role]());
     return { module: AppModule, imports: [PlatformModule.withConfig(config, metrics), ...roles] };
   }
 }

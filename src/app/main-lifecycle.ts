@@ -1,8 +1,10 @@
 import { Logger, type DynamicModule, type INestApplicationContext, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { DRILL_NOTICE } from '../domain/backups/recovery-drill';
 import { findBlockedUrls } from '../platform/config/blocked-urls';
 import type { Config } from '../platform/config/config';
+import { drillMode } from '../platform/drill-mode';
 import {
   answerHealth,
   createHealthServer,
@@ -24,7 +26,8 @@ const MAX_CONNECTIONS = 20_000;
 
 export interface ServerParts {
   readonly config: Config;
-  readonly module: Type | DynamicModule;
+  /** Is called after `prepare`, which finds out whether the database is a recovery drill. */
+  readonly module: () => Type | DynamicModule;
   /** Sets request limits and IDs; defaults to plain Fastify. */
   readonly adapter?: () => FastifyAdapter;
   /** Configures the API's prefix, filters and hooks. */
@@ -43,6 +46,7 @@ export async function runServer(parts: ServerParts): Promise<void> {
     logger.warn(problem, 'Main');
   }
   const pending = await parts.prepare?.((message) => logger.warn(message, 'Main'));
+  announceOrAwaitDrill(logger);
   const app = await createApplication(parts);
   const lifecycle = app.get(Lifecycle);
   const health = app.get(HealthRegistry);
@@ -79,10 +83,10 @@ async function createApplication({
 }: ServerParts): Promise<INestApplicationContext> {
   const options = { abortOnError: false, bufferLogs: false };
   if (!config.has('api')) {
-    return NestFactory.createApplicationContext(module, options);
+    return NestFactory.createApplicationContext(module(), options);
   }
   const fastify = adapter?.() ?? new FastifyAdapter();
-  const app = await NestFactory.create<NestFastifyApplication>(module, fastify, options);
+  const app = await NestFactory.create<NestFastifyApplication>(module(), fastify, options);
   await configureHttp?.(app);
   return app;
 }
@@ -169,6 +173,21 @@ function stopper(
     logger.log('stopped', 'Main');
     process.exit(0);
   };
+}
+
+/**
+ * A process that started with all its roles exits as soon as its database turns out to be a recovery drill. An orderly stop
+ * would let those roles read the drill's records.
+ */
+function announceOrAwaitDrill(logger: NestJsonLogger): void {
+  if (drillMode.isOn) {
+    logger.warn(DRILL_NOTICE, 'Main');
+    return;
+  }
+  drillMode.onEnter(() => {
+    logger.fatal('the database has become a recovery drill; start this process again to serve it', 'Main');
+    process.exit(1);
+  });
 }
 
 /** Exits on an uncaught error. Another process continues from the database state. */

@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { serverEnv } from './child-env';
 import { lockDataDirectory, stopOrphans } from './data-directory';
+import { isDrill, isSeeded } from './database/database-kind';
 import { ensureDatabase, migrate, setLogins, withClient } from './database/migrate';
 import { startPostgres, type Postgres } from './database/postgres';
 import { log, logFailure, StartError } from './messages';
@@ -58,6 +59,22 @@ const hasLostChanges = (url: string): Promise<boolean> =>
     () => false,
   );
 
+/** A restore replaces the data directory's database, so it must not turn an installation into a drill, or the reverse. */
+async function refuseOtherMode(wantsDrill: boolean, url: string): Promise<void> {
+  // An installation's database may be too damaged to read, and its restore must still work.
+  const hasDrill = await isDrill(url).catch(() => false);
+  if (hasDrill && !wantsDrill) {
+    throw new StartError(
+      'this data directory holds a recovery drill: add --drill, or restore the installation into another directory',
+    );
+  }
+  if (!hasDrill && wantsDrill && (await isSeeded(url))) {
+    throw new StartError(
+      'this data directory holds an installation: set QUORATE_DATA_DIR to a new directory with a copy of secrets.json, and BACKUP_DIR to the backups',
+    );
+  }
+}
+
 async function run(args: readonly string[], dir: string): Promise<number> {
   // This process must outlive a Ctrl-C, to put the old database back and to stop PostgreSQL.
   const stopping = new AbortController();
@@ -73,6 +90,9 @@ async function run(args: readonly string[], dir: string): Promise<number> {
   };
   const command = (): number => (stopping.signal.aborted ? INTERRUPTED : spawnAdmin(args, env));
   try {
+    if (isRestore(args)) {
+      await refuseOtherMode(args.includes('--drill'), databaseUrl);
+    }
     const needsNewDatabase = isRestore(args) && !(await hasLostChanges(databaseUrl));
     return needsNewDatabase ? await withNewDatabase(postgres, secrets, command) : command();
   } finally {

@@ -56,7 +56,9 @@ describe('statements of a reconcile pass', () => {
       throw new Error(acquired.is);
     }
     ({ lease } = acquired);
-    await store.load(lease.id); // connects
+    // Both pools connect here, because a new connection costs a statement of its own.
+    await store.load(lease.id);
+    await world.writes.run(lease, () => Promise.resolve());
   });
   afterAll(() => world.close());
 

@@ -148,18 +148,18 @@ export class FailingDatabase {
   }
 
   /** The copy takes the database's address, and `copy` then names the former database. */
-  async failOverTo(copy: TestDatabase): Promise<void> {
-    const name = nameOf(this.database);
+  async failOverTo(copy: TestDatabase, database = this.database): Promise<void> {
+    const name = nameOf(database);
     const other = nameOf(copy);
     await this.onServer(`ALTER DATABASE ${name} ALLOW_CONNECTIONS false`);
-    await this.disconnect();
+    await this.disconnect(database);
     await this.onServer(`
       ALTER DATABASE ${name} RENAME TO ${name}_x; ALTER DATABASE ${other} RENAME TO ${name};
       ALTER DATABASE ${name}_x RENAME TO ${other}; ALTER DATABASE ${other} ALLOW_CONNECTIONS true`);
   }
 
-  private disconnect(): Promise<unknown> {
-    const sessions = `pg_stat_activity WHERE datname = '${nameOf(this.database)}'`;
+  private disconnect(database = this.database): Promise<unknown> {
+    const sessions = `pg_stat_activity WHERE datname = '${nameOf(database)}'`;
     return until(
       'all sessions have ended',
       async () => (await this.onServer(`SELECT pg_terminate_backend(pid) FROM ${sessions}`)).rowCount === 0,

@@ -126,6 +126,7 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
   ['limit, how many, maximum, allowance', 'quota'],
   ['snapshot, velero', 'backup'],
   ['minio, object storage, object store', 's3, bucket'],
+  ['rehearse, rehearsal, game day', 'recovery drill'],
   ['dr, disaster', 'disaster recovery, restore, lost site'],
   ['datacenter, data center, region, location', 'site, provider'],
   ['alert, notify, notified, email, pagerduty, teams, discord', 'notification, alert'],

@@ -9,6 +9,14 @@ export function FreezeNotice({ isOperator }: { isOperator: boolean }) {
   const { data } = useQuery(freezeQuery);
   return (
     <div role="status" className={classes.place}>
+      {data?.recoveryDrill === true && (
+        <Notice tone="warn">
+          <span>
+            <strong>This installation is a recovery drill.</strong> It shows restored records, and cannot
+            change or contact any cluster.
+          </span>
+        </Notice>
+      )}
       {data?.databaseLoss !== undefined && (
         <Notice tone="bad">
           <span>

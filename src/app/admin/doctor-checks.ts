@@ -3,6 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
+import { detectDrill } from '../../database/prisma/detect-drill';
 import { readOperatorPatch } from '../../domain/patch/operator-patch';
 import { warnOfPinnedHaproxy } from '../../domain/patch/platform-images';
 import { isDatabaseFull } from '../../platform/unwritable-database';
@@ -14,6 +15,7 @@ import {
   withClient,
 } from '../../infrastructure/prisma/database-checks';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { DRILL_NOTICE } from '../../domain/backups/recovery-drill';
 import { InstallationRepository } from '../../modules/tenancy/installation.repository';
 import { findBlockedUrls } from '../../platform/config/blocked-urls';
 import {
@@ -24,6 +26,7 @@ import {
 } from '../../platform/config/config';
 import { unusableAddresses } from '../../platform/config/public-addresses';
 import { isLoopback } from '../../platform/config/safe-url';
+import { drillMode } from '../../platform/drill-mode';
 import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
@@ -50,6 +53,8 @@ export interface Check {
   readonly run: () => Promise<unknown>;
   /** The check only advises: text that it returns is printed as a warning. */
   readonly warns?: true;
+  /** The check is about something that a recovery drill does not use. */
+  readonly notInDrill?: true;
 }
 
 const CONNECTION_FIX = 'Check the host, password and sslmode in the URL.';
@@ -74,6 +79,13 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     run: () => checkLogin(values.DATABASE_SYSTEM_URL, true),
   },
   {
+    name: 'mode',
+    needs: 'DATABASE_SYSTEM_URL',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => checkMode(values),
+  },
+  {
     name: 'pooling',
     needs: 'DATABASE_URL',
     fix: 'Check all database URLs, including the direct ones.',
@@ -89,7 +101,13 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
   { name: 'disk', needs: 'schema', fix: CONNECTION_FIX, run: () => checkDisk(values) },
   { name: 'writes', needs: 'schema', fix: CONNECTION_FIX, run: () => checkWritable(values) },
-  { name: 'journal', needs: 'schema', fix: CONNECTION_FIX, run: () => checkJournal(values) },
+  {
+    name: 'journal',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    notInDrill: true,
+    run: () => checkJournal(values),
+  },
   { name: 'secrets', needs: 'schema', fix: CONNECTION_FIX, run: () => checkSecrets(values) },
   {
     name: 'CAs',
@@ -123,12 +141,20 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     run: () => findStaleCatalogues(values),
   },
   { name: 'agents', needs: 'schema', fix: CONNECTION_FIX, warns: true, run: () => findAgentProblems(values) },
-  { name: 'providers', needs: 'schema', fix: CONNECTION_FIX, run: () => checkProviders(values) },
-  queueCheck(values),
-  { name: 'jobs', needs: 'queue', fix: CONNECTION_FIX, run: () => checkJobs(values) },
-  { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, run: () => checkProbes(values) },
+  {
+    name: 'providers',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    notInDrill: true,
+    run: () => checkProviders(values),
+  },
+  { ...queueCheck(values), notInDrill: true },
+  { name: 'jobs', needs: 'queue', fix: CONNECTION_FIX, notInDrill: true, run: () => checkJobs(values) },
+  { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, notInDrill: true, run: () => checkProbes(values) },
   {
     name: 'backups',
+    // The check writes to the store, unless the installation is a recovery drill.
+    needs: 'mode',
     fix: 'Check BACKUP_DIR, or the BACKUP_BUCKET settings. Quorate must write, list, read and delete there. A private CA belongs in NODE_EXTRA_CA_CERTS, and a proxy in OUTBOUND_PROXY.',
     warns: true,
     run: () => checkStore(values),
@@ -168,6 +194,11 @@ async function checkLogin(url: string, isSystem: boolean): Promise<void> {
         : "This role sees every tenant's rows. Log in as quorate_app.",
     );
   }
+}
+
+async function checkMode({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<string | undefined> {
+  await withClient(DATABASE_SYSTEM_URL, detectDrill);
+  return drillMode.isOn ? DRILL_NOTICE : undefined;
 }
 
 /** Writes a few pages and rolls back. The queue's check reports any other reason for which that fails. */
@@ -250,6 +281,10 @@ async function checkStore(values: ConfigValues): Promise<string | undefined> {
   const store = storeOf(values);
   if (store === undefined) {
     return "Nothing is backed up, so losing the database would lose every cluster's CAs. Set BACKUP_BUCKET or BACKUP_DIR.";
+  }
+  if (drillMode.isOn) {
+    await store.list('platform');
+    return undefined;
   }
   const id = newId();
   const name = `doctor/${id}`;

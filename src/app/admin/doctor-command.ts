@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { isDatabaseFull, isDatabaseReadOnly } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import { ConfigError, loadConfig } from '../../platform/config/config';
+import { drillMode } from '../../platform/drill-mode';
 import { within } from '../../platform/within';
 import { reasonOf } from '../../reconcile/runtime/reason-of';
 import { doctorChecks, type Check } from './doctor-checks';
@@ -30,7 +31,12 @@ export function declareDoctor(program: Command, env: NodeJS.ProcessEnv, say: (li
 /** Runs all checks, then rejects if any failed. */
 export async function runChecks(checks: readonly Check[], say: (line: string) => void): Promise<void> {
   const passed = new Set<string>();
-  for (const { name, needs, fix, run, warns } of checks) {
+  for (const { name, needs, fix, run, warns, notInDrill } of checks) {
+    if (notInDrill === true && drillMode.isOn) {
+      passed.add(name);
+      say(`skip  ${name}: not used in a recovery drill`);
+      continue;
+    }
     if (needs !== undefined && !passed.has(needs)) {
       say(`skip  ${name}: needs ${needs}`);
       continue;

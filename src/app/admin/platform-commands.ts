@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
 import { describeLoss, RECOVERY_ADVICE } from '../../domain/backups/database-loss';
+import { DRILL_NOTICE } from '../../domain/backups/recovery-drill';
 import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
 import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
+import { drillMode } from '../../platform/drill-mode';
 import { headOf } from '../../reconcile/backup/platform-records-format';
 import { acceptLoss, type AcceptOptions } from './accept-loss';
 import { adoptIntoItsCluster } from './adopt-machines';
@@ -41,6 +43,7 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
     .argument('[backup]', 'backup ID (default: the newest)')
     .option('--allow-gaps', 'restore even if journal records are missing or damaged')
     .option('--skip-journal', 'restore the backup alone, which loses all later changes')
+    .option('--drill', 'make the new database a permanent recovery drill, which cannot affect the original')
     .option('--confirm <code>', 'after a database has lost changes, the code that the preview shows')
     .action(
       using((open, id: string | undefined, options: RestoreOptions) => restore(open, id, options, say)),
@@ -92,9 +95,10 @@ async function listBackups(open: OpenPlatform, say: Say): Promise<void> {
   }
 }
 
-/** The held records may still be replaced by a restore, and must not be acted on until then. */
-async function refuseUnresolvedLoss({ journalChecks }: OpenPlatform): Promise<void> {
+/** Nobody may act on the held records in a recovery drill, or while a restore may still replace them. */
+async function requireUsableRecords({ journalChecks }: OpenPlatform): Promise<void> {
   const { loss } = await journalChecks.standing();
+  drillMode.refuse('adopt machines or release clusters');
   if (loss !== undefined) {
     throw new DomainError('refused', 'DATABASE_OUTDATED', `${describeLoss(loss)}. ${RECOVERY_ADVICE}`);
   }
@@ -112,6 +116,11 @@ function describe({ name, agrees, message, steps, code }: RecoveredCluster): str
 
 async function listHeld({ recovered, journalChecks }: OpenPlatform, say: Say): Promise<void> {
   const held = await recovered.list();
+  if (drillMode.isOn) {
+    held.forEach(({ name }) => say(`restored ${name}`));
+    say(`${DRILL_NOTICE} Its clusters are never probed or released.`);
+    return;
+  }
   held.flatMap(describe).forEach((line) => say(line));
   for (const { reference } of await recovered.listUnknownMachines()) {
     say(`machine  ${reference}: not assigned to a cluster`);
@@ -125,7 +134,7 @@ async function listHeld({ recovered, journalChecks }: OpenPlatform, say: Say): P
 
 async function adopt(open: OpenPlatform, say: Say): Promise<void> {
   const { recovered, adoption } = open;
-  await refuseUnresolvedLoss(open);
+  await requireUsableRecords(open);
   // A cluster that agrees can still have a new worker, but the others are more likely.
   const clusters = (await recovered.list()).sort((a, b) => Number(a.agrees) - Number(b.agrees));
   const tools = adoption();
@@ -141,7 +150,7 @@ async function release(
   say: Say,
 ): Promise<void> {
   const { recovered } = open;
-  await refuseUnresolvedLoss(open);
+  await requireUsableRecords(open);
   const held = await recovered.list();
   const unknown = names.find((name) => !held.some((cluster) => cluster.name === name));
   if (unknown !== undefined) {

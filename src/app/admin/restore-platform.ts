@@ -1,6 +1,8 @@
 /** Restores the platform into an empty database, or over one that has lost changes. */
+import { DRILL_NOTICE } from '../../domain/backups/recovery-drill';
 import { counted } from '../../domain/shared/counted';
 import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
+import { drillMode } from '../../platform/drill-mode';
 import { JournalArchive } from '../../reconcile/backup/journal-archive';
 import type { PlatformArchive } from '../../reconcile/backup/platform-archive';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
@@ -19,10 +21,22 @@ import {
 
 type Say = (line: string) => void;
 
+const AFTER_RESTORE: readonly string[] = [
+  'Start Quorate. Clusters are probed but stay on hold until released. Then run:',
+  '  quorate-admin platform clusters',
+  '  quorate-admin platform release --reason "..."',
+];
+const AFTER_DRILL: readonly string[] = [
+  DRILL_NOTICE,
+  'This database stays a drill. Start Quorate to inspect its records, and run:',
+  '  quorate-admin doctor',
+];
+
 export interface RestoreOptions {
   readonly allowGaps?: true;
   readonly skipJournal?: true;
   readonly confirm?: string;
+  readonly drill?: true;
 }
 
 export async function restore(
@@ -31,15 +45,21 @@ export async function restore(
   options: RestoreOptions,
   say: Say,
 ): Promise<void> {
+  const isDrill = options.drill === true;
+  if (isDrill) {
+    drillMode.enter();
+  }
   const parts = open.backups();
   const { archive } = parts;
   const ownerUrl = open.ownerUrl();
-  const current = await findOutdatedDatabase(open);
+  // A drill takes only an empty database. Any other may be the original's, which even a check would write to.
+  const current = isDrill ? undefined : await findOutdatedDatabase(open);
   const chosen = await chooseBackup(archive, id, say);
   // The import refuses any other database that is not empty, so a preview would mislead.
   const isRefused = current === undefined && (await open.journalChecks.position()).installation !== undefined;
   const outdated = isRefused ? [] : await findOutdatedTimelines(archive, current);
-  if (outdated.length > 0) {
+  // A drill discards none of the original's timelines.
+  if (outdated.length > 0 && !isDrill) {
     const lines = await previewRestore(archive, chosen, outdated);
     confirmDiscard(lines, { command: commandOf(id, options), given: options.confirm, say });
   }
@@ -52,7 +72,7 @@ export async function restore(
   }
   const journal = new JournalArchive(archive);
   const { backupAt, rows, records, until, gaps } = await importPlatformRecords(
-    { ownerUrl, replaces: current !== undefined, revocations },
+    { ownerUrl, replaces: current !== undefined, revocations, isDrill },
     archive.read(chosen),
     options.skipJournal
       ? undefined
@@ -64,9 +84,7 @@ export async function restore(
   );
   gaps.forEach((gap) => say(`Warning: ${gap}.`));
   await findEtcdBackups(open.etcdBackups(), say);
-  say('Start Quorate. Clusters are probed but stay on hold until released. Then run:');
-  say('  quorate-admin platform clusters');
-  say('  quorate-admin platform release --reason "..."');
+  (isDrill ? AFTER_DRILL : AFTER_RESTORE).forEach((line) => say(line));
 }
 
 interface OutdatedTimeline {

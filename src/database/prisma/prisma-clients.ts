@@ -2,6 +2,7 @@
 import { PrismaPg } from '@prisma/adapter-pg';
 import { Pool, type PoolConfig } from 'pg';
 import { PrismaClient, type Prisma } from '../../generated/prisma/client';
+import { detectDrill } from './detect-drill';
 import { endSilentConnections, POOL_IDLE_MS } from './end-silent-connections';
 import { pipelinedRead } from './pipelined-read';
 import { PoolWithReserve } from './reserve-pool';
@@ -28,6 +29,12 @@ const poolOf = ({ url, poolSize, silenceMs, applicationName = 'quorate' }: Optio
   options: `${IN_UTC} ${IDLE_TX_TIMEOUT}`,
   onConnect: endSilentConnections(silenceMs),
 });
+/** Each connection is checked, because a running process may reconnect to a database that has become a drill. */
+const checkForDrill: NonNullable<PoolConfig['verify']> = (client, done) => {
+  // The pool does not listen for errors during this hook. If the connection is lost, its next query fails.
+  client.on('error', () => undefined);
+  detectDrill(client).then(() => done(), done);
+};
 const namingOf = ({ prepares }: Options): { statementNameGenerator?: StatementNamer } =>
   prepares === true ? { statementNameGenerator: statementNames() } : {};
 const transactionOptions = { maxWait: 10_000, timeout: 20_000 };
@@ -61,7 +68,7 @@ export class AppPrisma extends PrismaClient {
  */
 export class SystemPrisma extends PrismaClient {
   constructor(options: Options) {
-    const pool = new PoolWithReserve(poolOf(options));
+    const pool = new PoolWithReserve({ ...poolOf(options), verify: checkForDrill });
     const adapter = new PrismaPg(pool, { ...namingOf(options), disposeExternalPool: true });
     super({ adapter, transactionOptions, errorFormat });
   }

@@ -40,14 +40,8 @@ const createHint = (quorate: string, { machineNetwork }: Network): string =>
     ? `${quorate} cluster create demo-xs --recommended --wait`
     : `${quorate} offered-class create small --provider workers --accept-shared-network   # see docs/how-to/libvirt.md\n  ${quorate} cluster create demo-xs --recommended --workers 1 --wait`;
 
-/** Writes quickstart.json for the CLI and prints the next steps. Real machines have no `binaries`. */
-export async function announce(
-  { dir, ports, secrets, network }: Installation,
-  binaries?: Binaries,
-): Promise<void> {
-  // The CLI finds only ./.data by itself.
-  const prefix = dir === path.resolve('.data') ? '' : `QUORATE_DATA_DIR=${shellQuote(dir)} `;
-  const quorate = prefix + cliCommand(CLI, process.cwd(), process.env.PATH ?? '');
+/** Writes quickstart.json for the CLI. @returns the server's URL, and the command that runs the CLI with that file. */
+function writeQuickstart({ dir, ports, secrets, network }: Installation): { url: string; quorate: string } {
   const url = `http://${network.host}:${ports.http}`;
   writePrivateJson(path.join(dir, 'quickstart.json'), {
     installation: secrets.installation,
@@ -56,6 +50,20 @@ export async function announce(
     token: secrets.demoToken,
     operatorToken: secrets.operatorToken,
   });
+  // The CLI finds only ./.data by itself.
+  const prefix = dir === path.resolve('.data') ? '' : `QUORATE_DATA_DIR=${shellQuote(dir)} `;
+  return { url, quorate: prefix + cliCommand(CLI, process.cwd(), process.env.PATH ?? '') };
+}
+
+export function announceDrill(installation: Installation): void {
+  const { url, quorate } = writeQuickstart(installation);
+  console.log(`The recovery drill is ready at ${url}. Sign in: ${quorate} console --tenant platform`);
+}
+
+/** Prints the next steps. Real machines have no `binaries`. */
+export async function announce(installation: Installation, binaries?: Binaries): Promise<void> {
+  const { dir, secrets, network } = installation;
+  const { url, quorate } = writeQuickstart(installation);
   if (network.externalAgents) {
     console.log(`Quorate is ready at ${url}. It has no machines until a provider agent connects.`);
     return;

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { agentEnv, seedEnv, serverEnv, simulatorEnv, type Installation } from '../child-env';
 import { lockDataDirectory, stopOrphans, writePrivateJson } from '../data-directory';
+import { isDrill } from '../database/database-kind';
 import { ensureDatabase, migrate, setLogins } from '../database/migrate';
 import type { Postgres } from '../database/postgres';
 import { errorMessage, log, StartError } from '../messages';
@@ -12,7 +13,7 @@ import { findNetwork, LOOPBACK } from '../network';
 import { distFile } from '../paths';
 import { checkPorts, type Ports } from '../ports';
 import { loadSecrets, type Secrets } from '../secrets';
-import { announce } from './announce';
+import { announce, announceDrill } from './announce';
 import { Child } from './child';
 import { findBinaries } from './find-binaries';
 import { supervisePostgres } from './supervise-postgres';
@@ -71,16 +72,27 @@ export class Supervisor {
     if (migrated) {
       await this.seed(installation);
     }
-    if (network.machineNetwork === undefined) {
+    // A recovery drill gets no machines and no agents, which could manage the original's VMs.
+    const hasDrill = await isDrill(databaseUrl);
+    if (network.machineNetwork === undefined && !hasDrill) {
       this.startSimulator(installation, binaries?.etcd);
     }
     const server = this.startChild('server', 'main.js', serverEnv(installation));
     await Promise.all([migrated || this.seed(installation), this.waitUntilReady(server, url)]);
+    if (hasDrill) {
+      announceDrill(installation);
+      return;
+    }
+    await this.startAgents(installation, url);
+    await announce(installation, binaries);
+  }
+
+  private async startAgents(installation: Installation, url: string): Promise<void> {
+    const { network, secrets } = installation;
     const caFile = await this.fetchProviderCa(url);
     for (const provider of network.externalAgents ? [] : Object.keys(secrets.joinTokens)) {
       this.startChild(`agent-${provider}`, 'agent/main.js', agentEnv(installation, provider, caFile));
     }
-    await announce(installation, binaries);
   }
 
   private startSimulator(installation: Installation, etcd: string | undefined): void {

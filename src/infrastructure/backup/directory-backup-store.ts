@@ -3,6 +3,7 @@ import { mkdir, open, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { DomainError } from '../../domain/shared/errors';
+import { drillMode } from '../../platform/drill-mode';
 import { BackupStore } from '../../reconcile/ports/backup-store';
 
 const NAME = /^[\w-]+\/[\w-]+$/;
@@ -14,6 +15,7 @@ export class DirectoryBackupStore extends BackupStore {
   }
 
   async put(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
+    drillMode.refuse('write to a backup store');
     const file = this.fileOf(name);
     const part = `${file}.part`;
     await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
@@ -51,6 +53,7 @@ export class DirectoryBackupStore extends BackupStore {
   }
 
   async delete(name: string): Promise<void> {
+    drillMode.refuse('delete from a backup store');
     const file = this.fileOf(name);
     await rm(file, { force: true });
     await rm(`${file}.part`, { force: true });

@@ -2,6 +2,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
+import { drillMode } from '../../platform/drill-mode';
 import type { Agents } from '../../platform/network/proxy/tunneling-agents';
 import { BackupStore } from '../../reconcile/ports/backup-store';
 
@@ -75,6 +76,7 @@ export class S3BackupStore extends BackupStore {
 
   /** The object appears only when complete. A failed upload is aborted. */
   async put(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
+    drillMode.refuse('write to a backup store');
     let failure: unknown;
     const watched = async function* (): AsyncGenerator<Uint8Array> {
       try {
@@ -127,6 +129,7 @@ export class S3BackupStore extends BackupStore {
 
   /** Parts of a killed upload stay until the bucket's lifecycle rule removes them. */
   async delete(name: string): Promise<void> {
+    drillMode.refuse('delete from a backup store');
     const client = await this.connect();
     const { DeleteObjectCommand } = await import('@aws-sdk/client-s3');
     await client.send(new DeleteObjectCommand({ Bucket: this.place.bucket, Key: name }));

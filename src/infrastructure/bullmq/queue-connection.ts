@@ -10,6 +10,7 @@ import {
 } from 'bullmq';
 import { Pool, type PoolClient } from 'pg';
 import { KEEP_ALIVE, POOL_IDLE_MS } from '../../database/prisma/end-silent-connections';
+import { drillMode } from '../../platform/drill-mode';
 import { redisOptions } from './redis-url';
 
 export interface QueueConnectionOptions {
@@ -30,8 +31,11 @@ export interface QueueConnection {
   close(): Promise<void>;
 }
 
+/** A recovery drill never uses Redis, which it may share with the original. */
 export function connectQueues(options: QueueConnectionOptions): Promise<QueueConnection> {
-  return options.queueUrl === undefined ? onPostgres(options) : Promise.resolve(onRedis(options.queueUrl));
+  return options.queueUrl === undefined || drillMode.isOn
+    ? onPostgres(options)
+    : Promise.resolve(onRedis(options.queueUrl));
 }
 
 async function onPostgres({ systemUrl, poolSize }: QueueConnectionOptions): Promise<QueueConnection> {

@@ -2,6 +2,7 @@ import { ChannelCredentials, type ServiceError } from '@grpc/grpc-js';
 import { createTls } from '../../platform/network/grpc-tls';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterClient, ClusterService } from '../../generated/proto/talos/discovery/discovery';
+import { drillMode } from '../../platform/drill-mode';
 import { Discovery, type Affiliate } from '../../reconcile/ports/discovery';
 import { unary } from '../talos/connection/talos-connection';
 import { openAffiliateRecord } from './affiliate-record';
@@ -40,6 +41,7 @@ export class GrpcDiscovery extends Discovery {
 
   /** Calls Hello first, as the protocol requires, and follows redirects. */
   private async withClient<T>(clusterId: string, call: Call<T>): Promise<T> {
+    drillMode.refuse('contact the discovery service');
     const deadline = Date.now() + (this.options.timeoutMs ?? TIMEOUT_MS);
     let url = this.options.url;
     for (let hop = 0; hop <= MAX_REDIRECTS; hop += 1) {

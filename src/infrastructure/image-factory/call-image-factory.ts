@@ -1,4 +1,5 @@
 import { DomainError } from '../../domain/shared/errors';
+import { drillMode } from '../../platform/drill-mode';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
 import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
 import { withTimeout } from '../../platform/with-timeout';
@@ -33,6 +34,7 @@ export async function fetchText(
   { url, timeoutMs = TIMEOUT_MS, proxy }: ImageFactoryOptions,
   { path, body, signal }: FactoryCall,
 ): Promise<string> {
+  drillMode.refuse('contact the Image Factory or a release feed');
   try {
     const response = await fetchThrough(proxy, new URL(path, url.endsWith('/') ? url : `${url}/`), {
       // A redirect could lead to an internal or plaintext address.

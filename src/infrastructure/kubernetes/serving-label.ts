@@ -1,5 +1,6 @@
 /** Points the host cluster's Services at the active replica of the link role. They select the label that it moves. */
 import { KubeConfig, KubernetesObjectApi, PatchStrategy, type V1Pod } from '@kubernetes/client-node';
+import { drillMode } from '../../platform/drill-mode';
 
 const SERVING_LABEL = 'quorate.dev/serving';
 /** A placeholder for the client's unused positional arguments. */
@@ -22,6 +23,7 @@ export class ServingLabel {
 
   /** Labels this pod, and no other. */
   async claim(): Promise<void> {
+    drillMode.refuse('label a pod');
     const { items } = await this.api.list<V1Pod>('v1', 'Pod', this.namespace, _, _, _, _, this.selector);
     const isOwn = ({ status }: V1Pod): boolean => status?.podIP === this.podAddress;
     if (!items.some(isOwn)) {

@@ -6,6 +6,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { AttemptResult } from '../../modules/notifications/notification.repository';
 import type { WebhookSender } from '../../modules/notifications/webhook-deliveries';
 import type { WebhookRequest } from '../../modules/notifications/webhook-request';
+import { drillMode } from '../../platform/drill-mode';
 import { guardedAgents, type Resolve } from '../../platform/network/guarded-agents';
 import { ProxyError } from '../../platform/network/proxy/http-proxy';
 import type { GuardedWebhookNetworks } from './guarded-webhook-networks';
@@ -51,6 +52,7 @@ export class HttpWebhookSender implements WebhookSender {
     { url, inPlatform, headers, body }: WebhookRequest,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
+    drillMode.refuse('call a webhook');
     const target = new URL(url);
     const agents = guardedAgents(target, { ...this.networks.guardFor(inPlatform), resolve: this.resolve });
     const isTls = target.protocol === 'https:';

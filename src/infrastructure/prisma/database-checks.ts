@@ -3,7 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { Client, DatabaseError } from 'pg';
+import { detectDrill } from '../../database/prisma/detect-drill';
 import { ConfigError, sessionUrls, type ConfigValues } from '../../platform/config/config';
+import { drillMode } from '../../platform/drill-mode';
 import { within } from '../../platform/within';
 import { MIGRATIONS_DIR } from './platform-backups/replay-migrations';
 
@@ -33,7 +35,10 @@ export async function withClient<T>(url: string, work: (client: Client) => Promi
   }
 }
 
-/** Checks that this release's migrations have run. They are additive, so a database with newer ones passes too. */
+/**
+ * Checks that this release's migrations have run. They are additive, so a database with newer ones passes too. Enters drill
+ * mode if the database is a recovery drill.
+ */
 export async function checkSchema({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
   const applied = await withClient(DATABASE_SYSTEM_URL, appliedMigrations);
   const pending = (await readdir(MIGRATIONS_DIR)).filter(
@@ -48,8 +53,11 @@ export async function checkSchema({ DATABASE_SYSTEM_URL }: ConfigValues): Promis
 
 async function appliedMigrations(client: Client): Promise<string[]> {
   try {
+    await detectDrill(client);
+    // A drill closes the table, so that releases without drill mode do not start.
+    const source = drillMode.isOn ? 'drill_migrations()' : '_prisma_migrations';
     const { rows } = await client.query<{ name: string }>(
-      'SELECT migration_name AS name FROM _prisma_migrations WHERE finished_at IS NOT NULL',
+      `SELECT migration_name AS name FROM ${source} WHERE finished_at IS NOT NULL`,
     );
     return rows.map(({ name }) => name);
   } catch (error) {

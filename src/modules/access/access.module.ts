@@ -14,6 +14,7 @@ import { ClusterReachInterceptor } from './cluster-reach.interceptor';
 import { RequestCredentials } from './credential';
 import { DenialLog } from './denial-log';
 import { DenialInterceptor } from './denial.interceptor';
+import { DrillGuard } from './drill.guard';
 import { LargeUploads } from './large-uploads';
 import { RequestRates } from './request-rates';
 import { SessionCookie } from './session-cookie';
@@ -35,6 +36,7 @@ import { TokenLookupRepository } from './token-lookup.repository';
     LargeUploads,
     { provide: APP_GUARD, useClass: AccessGuard },
     { provide: APP_GUARD, useClass: TenantStateGuard },
+    { provide: APP_GUARD, useClass: DrillGuard },
     { provide: APP_GUARD, useClass: FreezeGuard },
     { provide: APP_INTERCEPTOR, useClass: DenialInterceptor },
     { provide: APP_INTERCEPTOR, useClass: CallerInterceptor },

@@ -16,11 +16,15 @@ export const FreezeView = z
       .describe(
         'The database has lost changes that were made in this period. Until an operator recovers it, all changes but revocations are refused.',
       ),
+    recoveryDrill: z
+      .literal(true)
+      .optional()
+      .describe('The installation is a restored copy that cannot affect clusters, backups or webhooks.'),
   })
   .meta({ id: 'Freeze' });
 
 export const presentFreeze = (
-  { freeze, loss }: ChangeHolds,
+  { freeze, loss, isDrill }: ChangeHolds,
   viewer: { readonly isPlatform: boolean },
 ): z.output<typeof FreezeView> => ({
   frozen: freeze !== undefined,
@@ -28,6 +32,7 @@ export const presentFreeze = (
   reason: freeze?.reason ?? null,
   by: viewer.isPlatform ? (freeze?.by ?? null) : null,
   ...(loss && { databaseLoss: { since: timeOf(loss.since), until: timeOf(loss.until) } }),
+  ...(isDrill === true && { recoveryDrill: true }),
 });
 
 export const getFreeze = declareRoute({

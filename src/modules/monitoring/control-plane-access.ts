@@ -5,6 +5,7 @@ import type { RequestContext } from '../../platform/http/request-context';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { existing } from '../clusters/existing-cluster';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { drillMode } from '../../platform/drill-mode';
 import { ControlPlaneRepository } from './control-plane.repository';
 import type { ControlPlane } from './control-planes';
 import { MetricsRepository, type MonitoredCluster } from './metrics.repository';
@@ -52,8 +53,10 @@ export class ControlPlaneAccess {
     return { ...plane, machines };
   }
 
-  /** Starts a live read, and returns the function that ends it. Throws RATE_LIMITED. */
+  /** Starts a live read, and returns the function that ends it. Throws RATE_LIMITED or RECOVERY_DRILL. */
   beginLiveRead({ clusterId }: ControlPlane): () => void {
+    // The readers would report the dialer's refusal as an unreachable machine.
+    drillMode.refuse('contact a machine');
     const end = this.reads.take(clusterId);
     if (end === undefined) {
       throw new DomainError(

@@ -216,6 +216,7 @@ export const FREEZE: FieldsOf<typeof presentFreeze> = {
   frozen: VALUE,
   since: VALUE,
   databaseLoss: { since: VALUE, until: VALUE },
+  recoveryDrill: VALUE,
 };
 
 const PLAIN_SETTING =

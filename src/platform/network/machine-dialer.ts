@@ -7,6 +7,7 @@ import { request, type ClientRequest, type IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { isLinked } from '../../domain/link/link-addresses';
 import { LINK_STATES, type ObservedLink } from '../../domain/link/link-state';
+import { drillMode } from '../drill-mode';
 import { DerivedKeys } from '../http/derived-keys';
 
 export const DIALER_PURPOSE = 'link-dialer';
@@ -75,6 +76,7 @@ export async function dialMachine({ host, port }: Target, timeoutMs: number): Pr
 }
 
 export async function dialDirectly({ host, port }: Target, timeoutMs: number): Promise<Socket> {
+  drillMode.refuse('contact a machine');
   const options = { host, port, noDelay: true, highWaterMark: SOCKET_BUFFER_BYTES };
   const socket = connect(options);
   await eventWithin(socket, 'connect', timeoutMs);
@@ -100,6 +102,7 @@ export async function observeLink(host: string): Promise<ObservedLink | undefine
 }
 
 function askProxy({ address, credentials }: LinkProxy, method: string, path: string): ClientRequest {
+  drillMode.refuse('contact a machine');
   const headers = { 'proxy-authorization': `Basic ${Buffer.from(credentials).toString('base64')}` };
   return request({ ...splitEndpoint(address), method, path, headers, agent: false }).end();
 }

@@ -1,5 +1,6 @@
 /** Compares the database with the backup store, and changes neither. */
 import type { DatabaseLoss } from '../../domain/backups/database-loss';
+import { drillMode } from '../../platform/drill-mode';
 import type { DatabasePosition, JournalChecks } from '../ports/journal-checks';
 import { JournalArchive } from './journal-archive';
 import type { PlatformArchive } from './platform-archive';
@@ -24,8 +25,12 @@ export interface Comparison {
 }
 
 export async function findLoss(parts: ComparedParts, position: DatabasePosition): Promise<Comparison> {
-  const journal = new JournalArchive(parts.archive);
   const { timeline } = position;
+  // The store of a recovery drill has the original's journal, which says nothing about this database.
+  if (drillMode.isOn) {
+    return { timeline, newest: 0, loss: undefined, isDuringHold: false, held: [] };
+  }
+  const journal = new JournalArchive(parts.archive);
   const newest = await journal.newestHead(timeline);
   const { successor, held } = await findLaterTimelines(parts, position);
   const isBehind = newest !== undefined && (await lacksChanges(parts, position, newest));

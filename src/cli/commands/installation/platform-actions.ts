@@ -6,12 +6,18 @@ import type { Freeze, Installation } from '../../api/api-types';
 
 const shape: Shape<Freeze> = {
   noun: 'platform',
-  name: ({ frozen, databaseLoss }) => (frozen || databaseLoss ? 'frozen' : 'open'),
+  name: ({ frozen, databaseLoss, recoveryDrill }) =>
+    frozen || databaseLoss || recoveryDrill ? 'frozen' : 'open',
   columns: [],
 };
 
-function textOf({ frozen, since, reason, by, databaseLoss: loss }: Freeze, now: number): string {
+function textOf(
+  { frozen, since, reason, by, databaseLoss: loss, recoveryDrill }: Freeze,
+  now: number,
+): string {
   const lines = [
+    recoveryDrill &&
+      'This installation is a recovery drill. It shows restored records, and cannot change or contact any cluster.\n',
     loss &&
       `Changes are on hold until an operator recovers Quorate's database, which has lost changes that were made between ${loss.since} and ${loss.until}.\n`,
     frozen &&

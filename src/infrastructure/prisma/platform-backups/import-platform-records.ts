@@ -14,6 +14,7 @@ import {
 import type { JournalEntry } from '../../../reconcile/backup/journal-archive';
 import type { Revocations } from '../../../reconcile/ports/journal-checks';
 import { NOT_KEPT } from './export-platform-records';
+import { lockDrillMark, markAsDrill } from './mark-drill';
 import { repeatRevocations } from './repeat-revocations';
 import { MIGRATIONS_DIR, MigrationReplay } from './replay-migrations';
 import { RESTORE_STEP, startEpoch, type Execute } from './start-epoch';
@@ -31,6 +32,8 @@ export interface ImportTarget {
   readonly replaces?: boolean;
   /** Those of other timelines, which hold after the restore too. */
   readonly revocations?: readonly Revocations[];
+  /** Makes the database a recovery drill for good. */
+  readonly isDrill?: boolean;
 }
 
 export interface JournalSource {
@@ -44,7 +47,13 @@ export interface JournalSource {
  * is not empty or is in use, or if the journal has gaps.
  */
 export async function importPlatformRecords(
-  { ownerUrl, migrationsDir = MIGRATIONS_DIR, replaces = false, revocations = [] }: ImportTarget,
+  {
+    ownerUrl,
+    migrationsDir = MIGRATIONS_DIR,
+    replaces = false,
+    revocations = [],
+    isDrill = false,
+  }: ImportTarget,
   source: AsyncIterable<Uint8Array>,
   journal?: JournalSource,
 ): Promise<RestoredRecords> {
@@ -53,6 +62,9 @@ export async function importPlatformRecords(
   const lines = readLines(source);
   try {
     await client.query('BEGIN');
+    if (isDrill) {
+      await lockDrillMark(client);
+    }
     await refuseInUse(client);
     if (!replaces) {
       await unguarded(client, () => refuseFilled(client));
@@ -80,6 +92,9 @@ export async function importPlatformRecords(
         isIncomplete: !isWhole,
         published: head.published,
       });
+      if (isDrill) {
+        await markAsDrill(client);
+      }
       await client.query('DELETE FROM journal_outbox');
     });
     await client.query('COMMIT');

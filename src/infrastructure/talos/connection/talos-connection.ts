@@ -17,6 +17,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import { StateClient } from '../../../generated/proto/talos/cosi/state';
 import { ImageServiceClient, LifecycleServiceClient } from '../../../generated/proto/talos/machine/lifecycle';
 import { MachineServiceClient } from '../../../generated/proto/talos/machine/machine';
+import { drillMode } from '../../../platform/drill-mode';
 import { linkProxyFor, splitEndpoint } from '../../../platform/network/machine-dialer';
 
 /** Talos's message size limit in both directions. */
@@ -117,6 +118,7 @@ export class TalosConnection {
     private readonly route: Route = routeTo(endpoint),
     signal?: AbortSignal,
   ) {
+    drillMode.refuse('contact a machine');
     const { target, options } = route;
     const { host } = splitEndpoint(endpoint);
     // SNI must not be an IP address (RFC 6066); the identity check below uses the dialed address instead.

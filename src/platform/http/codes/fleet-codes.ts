@@ -13,6 +13,11 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Clusters keep running. Retry after an operator has recovered the database; "quorate-admin doctor" tells them how.',
   },
+  RECOVERY_DRILL: {
+    status: 409,
+    title: 'This installation is a recovery drill',
+    help: 'A drill is a restored copy that cannot affect clusters, backups or webhooks. Send the request to the original installation.',
+  },
   STANDBY_POOL_INVALID: {
     status: 422,
     title: 'A new cluster cannot have this size, provider and versions',
