@@ -56,6 +56,58 @@ describe('a support session', () => {
     expect((await open(['own'])).body.code).toBe('SUPPORT_NOT_ALLOWED');
   });
 
+  describe("whose operator's token ends first", () => {
+    const openWith = async (token: string) => ({
+      name: (await api.send('GET', 'whoami', { token })).body.name as string,
+      session: (await open(['demo'], {}, token)).body as { id: string; token: string; expiresAt: string },
+    });
+    const listed = async (id: string): Promise<unknown> =>
+      (await get('support-sessions', admin)).body.items.find((one: { id: string }) => one.id === id);
+
+    test.each([
+      ['given another role', 'PATCH', '', { role: 'platform-auditor' }],
+      ['reissued', 'POST', ':reissue', { role: 'platform-support' }],
+      ['revoked', 'DELETE', '', undefined],
+    ] as const)(
+      'is listed as ended and cannot be elevated, if the token is %s',
+      async (_, method, verb, body) => {
+        const { name, session } = await openWith(await api.token('platform', 'platform-support'));
+        const changed = await api.send(method, `tenants/platform/tokens/${name}${verb}`, {
+          token: staff,
+          body,
+        });
+        expect(changed.status).toBeLessThan(300);
+        expect((await get('clusters/demo', session.token)).status).toBe(401);
+        expect(await listed(session.id)).toMatchObject({
+          endedAt: expect.any(String),
+          endedBy: 'token change',
+        });
+        const elevated = await api.send('POST', `tenants/acme/support-sessions/${session.id}:elevate`, {
+          token: staff,
+          body: { clusters: ['demo'], reason: REASON },
+        });
+        expect(elevated.body.code).toBe('SUPPORT_SESSION_CLOSED');
+      },
+    );
+
+    test('is listed with the expiry of the token, if that is earlier', async () => {
+      const expiry = new Date(Date.now() + 1_800_000);
+      const { session } = await openWith(await api.token('platform', 'platform-support', expiry));
+      expect(session.expiresAt).toBe(expiry.toISOString());
+      expect(await listed(session.id)).toMatchObject({ expiresAt: expiry.toISOString(), endedAt: null });
+    });
+
+    test('stays open if the token is only rotated', async () => {
+      const { name, session } = await openWith(await api.token('platform', 'platform-support'));
+      const rotated = await api.send('POST', `tenants/platform/tokens/${name}:rotate`, {
+        token: staff,
+        body: {},
+      });
+      expect([rotated.status, (await get('clusters/demo', session.token)).status]).toEqual([200, 200]);
+      expect(await listed(session.id)).toMatchObject({ endedAt: null });
+    });
+  });
+
   test('expires no later than the consent that it needs', async () => {
     const until = new Date(Date.now() + 600_000).toISOString();
     await api.send('PUT', 'tenants/acme/support-consent', { token: admin, body: { until } });

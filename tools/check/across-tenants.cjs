@@ -116,6 +116,7 @@ module.exports = [
   'modules/standbys/standby.repository.ts',
   'modules/stuck/stuck.repository.ts',
   'modules/support-bundles/step-log.repository.ts',
+  'modules/support/support-session.repository.ts',
   'modules/talos-access/talos-cluster.repository.ts',
   'modules/templates/gateway-port.repository.ts',
   'modules/templates/managed-catalogue.repository.ts',

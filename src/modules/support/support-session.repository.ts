@@ -1,5 +1,7 @@
 import { Injectable } from '@nestjs/common';
+import { applyStaffToken, type StaffToken } from '../../domain/support/apply-staff-token';
 import type { SupportSession } from '../../generated/prisma/client';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
@@ -45,6 +47,8 @@ const rowOf = (row: SupportSession): SupportSessionRow => row as unknown as Supp
 
 @Injectable()
 export class SupportSessionRepository {
+  constructor(private readonly system: SystemPrisma) {}
+
   /** Lists support sessions, newest first. */
   async list(tx: TenantTx, { size, after }: PageRequest): Promise<Page<SupportSessionRow>> {
     const rows = await clientOf(tx).supportSession.findMany({
@@ -52,23 +56,23 @@ export class SupportSessionRepository {
       take: size + 1,
       ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
     });
-    return cutPage(rows.map(rowOf), size, (row) => [row.id]);
+    return cutPage(await this.withStaffTokens(rows), size, (row) => [row.id]);
   }
 
   async find(tx: TenantTx, id: string): Promise<SupportSessionRow | undefined> {
     const row = await clientOf(tx).supportSession.findUnique({ where: { id } });
-    return row === null ? undefined : rowOf(row);
+    return row === null ? undefined : this.withStaffToken(row);
   }
 
   async open(tx: TenantTx, session: NewSupportSession): Promise<SupportSessionRow> {
     const clusters = session.clusters.map(({ id, name }) => ({ id, name }));
     const data = { ...session, clusters, id: newId(), tenantId: tx.tenantId };
-    return rowOf(await clientOf(tx).supportSession.create({ data }));
+    return this.withStaffToken(await clientOf(tx).supportSession.create({ data }));
   }
 
   async elevate(tx: TenantTx, id: string, elevation: Elevation): Promise<SupportSessionRow> {
     const data = { elevation: { ...elevation, clusters: [...elevation.clusters] } };
-    return rowOf(await clientOf(tx).supportSession.update({ where: { id }, data }));
+    return this.withStaffToken(await clientOf(tx).supportSession.update({ where: { id }, data }));
   }
 
   /** Ends the open session `id`, or all open sessions if it is omitted. */
@@ -101,5 +105,33 @@ export class SupportSessionRepository {
     await (consent === undefined
       ? supportConsent.deleteMany({ where: { tenantId } })
       : supportConsent.upsert({ where: { tenantId }, create: { tenantId, ...consent }, update: consent }));
+  }
+
+  private async withStaffToken(session: SupportSession): Promise<SupportSessionRow> {
+    return (await this.withStaffTokens([session]))[0] as SupportSessionRow;
+  }
+
+  /**
+   * The tokens are the platform tenant's. A reissue or a new role changes a token's ID and keeps its name, and the time of
+   * its latest change is then the best that is known. A login that expired long ago has no record.
+   */
+  private async withStaffTokens(sessions: readonly SupportSession[]): Promise<SupportSessionRow[]> {
+    const tokens = await this.system.apiToken.findMany({
+      where: {
+        OR: sessions.flatMap(({ staffTokenId: id, staffTenantId: tenantId, staff: name }) => [
+          { id },
+          { tenantId, name },
+        ]),
+      },
+      select: { id: true, name: true, expiresAt: true, revokedAt: true, rotatedAt: true },
+    });
+    return sessions.map((session) => {
+      const own = tokens.find(({ id }) => id === session.staffTokenId);
+      const token: StaffToken =
+        own === undefined
+          ? { expiresAt: null, endedAt: tokens.find(({ name }) => name === session.staff)?.rotatedAt ?? null }
+          : { expiresAt: own.expiresAt, endedAt: own.revokedAt };
+      return { ...rowOf(session), ...applyStaffToken(session, token) };
+    });
   }
 }

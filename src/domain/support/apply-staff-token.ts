@@ -1,0 +1,24 @@
+/** A support session ends with the operator's token that opened it, although its own record does not change. */
+
+export interface SessionTimes {
+  readonly expiresAt: Date;
+  readonly endedAt: Date | null;
+  readonly endedBy: string | null;
+}
+
+export interface StaffToken {
+  readonly expiresAt: Date | null;
+  /** When it was revoked, reissued or given another role. */
+  readonly endedAt: Date | null;
+}
+
+const TOKEN_CHANGE = 'token change';
+
+/** Returns the times that are in effect, whichever of the session and the token ends first. */
+export function applyStaffToken(session: SessionTimes, token: StaffToken): SessionTimes {
+  const expiresAt =
+    token.expiresAt !== null && token.expiresAt < session.expiresAt ? token.expiresAt : session.expiresAt;
+  return token.endedAt !== null && token.endedAt < (session.endedAt ?? expiresAt)
+    ? { expiresAt, endedAt: token.endedAt, endedBy: TOKEN_CHANGE }
+    : { expiresAt, endedAt: session.endedAt, endedBy: session.endedBy };
+}
