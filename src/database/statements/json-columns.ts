@@ -25,6 +25,7 @@ import {
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Hold } from '../../domain/shared/hold';
 import type { ClusterRow, ManifestRecord } from '../../reconcile/cluster/cluster-rows';
+import type { FailedChanges } from '../../domain/planner/model/failed-changes';
 
 export const json = (value: unknown): Prisma.InputJsonValue =>
   JSON.parse(JSON.stringify(value)) as Prisma.InputJsonValue;
@@ -109,13 +110,26 @@ function blockedDrainFrom(stored: unknown): BlockedDrain {
 }
 
 export function removalFrom(stored: unknown): Removal {
-  const { requestedAt, leaveAskedAt, leftAt } = stored as Record<string, string | undefined>;
+  const { requestedAt, leaveAskedAt, leftAt, failedAt, shutDownAt } = stored as Record<
+    string,
+    string | undefined
+  >;
   return {
     ...dated('requestedAt', requestedAt),
     ...dated('leaveAskedAt', leaveAskedAt),
     ...dated('leftAt', leftAt),
+    ...dated('failedAt', failedAt),
+    ...dated('shutDownAt', shutDownAt),
   };
 }
+
+export const failedChangesFrom = (stored: unknown): FailedChanges =>
+  Object.fromEntries(
+    Object.entries(stored as Record<string, { at: string }>).map(([change, failure]) => [
+      change,
+      { ...failure, at: new Date(failure.at) },
+    ]),
+  );
 
 export function resetAttemptsFrom(stored: unknown): ResetAttempts {
   const { firstAt, lastAt } = stored as Record<keyof ResetAttempts, string>;

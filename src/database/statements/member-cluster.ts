@@ -45,6 +45,8 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),
+    'isTenantHalt', coalesce(c.failed_changes #>> '{release,cause}' = 'tenant'
+      AND c.failed_changes #>> '{release,talosVersion}' = c.spec ->> 'talosVersion', false),
     'failedOn', CASE WHEN c.stuck <> '[]' THEN (${FAILED_ON}) END,
     'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,

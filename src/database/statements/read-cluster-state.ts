@@ -24,6 +24,7 @@ import {
   given,
   holdFrom,
   discoveryCheckFrom,
+  failedChangesFrom,
   madeFrom,
   maintenanceFrom,
   manifestsFrom,
@@ -44,27 +45,35 @@ import { moveOf } from './move-row';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
+import { ASKED_FOR } from '../../domain/planner/observe/health/unhealthy-machines';
+import { withoutKeptSuccessors } from './kept-successor-rows';
+import { haltedResize } from '../../domain/planner/observe/changes/standing-failures';
 
 type ClusterRecord = ClusterRecords['cluster'];
 type SetRecord = ClusterRecords['sets'][number];
 
-export function rowsOf(stored: ClusterRecords): ClusterRows {
-  const records = resolveSelectors(stored);
+export const rowsOf = (stored: ClusterRecords): ClusterRows =>
+  withoutKeptSuccessors(decode(resolveSelectors(stored)));
+
+function decode(records: ClusterRecords): ClusterRows {
   const { cluster: record, sets, requestSets, machines, operations, projections, patches } = records;
   const marks = records.marks.map(markOf);
-  const supplies = suppliesOf(records);
+  const cluster = clusterOf(records);
+  // After a resize has halted, the control plane keeps its size, also in a repair.
+  const kept = haltedResize(cluster)?.halt;
+  const supplies = suppliesOf(records, kept?.shape);
   return {
-    cluster: clusterOf(records),
+    cluster,
     sets: sets.map((set) =>
       setOf(
-        set,
+        kept && set.sourceKind === 'managed' ? { ...set, replicas: kept.replicas } : set,
         isRetired(record, set),
         settingsOf(record, set),
         supplies,
         requestSets.find((rs) => rs.machineSetId === set.id),
       ),
     ),
-    requests: requestsOf(records, supplies, marks),
+    requests: requestsOf(records, supplies, marks, kept !== undefined),
     machines: machines.map((m) => machineOf(m, records)),
     sizes: sizesOf(records.sizes),
     named: namedOf(records),
@@ -138,6 +147,7 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     teardownStartedAt: r.teardownStartedAt ?? undefined,
     ...bootstrapOf(r),
     ...holdsOf(r),
+    workingRelease: undefined,
     backup: backupOf(records),
     move: moveOf(records),
     abandoned: (r.abandoned as AbandonedMachines | null) ?? undefined,
@@ -199,7 +209,8 @@ const bootstrapOf = (
 
 const holdsOf = (
   r: ClusterRecord,
-): Pick<ClusterRow, 'pause' | 'upgradeHold' | 'upgradeRetriedAt' | 'recovery'> => ({
+): Pick<ClusterRow, 'pause' | 'upgradeHold' | 'upgradeRetriedAt' | 'failedChanges' | 'recovery'> => ({
+  failedChanges: r.failedChanges === null ? undefined : failedChangesFrom(r.failedChanges),
   pause: r.pause === null ? undefined : holdFrom(r.pause),
   upgradeHold: r.upgradeHold === null ? undefined : upgradeHoldFrom(r.upgradeHold),
   upgradeRetriedAt: r.upgradeRetriedAt ?? undefined,
@@ -242,7 +253,10 @@ function markOf({ machineId, kind, by, at, reason, isOverride }: ClusterRecords[
 }
 
 /** Finds each set's provider. A managed set keeps the one that its alias named at first, until it is moved. */
-function suppliesOf({ sets, requestSets, providers, classes }: ClusterRecords): Map<string, SetSupply> {
+function suppliesOf(
+  { sets, requestSets, providers, classes }: ClusterRecords,
+  keptShape: MachineShape | undefined,
+): Map<string, SetSupply> {
   const supplies = new Map<string, SetSupply>();
   for (const set of sets) {
     const source = set.source as { provider?: string; className?: string };
@@ -252,7 +266,7 @@ function suppliesOf({ sets, requestSets, providers, classes }: ClusterRecords): 
         providers.find((p) => aliasesOf(p).includes(source.provider ?? ''))?.id;
       const tier = resourcesOf(set.source as unknown as ChosenSize);
       if (providerId !== undefined && tier !== undefined) {
-        supplies.set(set.id, { providerId, shape: tier.shape });
+        supplies.set(set.id, { providerId, shape: keptShape ?? tier.shape });
       }
     }
     if (set.sourceKind === 'class' && source.className !== undefined) {
@@ -343,6 +357,7 @@ function remediationOf(r: ClusterRecords['remediations'][number]): RemediationVi
     startedAt: r.startedAt,
     ...given('replacementRequestId', r.replacementRequestId),
     ...given('endedAt', r.endedAt),
+    ...(r.reason === ASKED_FOR && { isRequested: true }),
   };
 }
 

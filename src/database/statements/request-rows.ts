@@ -14,6 +14,7 @@ import { endDecisionOf } from './end-decision';
 import { given } from './json-columns';
 import type { ClusterRecords } from './read-cluster-records';
 import { isCapacityError } from '../../domain/providers/capacity-error';
+import type { MachineShape } from '../../domain/sizes/size-tiers';
 
 type SetRecord = ClusterRecords['sets'][number];
 type RequestRecord = ClusterRecords['requests'][number];
@@ -25,23 +26,26 @@ export function requestsOf(
   records: ClusterRecords,
   supplies: ReadonlyMap<string, SetSupply>,
   marks: readonly MarkRow[],
+  /** A resize has halted, so no control-plane machine is replaced for its size. */
+  keepsSize: boolean,
 ): MachineRequestView[] {
   const { cluster, sets, requestSets, requests, providers } = records;
   const now = new Date();
-  const move = (cluster.move ?? undefined) as StoredMove | undefined;
+  const isMoving = (cluster.move as StoredMove | null)?.state === 'running';
   const setOfRequestSet = new Map(requestSets.map((rs) => [rs.id, rs.machineSetId]));
   return requests.map((r) => {
     const setId = setOfRequestSet.get(r.requestSetId) ?? '';
     const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
     const set = sets.find(({ id }) => id === setId);
     const provider = providers.find(({ id }) => id === r.providerId);
-    const placement = set?.sourceKind === 'managed' ? placementOf(records, r) : UNMOVED;
-    const isSpared = marks.some(
-      ({ kind, machineId }) => machineId === r.id && ['lock', 'keep'].includes(kind),
-    );
-    const mustMove = placement.moveSide === 'source' && move?.state === 'running' && !isSpared;
+    const isManaged = set?.sourceKind === 'managed';
+    const placement = isManaged ? placementOf(records, r) : UNMOVED;
+    const mustMove = isMoving && placement.moveSide === 'source' && !isProtectedBy(marks, r.id);
+    const isReshaped = isOutdated(set, supplies, r) && !(keepsSize && isManaged);
+    const { shape } = r.spec as { shape?: MachineShape };
     return {
-      ...requestOf(r, setId, mustMove || isOutdated(set, supplies, r)),
+      ...requestOf(r, setId, mustMove || isReshaped),
+      ...(isReshaped && isManaged && { formerShape: shape }),
       ...placement,
       className: storedClassOf(set, r) ?? supplies.get(setId)?.className,
       providerHealth: evaluateHeartbeat(provider?.lastHeartbeatAt ?? null, now),
@@ -49,6 +53,9 @@ export function requestsOf(
     };
   });
 }
+
+export const isProtectedBy = (marks: readonly MarkRow[], id: string | undefined): boolean =>
+  marks.some(({ kind, machineId }) => machineId === id && (kind === 'lock' || kind === 'keep'));
 
 /** How the provider of a managed control plane's machine relates to the cluster's move and placement. */
 function placementOf(

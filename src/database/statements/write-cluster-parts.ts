@@ -176,7 +176,12 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
   const isApplied = (conditions as unknown as readonly Condition[]).some(
     (c) => c.type === 'ConfigUpToDate' && (c.status === 'True' || held.includes(c.reason)),
   );
-  if (isApplied && observedGeneration === generation) {
+  // A machine that awaits its Talos upgrade gets no config, which ConfigUpToDate does not report.
+  const isUpgrading = (conditions as unknown as readonly Condition[]).some(
+    (c) =>
+      c.type === 'TalosUpToDate' && c.status === 'False' && ![...held, 'VersionAhead'].includes(c.reason),
+  );
+  if (isApplied && !isUpgrading && observedGeneration === generation) {
     const patches = await client.configPatch.findMany({
       where: { clusterId: id, origin: 'tenant' },
       orderBy: [{ weight: 'asc' }, { id: 'asc' }],

@@ -191,7 +191,9 @@ export async function markMachine(
 ): Promise<void> {
   const where = { id, clusterId };
   const found = await tx.machine.findFirst({ where, select: { removal: true } });
-  const removal = JSON.parse(JSON.stringify({ [key]: at, ...removalFrom(found?.removal ?? {}) })) as object;
+  const earlier = removalFrom(found?.removal ?? {});
+  // Each stage keeps its first time, but a call to shut down is repeated.
+  const removal = json({ ...earlier, [key]: key === 'shutDownAt' ? at : (earlier[key] ?? at) });
   await tx.machine.updateMany({ where, data: { removal } });
 }
 

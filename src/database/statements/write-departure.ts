@@ -47,7 +47,10 @@ export async function recordDeparture(
 }
 
 const dropChoice = (tx: Tx, setId: string, hostname: string): Promise<void> =>
-  changeTurnover(tx, setId, ({ first }) => ({ first: first?.filter((name) => name !== hostname) }));
+  changeTurnover(tx, setId, ({ first, standIns }) => ({
+    first: first?.filter((name) => name !== hostname),
+    standIns: standIns?.filter((name) => name !== hostname),
+  }));
 
 /** Stores a worker's state on its request. The caller holds the cluster's lock. */
 export async function writeDeparture(
@@ -121,8 +124,9 @@ export async function withdrawReplacement(
     await dropChoice(tx, chosenBy, machine.name);
   }
   if (successor !== undefined) {
-    await changeTurnover(tx, successor.setId, ({ first = [] }) => ({
+    await changeTurnover(tx, successor.setId, ({ first = [], standIns = [] }) => ({
       first: [...new Set([...first, successor.name])],
+      standIns: [...new Set([...standIns, successor.name])],
     }));
   }
   const message = `the replacement of ${machine.name} was withdrawn, because the machine was protected or locked`;

@@ -116,9 +116,9 @@ export async function beginRestore(
 }
 
 /** Takes back a machine that has not been handed to its provider. Its remediation is deleted, so that it can have another. */
-async function cancelRemoval(tx: Tx, clusterId: string, requestId: string): Promise<void> {
+export async function cancelRemoval(tx: Tx, clusterId: string, requestId: string): Promise<void> {
   const { count } = await tx.machineRequest.updateMany({
-    where: { id: requestId, clusterId, gateOpenedAt: null },
+    where: { id: requestId, clusterId, gateOpenedAt: null, deprovisionRequestedAt: { not: null } },
     data: { deprovisionRequestedAt: null, version: { increment: 1 } },
   });
   if (count > 0) {

@@ -38,7 +38,7 @@ export interface RestoreRefusal {
 
 export const CHOOSE_BACKUP = 'List the backups with their cluster IDs: quorate backup list -o yaml.';
 
-const etcdMinorOf = (talosVersion: string): string =>
+export const etcdMinorOf = (talosVersion: string): string =>
   talosHas('etcd37', talosVersion) ? '3.7' : talosHas('etcd36', talosVersion) ? '3.6' : '3.5';
 
 export function refuseRestore({ backup, target, foreignNamed }: RestoreQuestion): RestoreRefusal | undefined {

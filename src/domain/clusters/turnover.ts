@@ -9,6 +9,8 @@ export interface Turnover {
   readonly formerClass?: string | undefined;
   /** The machines that a user chose for removal. */
   readonly first?: readonly string[] | undefined;
+  /** Those of them that no user named: the successors of protected workers. Each stays while such a worker is down. */
+  readonly standIns?: readonly string[] | undefined;
   readonly swap?: Swap | undefined;
   readonly claims?: Claims | undefined;
   /** The workers that it no longer lists by ID still have their own patches. Release 0.6.0 deleted those. */
@@ -100,19 +102,22 @@ export function turnoverAfterSync(
 ): Map<string, Turnover> {
   const changes = compareAll(stored, sets, firstTargetOf(stored, sets));
   const growing = changes.filter(({ grows }) => grows);
-  const unfinished = changes.filter(({ ready, wanted }) => ready < wanted);
+  // A successor that is complete stays one, because it can lose a worker before the old ones have left.
+  const staying = changes.filter(({ wanted }) => wanted > 0);
   return new Map(
     changes.map((change) => {
       const { name, was, is, leaving } = change;
       const earlier = was?.turnover ?? {};
-      const awaited = unfinished.filter((pool) => Object.hasOwn(earlier.swap?.successors ?? {}, pool.name));
+      const awaited = staying.filter((pool) => Object.hasOwn(earlier.swap?.successors ?? {}, pool.name));
       const successors = Object.fromEntries([...growing, ...awaited].map((pool) => [pool.name, pool.ready]));
       const isSwap = leaving > 0 && (growing.length > 0 || earlier.swap !== undefined);
       const chosen = chosenAfterSync(change, first);
+      const standIns = earlier.standIns?.filter((one) => chosen.includes(one) && !first.includes(one)) ?? [];
       const turnover: Turnover = {
         parallelism: is === undefined ? earlier.parallelism : is.deleteParallelism,
         formerClass: earlier.formerClass ?? formerClassOf(was, is),
         first: chosen.length > 0 ? chosen : undefined,
+        standIns: standIns.length > 0 ? standIns : undefined,
         claims: earlier.claims && { holders: earlier.claims.holders },
         keepsPatches: keepsPatches(change) || undefined,
         swap: isSwap ? { leaving, successors } : undefined,

@@ -58,7 +58,11 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
     return {
       state: 'Failed',
       message: failure.message,
-      isTenantFailure: failsOnOwnMachines(cluster) || isBlockedByWebhook(cluster) || hasOverload(cluster),
+      isTenantFailure:
+        cluster.isTenantHalt === true ||
+        failsOnOwnMachines(cluster) ||
+        isBlockedByWebhook(cluster) ||
+        hasOverload(cluster),
     };
   }
   if (aborted !== undefined) {

@@ -70,6 +70,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly probes?: { readonly latestAt: string | null; readonly resumedAt: string | null } | null;
   /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
   readonly remainingWorkers?: 'upgrading' | 'blocked' | null;
+  /** Its Talos release has failed for a cause that its tenant controls, on a machine that may be gone. */
+  readonly isTenantHalt?: boolean;
   /** The kinds of machines on which an upgrade or a config has failed. */
   readonly failedOn?: readonly ('managed' | 'offered' | 'tenant')[] | null;
 }

@@ -5,6 +5,7 @@
 import { waitsForExtension } from './boot-waits';
 import { hasMachineFault, lacksNode, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
+import { findUnreadyPod } from './component-instances';
 
 /** The default of `MACHINE_OUTAGE_SECONDS`. A shorter outage is usually a reboot or a network problem. */
 export const OUTAGE_LIMIT_MS = 2 * 60_000;
@@ -45,6 +46,8 @@ const CHECKS = {
     role === 'control-plane' && kubernetesReady !== true && kubernetesAnswers !== true,
   /** The API server is not ready and the memory is full. A machine can thrash like this without killing anything. */
   memory: ({ kubernetesReady, memoryRatio = 0 }) => kubernetesReady === false && memoryRatio >= FULL_MEMORY,
+  /** A static pod that Talos has specified is not known to be ready. */
+  pods: (facts, role) => role === 'control-plane' && findUnreadyPod(facts) !== undefined,
   /** The etcd member is not a voter with a leader and intact data. */
   etcd: ({ etcd }, role) =>
     role === 'control-plane' &&

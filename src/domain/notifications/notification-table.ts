@@ -66,6 +66,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'TalosUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Talos upgrade' },
   { reason: 'KubernetesUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Kubernetes upgrade' },
   { reason: 'RolledBack', ...HALTED },
+  { reason: 'ResizeHalted', ...HALTED, summary: 'has a resize that halted' },
   { reason: 'UpgradeTimedOut', ...HALTED },
   { reason: 'ComponentTimedOut', ...HALTED },
   { reason: 'ComponentRefused', ...HALTED },

@@ -36,7 +36,9 @@ const WISHES: readonly Wish[] = [
   {
     row: 'MachineRemoval',
     wants: (given) =>
-      given.machine('f', 'ready').leaving('f', { neverClaimed: false, deprovisionRequestedAt: T0 }),
+      given
+        .machine('f', 'ready', { drainSkipAsked: word })
+        .leaving('f', { neverClaimed: false, deprovisionRequestedAt: T0 }),
     step: 'LeaveEtcd f',
   },
   {

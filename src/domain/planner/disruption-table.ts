@@ -24,12 +24,14 @@ import { planDefragmentation } from './etcd/plan-defragmentation';
 import { planSpaceRecovery } from './etcd/plan-space-recovery';
 import { planPairRecovery } from './remediation/plan-pair-recovery';
 import { planReplacementEnd } from './upgrades/plan-upgrade-replacement';
+import { planSuccessorFailure } from './disruption/plan-successor-failure';
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'RestoreStart', decide: planRestoreStart },
   // Recovery from etcd's NOSPACE alarm has priority over membership changes, because the alarm blocks them.
   { name: 'EtcdSpaceRecovery', decide: planSpaceRecovery },
   { name: 'UpgradeReplacement', decide: planReplacementEnd },
+  { name: 'SuccessorFailure', decide: planSuccessorFailure },
   { name: 'PairRecovery', decide: planPairRecovery },
   { name: 'MembershipRepair', decide: planMembershipRepair },
   { name: 'MachineRemoval', decide: planMachineRemoval },

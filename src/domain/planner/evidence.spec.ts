@@ -190,14 +190,15 @@ describe('a voter that is being replaced', () => {
   const replaced = (): SnapshotBuilder =>
     living(3).leaving('c').remediated({ hostname: 'c', replacementRequestId: 'request-d', startedAt: LATE });
 
-  test('stays in etcd, and holds upgrades, until its replacement exists', () => {
+  test('and works stays in etcd, and holds upgrades, until its replacement works', () => {
     const given = replaced().request('d').seen('b', { talosVersion: '1.13.8' });
     expect(actions(given)).toEqual([]);
     expect(plan(given).explain.waiting).toContainEqual({
       on: 'c',
       message: 'the machine stays in etcd until its replacement can take over',
     });
-    expect(stepsOf(replaced().machine('d', 'maintenance'))).toEqual(['LeaveEtcd c']);
+    expect(stepsOf(replaced().machine('d', 'maintenance'))).toEqual(['ApplyConfig d']);
+    expect(stepsOf(replaced().machine('d', 'ready'))).toContain('LeaveEtcd c');
   });
 
   test.each([

@@ -1,4 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../test/support/a-cluster';
+import { withFailedRelease } from '../../../test/support/a-failed-change';
 import { BOOTSTRAP_SETTLE_MS } from './provision/plan-bootstrap';
 import { CONFIG_SETTLE_MS, REJECTED_RETRY_MS } from './observe/changes/config-status';
 import { poolRequests } from './observe/supply/observe-turnover';
@@ -375,6 +376,7 @@ describe('status', () => {
     const upgrade = { kind: 'upgrade', target: A_SPEC.talosVersion, sentAt: T0, bootId: 'before' } as const;
     const given = aCluster(1)
       .with({ spec: { ...A_SPEC, kubernetesVersion: '1.36.4' }, bootstrappedAt: T0, wasReady: true })
+      .with(withFailedRelease())
       .machine('a', 'ready', { upgrade: { ...upgrade, failure: 'RolledBack' } })
       .seen('a', { talosVersion: '1.13.8' });
     expect(planCluster(given.build())).toMatchObject({ state: 'Ready', complete: true, steps: [] });

@@ -51,6 +51,7 @@ import { withholdSecrets } from './observe/changes/leaving-in-rotation';
 import { findCheckedPool, planShrinkChecks } from './autoscaling/check-before-shrinking';
 import { FRESH_MS } from './disruption/await-health-checks';
 import { explainVolumes } from './status/volume-status';
+import { withoutServiceLoss } from './disruption/without-service-loss';
 
 /** A plan without its diagnosis. */
 type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
@@ -122,7 +123,9 @@ function applyGuards(snapshot: ClusterSnapshot, planned: readonly ClusterStep[])
   steps = withoutDataLoss(snapshot, steps);
   steps = skipBootstrapOnRemediated(steps);
   steps = withholdSecrets(snapshot, steps);
-  return awaitJournal(snapshot, steps);
+  const serving = withoutServiceLoss(snapshot, { steps, waiting: [] });
+  const journalled = awaitJournal(snapshot, serving.steps);
+  return { steps: journalled.steps, waiting: [...journalled.waiting, ...serving.waiting] };
 }
 
 function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: Contribution): DraftPlan {

@@ -89,6 +89,7 @@ type LifecycleReason =
   | 'ScalingUp'
   | 'ScalingDown'
   | 'Replacing'
+  | 'ResizeHalted'
   | 'Remediating'
   | 'NoneUnhealthy'
   | 'NoneStale'

@@ -36,6 +36,7 @@ export const CONFIG_REJECTION = {
   timedOut: VALUE,
   curedNothing: VALUE,
   onlyNewMachines: VALUE,
+  haltedOn: { machineId: VALUE, generation: VALUE },
   rollbacks: VALUE,
   failedInstalls: VALUE,
 };
@@ -165,6 +166,7 @@ const HISTORY = {
     serving: OUTAGE,
     kubernetes: OUTAGE,
     memory: OUTAGE,
+    pods: OUTAGE,
     etcd: OUTAGE,
     discovery: OUTAGE,
     node: OUTAGE,
@@ -220,6 +222,8 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   needsNoWindow: VALUE,
   keepsRetiring: VALUE,
   renamesNodeMask: VALUE,
+  newPatches: WORD,
+  hasWorkingRelease: VALUE,
   configRejection: CONFIG_REJECTION,
   configChange: {
     hash: NAME,
@@ -276,7 +280,7 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   repair: { action: WORD, at: VALUE, request: { at: VALUE, replaces: NAME } },
   remediationPaused: VALUE,
   departure: DEPARTURE,
-  removal: { requestedAt: VALUE, leaveAskedAt: VALUE, leftAt: VALUE },
+  removal: { requestedAt: VALUE, leaveAskedAt: VALUE, leftAt: VALUE, failedAt: VALUE, shutDownAt: VALUE },
   drain: {
     startedAt: VALUE,
     triedAt: VALUE,

@@ -5,6 +5,10 @@ import { RANGE, REPAIR_POLICY, SHAPE, SPEC_FIELDS } from './spec-fields';
 import { CONFIG_REJECTION, DEPARTURE, HOLD, MACHINE_FIELDS } from './machine-fields';
 import { ACTOR, MANIFEST, ROUND, SCHEMATIC, SIZE, TAINT, UPGRADE_GOAL } from './snapshot-rules';
 
+const FAILURE = { at: VALUE, generation: VALUE, symptom: WORD, cause: WORD, message: MESSAGE };
+
+const FAILED_ATTEMPTS = { ...FAILURE, attempts: VALUE, halt: { replicas: VALUE, shape: SHAPE } };
+
 const CLUSTER_FIELDS: AllFields<ClusterView> = {
   id: NAME,
   name: NAME,
@@ -73,6 +77,12 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
   recovery: { at: VALUE, backupAt: VALUE, drift: MESSAGE },
   unprotectedUpgrade: VALUE,
   upgradeRetriedAt: VALUE,
+  failedChanges: {
+    release: { ...FAILURE, talosVersion: VERSION, workingVersion: VERSION, onSuccessor: VALUE },
+    resize: FAILED_ATTEMPTS,
+    move: FAILED_ATTEMPTS,
+  },
+  workingRelease: VERSION,
   upgradeHold: {
     kind: WORD,
     talosVersion: VERSION,
@@ -225,6 +235,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
       parallelism: VALUE,
       formerClass: NAME,
       first: NAME,
+      standIns: NAME,
       swap: { leaving: VALUE, successors: mapOf(NAME, VALUE) },
       claims: { holders: NAME, triedAt: VALUE, failures: VALUE },
       keepsPatches: VALUE,
@@ -256,11 +267,13 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     lacksCapacity: VALUE,
     givenUp: VALUE,
     outdated: VALUE,
+    formerShape: SHAPE,
     moveSide: WORD,
     placement: WORD,
     isAtLostSite: VALUE,
   },
   machines: MACHINE_FIELDS,
+  setAside: { requestId: NAME, hostname: NAME, since: VALUE },
   quotas: { className: NAME, limit: VALUE, held: VALUE },
   sizes: {
     name: SIZE,
@@ -286,6 +299,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     requestId: NAME,
     hostname: NAME,
     replacementRequestId: NAME,
+    isRequested: VALUE,
     attempt: VALUE,
     startedAt: VALUE,
     endedAt: VALUE,

@@ -5,6 +5,7 @@ import { heldReason, upgradeHoldOf as holdOf } from '../../domain/planner/observ
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';
 import type { ClusterOverview } from './cluster-rows';
+import { RESIZE_HALTED } from '../../domain/planner/observe/changes/standing-failures';
 
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
 /** Condition reasons that halt a rollout until a retry. */
@@ -88,7 +89,8 @@ export function openUpgrades(cluster: ClusterOverview): readonly [UpgradeKind, .
 }
 
 export const isHalted = (cluster: ClusterOverview): boolean =>
-  runConditions(cluster).some(({ reason }) => HALTED.includes(reason));
+  runConditions(cluster).some(({ reason }) => HALTED.includes(reason)) ||
+  cluster.conditions.some(({ reason }) => reason === RESIZE_HALTED);
 
 export function runStateOf(cluster: ClusterOverview): RunState {
   const hold = upgradeHoldOf(cluster);

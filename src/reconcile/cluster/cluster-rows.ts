@@ -17,6 +17,7 @@ import type {
   MachineSetView,
   ManifestView,
   RemediationView,
+  SetAsideMachine,
 } from '../../domain/planner/model/cluster-snapshot';
 import type {
   BackupView,
@@ -59,6 +60,7 @@ import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
 import type { ProviderRoom } from '../../domain/capacity/spare-room';
+import type { FailedChanges } from '../../domain/planner/model/failed-changes';
 
 export interface ClusterRow {
   readonly id: string;
@@ -85,6 +87,9 @@ export interface ClusterRow {
   readonly pause: Hold | undefined;
   readonly freeze: Hold | undefined;
   readonly upgradeHold: UpgradeHold | undefined;
+  readonly failedChanges: FailedChanges | undefined;
+  /** The Talos version that new machines get instead of the template's. Set by `withWorkingRelease`. */
+  readonly workingRelease: string | undefined;
   readonly maintenance: MaintenanceView | undefined;
   readonly generation: number;
   readonly observedGeneration: number;
@@ -232,6 +237,7 @@ export interface ClusterRows {
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineRow[];
+  readonly setAside?: readonly SetAsideMachine[];
   readonly quotas?: readonly MachineQuota[];
   readonly sizes?: readonly SizeTier[];
   readonly named: readonly NamedMachineRow[];

@@ -10,7 +10,12 @@ import type { MachineHistory } from '../../domain/machines/machine-history';
 import type { InstallerRun } from '../../domain/machines/installer-run';
 import type { Repair } from '../../domain/machines/repair';
 import type { StuckObject } from '../../domain/planner/model/cluster-plan';
-import type { GateReason, RemediationOutcome, StepOf } from '../../domain/planner/model/cluster-step';
+import type {
+  FailureRecord,
+  GateReason,
+  RemediationOutcome,
+  StepOf,
+} from '../../domain/planner/model/cluster-step';
 import type { MachineSetView } from '../../domain/planner/model/cluster-snapshot';
 import type {
   BackupView,
@@ -356,13 +361,19 @@ export abstract class ClusterStateRepository {
   abstract recordInstallerRun(lease: Lease, machineId: string, run: InstallerRun | null): Promise<void>;
   /** Records a machine's Talos upgrade. Call it before the upgrade is sent. */
   abstract recordUpgradeSent(lease: Lease, machineId: string, upgrade: SentUpgrade): Promise<void>;
-  /** Records or clears a machine's upgrade by replacement, together with the failure that halts it. */
+  /** Records or clears a machine's upgrade by replacement. */
   abstract recordUpgradeReplacement(
     lease: Lease,
     machineId: string,
     replacement: UpgradeReplacement | null,
-    failed?: SentUpgrade,
   ): Promise<void>;
+  /** With `requestId`, it also gives up the machine that has failed. */
+  abstract recordFailedChanges(
+    lease: Lease,
+    record: FailureRecord & { readonly requestId?: string },
+    at: Date,
+  ): Promise<void>;
+  abstract recordShutDown(lease: Lease, machineId: string, at: Date): Promise<void>;
   /** Records how a machine's Talos upgrade ended. A null failure means success, and clears the upgrade's record. */
   abstract recordUpgradeEnd(
     lease: Lease,

@@ -67,7 +67,11 @@ import {
 } from './etcd/execute-etcd-upkeep';
 import { approveServingCertificates } from './config/approve-serving-certificates';
 import { syncPoolNodes } from './autoscaling/sync-pool-nodes';
-import { beginUpgradeReplacement, endUpgradeReplacement } from './upgrades/execute-upgrade-replacement';
+import {
+  beginUpgradeReplacement,
+  endUpgradeReplacement,
+  recordFailedChanges,
+} from './upgrades/execute-upgrade-replacement';
 
 export async function executeStep(
   ports: StepTools,
@@ -241,7 +245,10 @@ export async function executeStep(
     case 'BeginUpgradeReplacement':
       return beginUpgradeReplacement(tools, step, lease);
     case 'EndUpgradeReplacement':
-      return endUpgradeReplacement(tools, step, rows, lease);
+      return endUpgradeReplacement(tools, step, lease);
+    case 'GiveUpSuccessor':
+    case 'RecordFailedChanges':
+      return recordFailedChanges(tools, step, lease);
     case 'RebootIntoConfig':
       return rebootIntoConfig(tools, step, rows, lease);
     case 'EndUpgrade':

@@ -50,7 +50,7 @@ export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
     reboots?.reason === 'DisruptionBudget'
       ? (undoing(snapshot) ?? applying(snapshot) ?? reboots)
       : (reboots ?? undoing(snapshot) ?? applying(snapshot));
-  const cause = progress ?? halted(snapshot) ?? locked(snapshot);
+  const cause = progress ?? deferred(snapshot) ?? halted(snapshot) ?? locked(snapshot);
   return cause === undefined
     ? { type, status: 'True', reason: 'AllApplied', message: 'all machine configs are up to date' }
     : { type, status: 'False', ...cause };
@@ -138,6 +138,16 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
         message: `the platform's config change on ${machines} is ${describeWindow(window)}`,
       }
     : { reason: 'Applying', message: `applying and verifying a changed config on ${machines}` };
+}
+
+function deferred(snapshot: ClusterSnapshot): Cause | undefined {
+  const machine = rolloutMachines(snapshot).find(({ newPatches }) => newPatches === 'deferred');
+  return (
+    machine && {
+      reason: 'Applying',
+      message: `${machine.hostname} gets the new patches once it has taken over`,
+    }
+  );
 }
 
 function halted(snapshot: ClusterSnapshot): Cause | undefined {

@@ -99,7 +99,7 @@ function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): string | 
   const { turnsLeft, issueAfter = snapshot.now } = rotation;
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
   // A halted Talos upgrade blocks the CA rotation: machines that await it get no config, and only a user can resume it.
-  if (awaited.length > 0 && observeRollout(snapshot).failed.length > 0) {
+  if (awaited.length > 0 && observeRollout(snapshot).isHalted) {
     return `the CA rotation is blocked by a halted Talos upgrade: run "quorate cluster rollout retry ${snapshot.cluster.name}"`;
   }
   if (awaited.length > 0) {

@@ -9,6 +9,7 @@ import { whyWrongImage } from '../disruption/plan-install';
 import { waitingFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { ImageReplacement } from '../model/machine-view';
+import { releaseForNewMachines } from '../observe/changes/standing-failures';
 import { step } from '../model/cluster-step';
 
 /** How long a machine may take to come back with the image. Up to Talos 1.12, a failed upgrade is not reported. */
@@ -21,7 +22,7 @@ export function planImageReplacement(
   machine: MachineView,
 ): Contribution | undefined {
   const { id: machineId, hostname, facts, wantedSchematic: schematicId, imageReplacement: last } = machine;
-  const target = snapshot.cluster.spec.talosVersion;
+  const target = releaseForNewMachines(snapshot.cluster);
   if (schematicId === undefined || whyWrongImage(machine) === undefined || whyNotJoin(facts, target)) {
     return undefined;
   }

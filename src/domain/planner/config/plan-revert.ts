@@ -51,12 +51,13 @@ function revertAfterFailure(
     const fields = { setId, ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }) };
     return step('RevertPatches', hostname, because, fields);
   }
-  // The halted rollout protects running machines only, and only while the failed machine exists. New machines need the
-  // good patches, because a first config cannot be rolled back.
+  // The halted rollout protects running machines only. New machines need the good patches, because
+  // a first config cannot be rolled back.
   const hasNewPatches = goodConfigHash !== desiredConfigHash;
+  const haltedOn = { machineId: machine.id, generation: snapshot.cluster.generation };
   const hasReverted = sparesNewMachines === true || revert !== undefined;
   return hasNewPatches && !hasReverted
-    ? step('RevertPatches', hostname, because, { setId, machines: 'new' })
+    ? step('RevertPatches', hostname, because, { setId, machines: 'new', haltedOn })
     : undefined;
 }
 

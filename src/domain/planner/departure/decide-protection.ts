@@ -1,6 +1,6 @@
 /**
- * Decides a request to protect or lock a machine. It withdraws the machine's replacement, and its successor leaves instead.
- * It is refused if it could not save the machine, or if a worker other than a successor would have to leave.
+ * Decides a request to protect or lock a machine. It withdraws the machine's replacement, and its successor leaves instead,
+ * once the machine is Ready. It is refused if it could not save the machine, or if a worker other than a successor would have to leave.
  */
 import { isLeaving } from '../../machines/departure';
 import { DomainError } from '../../shared/errors';

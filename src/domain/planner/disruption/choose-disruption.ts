@@ -5,6 +5,7 @@
 import type { Contribution, Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { Refusal } from '../model/plan';
+import { withoutServiceLoss } from './without-service-loss';
 
 export interface DisruptionRow {
   /** The planner's stable CamelCase name, reported as the blocker of other planners. */
@@ -25,7 +26,11 @@ interface ChosenPlanner {
 
 /** Runs the planners in `rows`, which are listed highest priority first, and lets only one of them disrupt. */
 export function chooseDisruption(snapshot: ClusterSnapshot, rows: readonly DisruptionRow[]): Contribution {
-  const asked = rows.map((row): Asked => ({ ...row.decide(snapshot), name: row.name }));
+  // A step that the guard drops must hold no turn, or it would block the repair that ends its wait.
+  const asked = rows.map(({ name, decide }): Asked => ({
+    ...withoutServiceLoss(snapshot, decide(snapshot)),
+    name,
+  }));
   const turn = choosePlanner(asked);
   const rank = asked.findIndex(({ name }) => name === turn?.by);
   const parts = asked.map((row, index) => {

@@ -206,6 +206,6 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
 
 /** Whether the machine awaits a Talos upgrade. False while the upgrade is halted or held, so that the machine is uncordoned. */
 function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const { behind, failed } = observeRollout(snapshot);
-  return failed.length === 0 && behind.includes(machine) && talosHoldOf(snapshot) === undefined;
+  const { behind, isHalted } = observeRollout(snapshot);
+  return !isHalted && behind.includes(machine) && talosHoldOf(snapshot) === undefined;
 }

@@ -16,6 +16,8 @@ import { announceWipe } from './announce-wipe';
 export const RESET_DEADLINE_MS = 5 * 60_000;
 /** How long reset calls to a reachable machine must keep failing before it is deprovisioned without a wipe. */
 export const RESET_RETRY_MS = 3 * RESET_DEADLINE_MS;
+/** The pause between two calls to shut a machine down. */
+export const SHUT_DOWN_AGAIN_MS = 30_000;
 
 /** A machine still running this long after a reset call has lost the call, for example in a power cut. */
 const RESET_LOST_MS = 60_000;

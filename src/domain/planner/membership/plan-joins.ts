@@ -11,6 +11,7 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { isSettling, mayTryConfig } from '../observe/changes/config-status';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { joiningMachines } from '../observe/etcd/joining-machines';
+import { findReleaseTester } from '../observe/supply/successor-failure';
 import { planPromotion } from './plan-promotion';
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {
@@ -40,6 +41,11 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
     return NOTHING;
   }
   const { hostname } = next;
+  const tester = findReleaseTester(snapshot);
+  if (tester !== undefined && tester !== next) {
+    const message = `${tester.hostname} must first work with Talos ${snapshot.cluster.spec.talosVersion}`;
+    return { steps: [], waiting: [{ on: hostname, message }] };
+  }
   const verdict = mayAdd(observeMembership(snapshot), { now: snapshot.now, changeInFlight: false });
   const holds = `${hostname} is about to join the control plane`;
   if (!verdict.allowed) {

@@ -6,7 +6,13 @@ import { hasOutage } from '../../machines/machine-outages';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
-import { controlPlaneSet, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
+import {
+  controlPlaneSet,
+  isProtected,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/health/machine-health';
 import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
@@ -20,11 +26,17 @@ import {
   type LeavingMachine,
 } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
-import { planMachineTeardown, planRequestTeardown, planWipe } from '../disruption/plan-machine-teardown';
+import {
+  planMachineTeardown,
+  planRequestTeardown,
+  planWipe,
+  SHUT_DOWN_AGAIN_MS,
+} from '../disruption/plan-machine-teardown';
 import { withDrain } from '../disruption/plan-removal-drain';
 import { planScaleDown } from './plan-scale-down';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import { isBootstrapAbandoned } from '../observe/etcd/observe-bootstrap';
+import { mayBeKept } from '../observe/etcd/kept-successors';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;
@@ -80,9 +92,17 @@ function planTeardownAfterLeave(
   { machine, request, requestedAt }: LeavingMachine,
 ): Contribution {
   const { id: machineId, hostname, removal } = machine;
-  if (removal?.leftAt === undefined && hasConfig(machine) && request?.gateOpenedAt === undefined) {
+  const isKept = isProtected(machine) && mayBeKept(machine, request);
+  if (
+    removal?.leftAt === undefined &&
+    (hasConfig(machine) || isKept) &&
+    request?.gateOpenedAt === undefined
+  ) {
     const because = 'the machine is no longer an etcd member';
     return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
+  }
+  if (isKept) {
+    return planShutDown(snapshot, machine);
   }
   const since = removal?.leftAt ?? requestedAt;
   if (request !== undefined && awaitingWipe(snapshot).some((one) => one.machine === machine)) {
@@ -95,6 +115,17 @@ function planTeardownAfterLeave(
     waiting: [...ofMachine.waiting, ...ofRequest.waiting],
   };
   return withNodeCleanup(snapshot, machine, end);
+}
+
+function planShutDown(
+  { now }: ClusterSnapshot,
+  { id: machineId, hostname, facts, removal }: MachineView,
+): Contribution {
+  const isDue = now.getTime() - (removal?.shutDownAt?.getTime() ?? 0) >= SHUT_DOWN_AGAIN_MS;
+  const because = 'it has failed, and is protected';
+  return facts?.contact === 'configured' && isDue
+    ? { steps: [step('ShutDownMachine', hostname, because, { machineId, isKept: true })], waiting: [] }
+    : waitingFor(hostname, 'the machine is being shut down, and keeps its disk');
 }
 
 function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequestView[] {
@@ -171,8 +202,9 @@ function leave(
       `the machine stays in etcd until the provider has destroyed ${doomed.join(', ')}, which could still join`,
     );
   }
-  // Leaving deletes the member's data, which a machine of a lost site must keep.
-  const mayLeave = answers && !isLearner && request?.isAtLostSite !== true;
+  // Leaving deletes the member's data, which a machine of a lost site must keep, and so must a protected one that failed.
+  const keepsData = request?.isAtLostSite === true || (isProtected(machine) && mayBeKept(machine, request));
+  const mayLeave = answers && !isLearner && !keepsData;
   if (mayLeave && now.getTime() - triedSince.getTime() < LEAVE_LIMIT_MS) {
     const fields = { machineId, memberId, forfeitLeadership: isLeader(machine) };
     const leaving = step('LeaveEtcd', hostname, 'being removed; etcd keeps its quorum', fields);

@@ -24,6 +24,7 @@ import { servesWorkers } from '../observe/supply/observe-move';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { whyNotServing } from '../observe/supply/observe-successor';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { whyNeeded } from '../observe/health/needed-machines';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);
@@ -188,10 +189,15 @@ function removeSurplus(
       return why === undefined ? [] : `${successor.name} to be ready (${why})`;
     });
   const isBroken = first.machine !== undefined && !isVoter(membership, first.machine.id);
-  const due = pool.filter((one) => isBroken || awaitedBy(one).length === 0);
-  if (due.length === 0) {
+  const replaced = pool.filter((one) => isBroken || awaitedBy(one).length === 0);
+  if (replaced.length === 0) {
     return wait(`removal is waiting for ${awaitedBy(first).join(', ')}`);
   }
+  // If the control plane needs them all, `withoutServiceLoss` reports the wait.
+  const spare = replaced.filter(
+    ({ machine }) => machine === undefined || whyNeeded(snapshot, machine) === undefined,
+  );
+  const due = spare.length > 0 ? spare : replaced;
   const checked = due.map((s) => ({ ...s, verdict: checkRemoval(snapshot, membership, s) }));
   const next = checked.find((s) => s.verdict === undefined || s.verdict.allowed);
   if (next !== undefined) {

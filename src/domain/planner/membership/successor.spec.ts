@@ -75,11 +75,11 @@ describe('the old machine of a resize', () => {
       steps: ['ApplyConfig b'],
     },
     {
-      name: 'leaves so that its waiting successor can get a corrected image',
+      name: 'stays although its waiting successor needs a corrected image',
       given: resizing()
         .seen('b', { ...WAITING, schematicId: 'bad' })
         .marked('b', { wantedSchematic: 'good' }),
-      steps: ['RequestDeprovision a'],
+      steps: [],
     },
     {
       name: 'leaves if it waits for an extension service like its successor',

@@ -153,6 +153,8 @@ export interface MachineRequestView {
   readonly givenUp: boolean;
   /** The machine was requested with another size, class or settings than its set now asks for. */
   readonly outdated: boolean;
+  /** The size that an outdated machine has. */
+  readonly formerShape?: MachineShape | undefined;
   readonly moveSide: MoveSide;
   readonly placement: RequestPlacement;
   /** An operator has declared the provider of this control-plane machine lost. */
@@ -185,6 +187,8 @@ export interface RemediationView {
   readonly requestId: string;
   readonly hostname: string;
   readonly replacementRequestId?: string;
+  /** A person asked for the replacement of a healthy machine. */
+  readonly isRequested?: true;
   /** The position of this machine replacement in a series of consecutive attempts, from 1. */
   readonly attempt: number;
   readonly startedAt: Date;
@@ -217,6 +221,12 @@ export interface ManifestView {
   }>;
 }
 
+export interface SetAsideMachine {
+  readonly requestId: string;
+  readonly hostname: string;
+  readonly since: Date;
+}
+
 export interface ClusterSnapshot {
   readonly now: Date;
   /** How long a starting machine may go without progress; absent for the default. */
@@ -232,6 +242,8 @@ export interface ClusterSnapshot {
   readonly sets: readonly MachineSetView[];
   readonly requests: readonly MachineRequestView[];
   readonly machines: readonly MachineView[];
+  /** The failed new machines that a protection keeps outside the cluster. They are in no other list. */
+  readonly setAside?: readonly SetAsideMachine[] | undefined;
   /** The tenant's quotas. They are read only while a pool changes. */
   readonly quotas?: readonly MachineQuota[] | undefined;
   /** The platform's sizes, from small to large; absent for the built-in ones. */

@@ -9,10 +9,11 @@ import type { Predecessors } from '../../quota/machine-quotas';
 import type { MachineShape } from '../../sizes/size-tiers';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { BlockedDrain, EtcdUpkeep } from './cluster-view';
-import type { ComponentFailure } from './machine-view';
+import type { ComponentFailure, ConfigRejection } from './machine-view';
 import type { Step } from './plan';
 import type { TaintTimes, WantedNodes } from './autoscaling-view';
 import { STEP_RULES, type ClusterStepType } from './step-rules';
+import type { FailedChanges } from './failed-changes';
 
 /** Only a step that has an entry in `STEP_RULES` compiles. */
 type Of<T extends ClusterStepType, Fields = unknown> = Step & { readonly type: T } & Fields;
@@ -40,6 +41,14 @@ export interface Wiping {
 interface Checked {
   /** When the planner found the step safe. A power cycle expires from then, however late the step runs. */
   readonly checkedAt: Date;
+}
+
+export interface FailureRecord {
+  readonly failedChanges: FailedChanges;
+  /** The reason of the event, which has the step's `because` as its message. */
+  readonly event?: 'RolledBack' | 'ResizeHalted' | 'SuccessorFailed';
+  /** The requests of the old machines. They are taken back if they are leaving, and their upgrade by replacement ends. */
+  readonly keptRequestIds?: readonly string[];
 }
 
 export type ClusterStep =
@@ -82,8 +91,8 @@ export type ClusterStep =
         readonly isRecovery: boolean;
       }
     >
-  /** Stops a machine of a lost site, and leaves its disk as it is. */
-  | Of<'ShutDownMachine', { readonly machineId: string }>
+  /** Stops a machine of a lost site, or a failed one that `isKept`, and leaves its disk as it is. */
+  | Of<'ShutDownMachine', { readonly machineId: string; readonly isKept?: true }>
   /** Stops the time limits of a move for a hold, or starts them again. */
   | Of<'TimeMove', { readonly isHeld: boolean }>
   /** Replaces a request that has no usable machine by one to the provider that now supplies the set. */
@@ -121,7 +130,10 @@ export type ClusterStep =
   /** Reverts a machine set to its last good patches. With `machines`, that is only for its new ones, or no longer for any. */
   | Of<
       'RevertPatches',
-      { readonly setId: string; readonly rejectedAtOnce?: true; readonly machines?: 'new' | 'none' }
+      { readonly setId: string; readonly rejectedAtOnce?: true; readonly machines?: 'new' | 'none' } & Pick<
+        ConfigRejection,
+        'haltedOn'
+      >
     >
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
   | Of<'RecordFailedInstall', { readonly machineId: string; readonly count: number; readonly cause?: string }>
@@ -184,6 +196,10 @@ export type ClusterStep =
   | Of<'RequestDeprovision', { readonly requestId: string; readonly approvedAt?: Date } & Departing>
   /** Starts removing a control-plane machine that the template listed by ID. */
   | Of<'MarkRemoval', { readonly machineId: string }>
+  /** Gives up a new control-plane machine that has failed, keeps the old ones, and records the evidence. */
+  | Of<'GiveUpSuccessor', { readonly requestId: string } & FailureRecord>
+  /** Records or clears the evidence of a failed change, and gives up no machine. */
+  | Of<'RecordFailedChanges', FailureRecord>
   /** Records the etcd members that currently belong to no machine. */
   | Of<'MarkStrays', { readonly memberIds: readonly string[] }>
   | Of<
@@ -297,14 +313,13 @@ export type ClusterStep =
     >
   /** Lets a new machine with the Talos version `to` replace the only control-plane machine. */
   | Of<'BeginUpgradeReplacement', { readonly machineId: string; readonly from: string; readonly to: string }>
-  /** Keeps that machine after all. Its upgrade is then planned again, done with a reboot, or halted. */
+  /** Keeps that machine after all. Its upgrade is then planned again, or done with a reboot. */
   | Of<
       'EndUpgradeReplacement',
       {
         readonly machineId: string;
         readonly to: string;
-        readonly schematicId: string | undefined;
-        readonly outcome: 'withdrawn' | 'in-place' | 'halted';
+        readonly outcome: 'withdrawn' | 'in-place';
       }
     >
   | Of<

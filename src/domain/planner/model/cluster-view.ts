@@ -9,6 +9,7 @@ import type { MoveView } from './move-view';
 import type { Hold } from '../../shared/hold';
 import type { Alarm } from './verdict';
 import type { PoolNodesRecord } from './autoscaling-view';
+import type { FailedChanges } from './failed-changes';
 
 export interface ClusterIdentityView {
   readonly id: string;
@@ -138,6 +139,9 @@ export interface ClusterRolloutView {
   /** When a user last retried a halted upgrade. Failures before that time are ignored. */
   readonly upgradeRetriedAt: Date | undefined;
   readonly upgradeHold: UpgradeHold | undefined;
+  readonly failedChanges: FailedChanges | undefined;
+  /** The Talos version that new machines get instead of the template's, because that one has failed. */
+  readonly workingRelease: string | undefined;
   readonly maintenance: MaintenanceView | undefined;
   readonly healthChecks: HealthCheckRound | undefined;
   readonly move: MoveView | undefined;

@@ -75,6 +75,13 @@ export interface MachineConfigView {
   readonly keepsRetiring: true | undefined;
   /** The desired config renames a flag with which the controller manager exits on Talos 1.14. */
   readonly renamesNodeMask: true | undefined;
+  /**
+   * Set on a new control-plane machine while the template has patches that no machine has verified. They are `deferred`
+   * until the machine that it replaces has left, unless they are `needed` for its boot.
+   */
+  readonly newPatches: 'deferred' | 'needed' | undefined;
+  /** The desired config is for the cluster's last working release, instead of the template's. */
+  readonly hasWorkingRelease: true | undefined;
   readonly configRejection: ConfigRejection | undefined;
   readonly configChange: ConfigChange | undefined;
 }
@@ -100,6 +107,8 @@ export interface ConfigRejection {
   readonly curedNothing?: true;
   /** In the record of a set that reverted: it did so only for new and restored machines. */
   readonly onlyNewMachines?: true;
+  /** In such a record: the machine whose halt protects the running ones, and the cluster's generation then. */
+  readonly haltedOn?: { readonly machineId: string; readonly generation: number };
   /** How often this config has been rolled back on the machine. */
   readonly rollbacks?: number;
   /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */
@@ -133,7 +142,7 @@ export interface SentUpgrade {
   /** Any installer that ran for it is in `installerRun`. Releases up to 0.7 did not record that. */
   readonly recordsInstaller?: true;
   readonly failure?: 'RolledBack' | 'UpgradeTimedOut';
-  /** This machine was not touched. The one that was to replace it failed in this way. */
+  /** This machine was not touched. The one that was to replace it failed in this way. Only release 0.7.0 stored this. */
   readonly successorFault?: string;
 }
 
@@ -208,6 +217,10 @@ export interface Removal {
   readonly leaveAskedAt?: Date;
   /** When the machine was first seen missing from the etcd member list. */
   readonly leftAt?: Date;
+  /** When it was given up as a new machine that had failed. */
+  readonly failedAt?: Date;
+  /** When such a machine, which is protected, was last told to shut down. */
+  readonly shutDownAt?: Date;
 }
 
 /** The progress of a drain: the machine's Node is cordoned and its pods are being evicted. */

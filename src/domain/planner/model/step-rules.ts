@@ -27,6 +27,11 @@ export interface StepRules {
    * - `forgetsMachine`: the machine's Node and discovery record are deleted first.
    */
   readonly effect: 'none' | 'startsEtcd' | 'discardsData' | 'forgetsMachine';
+  /**
+   * Whether the step takes a machine out of service for good, and is dropped if its set needs that machine. With
+   * `ifLeaving`, the same step also prepares a reboot. A step that requests the successor must not wait for it.
+   */
+  readonly givesUpMachine: 'never' | 'always' | 'ifLeaving';
   /** Tells the person who ends a hold that the step leads to a wipe. Null if it does not. */
   readonly wipeWarning: string | null;
 }
@@ -41,6 +46,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   AssignGatewayPort: {
@@ -51,6 +57,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RegisterSchematic: {
@@ -61,6 +68,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   CreateRequestSet: {
@@ -71,6 +79,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ResizeRequestSet: {
@@ -81,6 +90,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   CreateRequests: {
@@ -91,6 +101,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   AllocateMachine: {
@@ -101,6 +112,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   PinBootstrap: {
@@ -111,6 +123,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   Bootstrap: {
@@ -121,6 +134,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'startsEtcd',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RecordBootstrapped: {
@@ -131,6 +145,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -143,6 +158,7 @@ export const STEP_RULES = {
     secrets: 'sends',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndConfigChange: {
@@ -153,6 +169,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RollBackConfig: {
@@ -163,6 +180,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RevertPatches: {
@@ -173,6 +191,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RecordFailedInstall: {
@@ -183,6 +202,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RejoinMachine: {
@@ -193,6 +213,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ReplaceImage: {
@@ -203,6 +224,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RebootIntoConfig: {
@@ -213,6 +235,7 @@ export const STEP_RULES = {
     secrets: 'sends',
     awaitsHealthChecks: true,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -225,6 +248,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RecordWorkersSwitched: {
@@ -235,6 +259,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RecordLeavingRecipients: {
@@ -245,6 +270,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   SyncNodeCredentials: {
@@ -255,6 +281,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   DropReplacedCas: {
@@ -265,6 +292,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   TurnAuthorities: {
@@ -275,6 +303,7 @@ export const STEP_RULES = {
     secrets: 'advances',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RestartSystemWorkloads: {
@@ -285,6 +314,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndCaRotation: {
@@ -295,6 +325,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ApproveServingCertificates: {
@@ -305,6 +336,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -317,6 +349,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   BeginUpgradeReplacement: {
@@ -327,6 +360,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: true,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: 'the machine is then replaced and wiped',
   },
   EndUpgradeReplacement: {
@@ -337,6 +371,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   UpgradeTalos: {
@@ -348,6 +383,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: true,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndUpgrade: {
@@ -358,6 +394,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   PullImages: {
@@ -368,6 +405,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   UpgradeComponent: {
@@ -378,6 +416,7 @@ export const STEP_RULES = {
     secrets: 'sends',
     awaitsHealthChecks: true,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   UpgradeKubeProxy: {
@@ -388,6 +427,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndComponent: {
@@ -398,6 +438,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -410,6 +451,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   BeginRestore: {
@@ -421,6 +463,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: 'all control-plane machines are then wiped',
   },
   Recover: {
@@ -432,6 +475,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'startsEtcd',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndRestore: {
@@ -442,6 +486,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   AbandonRestore: {
@@ -452,6 +497,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   WithdrawRestore: {
@@ -462,6 +508,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -474,6 +521,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   TimeMove: {
@@ -484,6 +532,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ReissueRequest: {
@@ -494,6 +543,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'always',
     wipeWarning: null,
   },
   ShutDownMachine: {
@@ -504,6 +554,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'always',
     wipeWarning: null,
   },
   AbandonMachines: {
@@ -514,6 +565,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -526,6 +578,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   MarkRemoval: {
@@ -536,7 +589,30 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'always',
     wipeWarning: 'the machine is then wiped',
+  },
+  GiveUpSuccessor: {
+    deadlineMs: 10 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    givesUpMachine: 'always',
+    wipeWarning: 'the new machine is then wiped and destroyed, unless it is protected',
+  },
+  RecordFailedChanges: {
+    deadlineMs: 10 * SECOND_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    givesUpMachine: 'never',
+    wipeWarning: null,
   },
   MarkStrays: {
     deadlineMs: 10 * SECOND_MS,
@@ -546,6 +622,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   LeaveEtcd: {
@@ -557,6 +634,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'discardsData',
+    givesUpMachine: 'always',
     wipeWarning: null,
   },
   RemoveMember: {
@@ -567,6 +645,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'always',
     wipeWarning: null,
   },
   RecordLeft: {
@@ -577,6 +656,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -589,6 +669,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   CompactEtcd: {
@@ -599,6 +680,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   DefragmentEtcd: {
@@ -609,6 +691,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   DisarmEtcdAlarm: {
@@ -619,6 +702,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndEtcdUpkeep: {
@@ -629,6 +713,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -641,6 +726,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RepairMachine: {
@@ -651,6 +737,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RenewPowerCycle: {
@@ -661,6 +748,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   WithdrawPowerCycle: {
@@ -671,6 +759,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RestartKubelet: {
@@ -681,6 +770,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   Remediate: {
@@ -691,6 +781,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'discardsData',
+    givesUpMachine: 'never',
     wipeWarning: 'the machine is then wiped and replaced',
   },
   RebuildFromSurvivor: {
@@ -701,6 +792,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'discardsData',
+    givesUpMachine: 'never',
     wipeWarning: 'the control plane is then wiped and restored',
   },
   RefuseReplacement: {
@@ -711,6 +803,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   CancelRebuild: {
@@ -721,6 +814,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndRemediation: {
@@ -731,6 +825,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndRequest: {
@@ -741,6 +836,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -753,6 +849,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: true,
     effect: 'none',
+    givesUpMachine: 'ifLeaving',
     wipeWarning: null,
   },
   GiveUpDrain: {
@@ -763,6 +860,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   DeferDrain: {
@@ -773,6 +871,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   EndBlockedDrain: {
@@ -783,6 +882,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   UncordonNode: {
@@ -793,6 +893,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -805,6 +906,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'always',
     wipeWarning: 'the machine is then wiped and destroyed',
   },
   ListClaims: {
@@ -815,6 +917,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: 'a worker of the pool is then wiped',
   },
   RecordDeparture: {
@@ -825,6 +928,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   WithdrawRemoval: {
@@ -835,6 +939,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ReturnToService: {
@@ -845,6 +950,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ResetMachine: {
@@ -855,6 +961,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'discardsData',
+    givesUpMachine: 'always',
     wipeWarning: 'this wipes the machine',
   },
   OpenGate: {
@@ -865,6 +972,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'discardsData',
+    givesUpMachine: 'always',
     wipeWarning: 'the provider then destroys the machine',
   },
   RemoveTraces: {
@@ -875,6 +983,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   CleanUpNode: {
@@ -885,6 +994,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ForgetRequest: {
@@ -895,6 +1005,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'forgetsMachine',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   ReleaseMachine: {
@@ -905,6 +1016,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'forgetsMachine',
+    givesUpMachine: 'always',
     wipeWarning: null,
   },
   ForgetMachineSet: {
@@ -915,6 +1027,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -928,6 +1041,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RemoveManifest: {
@@ -938,6 +1052,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   SyncBootstrapManifests: {
@@ -949,6 +1064,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   RestoreNodeLocalDns: {
@@ -959,6 +1075,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   SyncPoolNodes: {
@@ -969,6 +1086,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -981,6 +1099,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   DeleteAffiliates: {
@@ -991,6 +1110,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
   CleanAffiliates: {
@@ -1001,6 +1121,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 
@@ -1013,6 +1134,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: 'all machines are then wiped',
   },
   DeleteCluster: {
@@ -1023,6 +1145,7 @@ export const STEP_RULES = {
     secrets: 'none',
     awaitsHealthChecks: false,
     effect: 'none',
+    givesUpMachine: 'never',
     wipeWarning: null,
   },
 } as const satisfies Record<string, StepRules>;
@@ -1032,6 +1155,11 @@ export type ClusterStepType = keyof typeof STEP_RULES;
 /** The steps that have the given effect. */
 export type StepTypeWith<Effect extends StepRules['effect']> = {
   [Type in ClusterStepType]: (typeof STEP_RULES)[Type]['effect'] extends Effect ? Type : never;
+}[ClusterStepType];
+
+/** The steps that may take a machine out of service for good. */
+export type GivingUpStepType = {
+  [Type in ClusterStepType]: (typeof STEP_RULES)[Type]['givesUpMachine'] extends 'never' ? never : Type;
 }[ClusterStepType];
 
 /** Finds the rules of a step that an explanation names. A stored explanation may name a step of another release. */

@@ -17,11 +17,10 @@ import {
 import { step, type ClusterStep } from '../model/cluster-step';
 import { isSettling } from '../observe/changes/config-status';
 import { memberOf } from '../observe/etcd/leaving-machines';
+import { SHUT_DOWN_AGAIN_MS } from '../disruption/plan-machine-teardown';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasConfig } from '../observe/health/machine-health';
 
-/** The pause between two calls to shut a machine down. */
-const SHUT_DOWN_AGAIN_MS = 30_000;
 /** How long a machine that does not shut down can delay a restore. */
 const SHUT_DOWN_LIMIT_MS = 5 * MINUTE_MS;
 

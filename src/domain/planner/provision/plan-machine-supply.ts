@@ -13,7 +13,8 @@ import {
   type MachineRequestView,
   type MachineSetView,
 } from '../model/cluster-snapshot';
-import { misplacedRequests, mustSuspendMove } from '../observe/supply/observe-move';
+import { failedMove } from '../observe/changes/standing-failures';
+import { isMoving, misplacedRequests, mustSuspendMove } from '../observe/supply/observe-move';
 import { findFullQuota, mayRemoveFirst, surgeFor } from '../observe/supply/observe-quota';
 import { maxSurgeOf, poolRequests } from '../observe/supply/observe-turnover';
 import { aliveRequests, wantedRequests } from '../observe/supply/observe-requests';
@@ -157,12 +158,15 @@ function planReissues(snapshot: ClusterSnapshot, set: MachineSetView): ClusterSt
   );
 }
 
-/** A move that is about to be suspended adds no further member. */
+/** A move that is about to be suspended or halted adds no further member. */
 function wantedMembers(snapshot: ClusterSnapshot, set: MachineSetView): number {
-  if (wantsUpgradeSuccessor(snapshot, set)) {
-    return set.replicas + 1;
+  // An upgrade replaces an only machine. A resize to more machines begins when that has ended.
+  if (wantsUpgradeSuccessor(snapshot, set) || runningReplacement(snapshot)?.successor !== undefined) {
+    return 2;
   }
-  return mustSuspendMove(snapshot) ? set.replicas : wantedRequests(set, aliveRequests(snapshot, set.id));
+  const isMoveEnding =
+    mustSuspendMove(snapshot) || (isMoving(snapshot) && failedMove(snapshot.cluster)?.halt);
+  return isMoveEnding ? set.replicas : wantedRequests(set, aliveRequests(snapshot, set.id));
 }
 
 /** A replacement that ends in this plan gets no machine. */

@@ -26,6 +26,7 @@ import {
   isDispensable,
   isEmptying,
   maxSurgeOf,
+  neededStandIns,
   observeSwap,
   poolRequests,
   queuedWorkers,
@@ -56,7 +57,8 @@ const shrinksToo = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
 export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
   const { old, surplus } = poolRequests(snapshot, set);
   if (old.length + surplus.length === 0) {
-    return { steps: [], waiting: [] };
+    const message = 'it stands in for a protected worker, and leaves when that is Ready again';
+    return { steps: [], waiting: neededStandIns(snapshot, set).map(({ name }) => ({ on: name, message })) };
   }
   const machines = machinesByRequest(snapshot);
   const emptying = snapshot.requests.filter(

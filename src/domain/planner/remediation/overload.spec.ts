@@ -191,16 +191,21 @@ test('a user may still replace an overloaded member', () => {
 });
 
 test.each([
-  ['stays', 4, []],
-  ['leaves', 2, ['RequestDeprovision a']],
+  [4, 'is overloaded', 'GiveUpSuccessor b'],
+  [2, 'is well', 'GiveUpSuccessor b'],
+  [2, 'is overloaded', 'RequestDeprovision a'],
 ])(
-  'beside an overloaded successor of 2 GiB that is ready, the old machine %s if it has %i GiB',
-  (_, gib, steps) => {
-    const given = probed(living(1, 'ab'), 'b', [killed(9, 4), 20])
+  'an overloaded successor of 2 GiB beside an old machine of %i GiB that %s leads to %s',
+  (gib, state, expected) => {
+    const given = probed(living(1, 'ab'), 'b', [killed(9, 4), 20]);
+    if (state === 'is overloaded') {
+      probed(given, 'a', [killed(9, 4), 20]);
+    }
+    given
       .requested('a', { outdated: true })
       .marked('a', { memoryBytes: gib * GIB })
       .marked('b', { memoryBytes: 2 * GIB });
-    expect(stepsOf(given)).toEqual(steps);
+    expect(stepsOf(given)).toEqual([expected]);
   },
 );
 

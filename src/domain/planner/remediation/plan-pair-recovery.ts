@@ -1,5 +1,5 @@
 /**
- * Recovers a one-machine control plane that lost one of its two members during a replacement. It power-cycles the silent
+ * Recovers a control plane that lost one of its two etcd members, whatever size it is to have. It power-cycles the silent
  * machine, and backs up the other. Only if the provider confirms that the first stays off is etcd restored from that
  * backup.
  */

@@ -163,7 +163,7 @@ describe('remediation', () => {
     },
     {
       name: 'it waits while a machine is leaving the control plane',
-      given: living(4, 'abcd')
+      given: living(3, 'abcd')
         .machine('e', 'down', silent(UNHEALTHY_LIMIT_MS, 'e'))
         .members(also('e'))
         .leaving('d', { neverClaimed: false, deprovisionRequestedAt: ago(1000) })

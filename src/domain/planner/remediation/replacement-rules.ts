@@ -19,6 +19,7 @@ import type { Refusal } from '../model/plan';
 import {
   BOOT_BLOCKED,
   healthProblems,
+  MAX_RETRIES,
   maxUnhealthyWorkers,
   type HealthProblem,
 } from '../observe/health/unhealthy-machines';
@@ -34,8 +35,6 @@ import { whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
 import { waitsToJoin } from '../observe/etcd/quorum-loss';
 
-/** How many times a replacement machine that fails early is itself replaced. */
-export const MAX_RETRIES = 3;
 /** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
 /** Delay between consecutive replacements of a machine. It doubles each time. */
@@ -340,6 +339,13 @@ const isStartingEtcd = ({ cluster, machines }: ClusterSnapshot, machineId: strin
 function refuseRebuild(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
   if (snapshot.cluster.backup?.newest === undefined) {
     return no('BackupRequired', QUORUM_MESSAGES.BackupRequired, { machines: 1 });
+  }
+  // Such a member is a machine that its provider wrongly reported destroyed, and has the writes since the backup.
+  if (snapshot.cluster.strays.length > 0 && machine.replacementAsked === undefined) {
+    return no(
+      'NotLost',
+      'etcd has another member, which belongs to no known machine and may have newer data',
+    );
   }
   const hasFreshBackup = rebuildSource(snapshot, machine) !== undefined;
   return (

@@ -8,13 +8,14 @@ import { OUT_OF_MEMORY, OVERLOADED, overloadedMachines } from '../observe/health
 import type { Remedy } from '../model/remedy';
 import { TENANT_COMMANDS } from './advised-commands';
 import { tellTenant, tenantActs } from './remedies';
+import { haltedResize } from '../observe/changes/standing-failures';
 
 export function adviseOnOverload(snapshot: ClusterSnapshot): Advice {
   const { actor, action: next } = remedyForOverload(snapshot);
   return { actor, next };
 }
 
-function remedyForOverload(snapshot: ClusterSnapshot): Remedy {
+export function remedyForOverload(snapshot: ClusterSnapshot): Remedy {
   const { cluster, sizes = BUILT_IN_TIERS } = snapshot;
   const { source } = cluster.spec.controlPlane;
   const tier = source.kind === 'managed' ? resourcesOf(source) : undefined;
@@ -22,7 +23,12 @@ function remedyForOverload(snapshot: ClusterSnapshot): Remedy {
     return tenantActs('Give the control-plane machines more memory, or reduce the load.');
   }
   const { memoryBytes: wanted } = tier.shape;
-  if (overloadedMachines(snapshot).every(({ memoryBytes = wanted }) => memoryBytes < wanted)) {
+  const overloaded = overloadedMachines(snapshot);
+  if (
+    overloaded.length > 0 &&
+    haltedResize(cluster) === undefined &&
+    overloaded.every(({ memoryBytes = wanted }) => memoryBytes < wanted)
+  ) {
     return tellTenant('platform', `The platform is resizing the control plane to ${source.size}.`);
   }
   const larger = largerSize(tier, sizes, ({ shape }) => shape.memoryBytes);

@@ -43,6 +43,7 @@ import { leavingMembers } from '../observe/supply/member-machines';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { volumeConditions } from './volume-status';
+import { haltedRelease, haltReasonOf } from '../observe/changes/standing-failures';
 
 const draft = (
   type: ConditionType,
@@ -155,6 +156,15 @@ function judgeTalosVersions(snapshot: ClusterSnapshot): ConditionDraft {
   if (broken?.upgrade?.failure !== undefined) {
     const message = `${describeFailure(names(failed), broken.upgrade)}; the upgrade to ${target} is halted until it is retried`;
     return draft(type, 'False', broken.upgrade.failure, message);
+  }
+  const halt = haltedRelease(snapshot.cluster);
+  if (halt !== undefined) {
+    return draft(
+      type,
+      'False',
+      haltReasonOf(halt),
+      `${halt.message}; the upgrade to ${target} is halted until it is retried`,
+    );
   }
   if (inFlight.length + behind.length > 0) {
     const left = inFlight.length + behind.length;

@@ -6,7 +6,7 @@ import type { ClusterStep } from '../model/cluster-step';
 import { areWorkersComplete } from './cluster-conditions';
 import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
-import { awaitsNewMembers, isScaling } from './size-conditions';
+import { awaitsNewMembers, isScaling, isSized } from './size-conditions';
 import { isMachineReady } from '../observe/health/machine-health';
 import { observeConfigChange } from '../observe/changes/observe-config-change';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
@@ -85,7 +85,7 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     isDone(conditions, 'ConfigUpToDate') &&
     (hasHalted(conditions) ||
       (UPGRADES.every((type) => isDone(conditions, type)) && !awaitsManifests(snapshot))) &&
-    isTrue(conditions, 'ControlPlaneSized') &&
+    isSized(snapshot) &&
     areManifestsDone(snapshot)
   );
 }

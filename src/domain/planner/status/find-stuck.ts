@@ -32,6 +32,7 @@ import { tellOperators, tellTenant, tenantActs } from './remedies';
 import { stuckRollouts } from './stuck-rollouts';
 import { stuckRotation } from './stuck-rotation';
 import { stuckVolumes } from './volume-status';
+import { stuckSuccessors } from './stuck-successors';
 
 /** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * 60_000;
@@ -49,6 +50,7 @@ export function findStuck(
     ...loss,
     ...restoring(snapshot),
     ...stuckRollouts(snapshot, conditions),
+    ...stuckSuccessors(snapshot),
     ...blocked(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),

@@ -5,6 +5,7 @@ import { CONFIG_HALTS } from '../config/config-conditions';
 import type { UpgradeHold } from '../model/cluster-view';
 import type { StoredRemedy } from '../model/remedy';
 import { HALTS } from './condition-queries';
+import { RESIZE_HALTED } from '../observe/changes/standing-failures';
 
 interface Halted {
   readonly name: string;
@@ -17,7 +18,7 @@ interface Halted {
 
 /** Whether a retry ends this wait of a stuck object. */
 export const isRetryable = (waitsFor: string): boolean =>
-  [...HALTS, ...CONFIG_HALTS].some((reason) => reason === waitsFor);
+  [...HALTS, ...CONFIG_HALTS, RESIZE_HALTED].some((reason) => reason === waitsFor);
 
 export function refuseOperatorRetry({
   name,

@@ -10,6 +10,7 @@ import type {
   MachineRequestView,
   MachineSetView,
   MachineView,
+  SetAsideMachine,
 } from '../model/cluster-snapshot';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { isLeader, isMachineReady } from '../observe/health/machine-health';
@@ -17,6 +18,7 @@ import type { ConditionReason } from '../../shared/condition-names';
 import { describeServices, describeVolumes, withWaits } from '../observe/health/describe-waits';
 import { volumesCondition } from './volume-status';
 import { describeInstalledImage } from './describe-installed-image';
+import { SET_ASIDE } from './stuck-successors';
 
 export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {
   return snapshot.sets.flatMap((set) => {
@@ -29,6 +31,7 @@ export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] 
     return [
       ...machines.map((m) => fromMachine(snapshot, set, m, leaving)),
       ...waiting.map((r) => fromRequest(set, r, lost)),
+      ...(set.role === 'control-plane' ? (snapshot.setAside ?? []).map((one) => fromSetAside(set, one)) : []),
     ];
   });
 }
@@ -175,6 +178,18 @@ function describe(machine: MachineView): string {
 }
 
 const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+const fromSetAside = (set: MachineSetView, { requestId, hostname }: SetAsideMachine): MachineProjection => ({
+  id: requestId,
+  setName: set.name,
+  name: hostname,
+  role: set.role,
+  managed: set.sourceKind === 'managed',
+  state: 'Deleting',
+  ready: false,
+  message: SET_ASIDE,
+  conditions: [exists('True', 'Exists', 'the machine exists at the provider')],
+});
 
 function fromRequest(
   set: MachineSetView,

@@ -16,6 +16,7 @@ import { healthProblems, isStartupOverdue } from '../observe/health/unhealthy-ma
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { haltedResize, RESIZE_HALTED } from '../observe/changes/standing-failures';
 
 const draft = (
   type: ConditionType,
@@ -27,6 +28,21 @@ const draft = (
 const SIZED = 'ControlPlaneSized';
 
 export function sizeCondition(snapshot: ClusterSnapshot): ConditionDraft {
+  const halt = haltedResize(snapshot.cluster);
+  return halt === undefined
+    ? compareSize(snapshot)
+    : draft(
+        SIZED,
+        'False',
+        RESIZE_HALTED,
+        `${halt.message}; the resize is halted until the next sync or retry`,
+      );
+}
+
+/** A halted resize wants the size that the control plane has. */
+export const isSized = (snapshot: ClusterSnapshot): boolean => compareSize(snapshot).status === 'True';
+
+function compareSize(snapshot: ClusterSnapshot): ConditionDraft {
   const set = controlPlaneSet(snapshot);
   const membership = observeMembership(snapshot);
   if (set === undefined || !membership.known) {
@@ -65,7 +81,7 @@ export function isScaling(snapshot: ClusterSnapshot): boolean {
     set !== undefined &&
     membership.known &&
     isQuorate(membership.members) &&
-    sizeCondition(snapshot).status === 'False' &&
+    compareSize(snapshot).status === 'False' &&
     snapshot.remediations.every((r) => r.setId !== set.id || r.endedAt !== undefined) &&
     healthProblems(snapshot, set).every((a) => !a.overdue && a.machine.history.healthyAt === undefined)
   );

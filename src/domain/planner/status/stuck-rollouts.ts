@@ -14,11 +14,24 @@ import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
 import { refuseOperatorRetry } from './operator-retry';
 import { tellOperators, tellTenant, tenantActs } from './remedies';
 import { adviseOnOlderTalos } from './stuck-advice';
+import type { Failure } from '../model/failed-changes';
+import {
+  haltedRelease,
+  haltedResize,
+  haltReasonOf,
+  RESIZE_HALTED,
+} from '../observe/changes/standing-failures';
+import { remedyForOverload } from './advise-on-overload';
 
 type Halt = Omit<StuckObject, 'forceable'>;
 
 export function stuckRollouts(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): Halt[] {
-  const halts = [...haltedUpgrades(snapshot), ...rejectedConfigs(snapshot), ...revertedSets(snapshot)];
+  const halts = [
+    ...haltedUpgrades(snapshot),
+    ...haltedChanges(snapshot),
+    ...rejectedConfigs(snapshot),
+    ...revertedSets(snapshot),
+  ];
   if (halts.every(({ actor }) => actor !== 'platform')) {
     return halts;
   }
@@ -88,6 +101,44 @@ function haltedUpgrades(snapshot: ClusterSnapshot): Halt[] {
         };
   });
   return [...ofTalos, ...ofKubernetes];
+}
+
+/** Lists the halts whose machines may be gone. */
+function haltedChanges(snapshot: ClusterSnapshot): Halt[] {
+  const { cluster } = snapshot;
+  const { failed, behind } = observeRollout(snapshot);
+  const release = failed.length === 0 ? haltedRelease(cluster) : undefined;
+  const resize = haltedResize(cluster);
+  const kept = behind.find(({ role }) => role === 'control-plane');
+  const halt = (failure: Failure, waitsFor: string, what: string): Halt => ({
+    kind: 'Cluster',
+    name: cluster.name,
+    waitsFor,
+    since: failure.at,
+    message: `${failure.message}; the ${what} is halted`,
+    ...adviseOnFailure(snapshot, failure),
+  });
+  const upgrade = release && halt(release, haltReasonOf(release), 'rollout');
+  return [
+    ...(upgrade ? [kept ? { ...upgrade, kind: 'Machine' as const, name: kept.hostname } : upgrade] : []),
+    ...(resize ? [halt(resize, RESIZE_HALTED, 'resize')] : []),
+  ];
+}
+
+function adviseOnFailure(snapshot: ClusterSnapshot, { symptom, cause }: Failure): Remedy {
+  const retry = TENANT_COMMANDS.retry(snapshot.cluster.name);
+  if (symptom === 'Overloaded') {
+    return remedyForOverload(snapshot);
+  }
+  return cause === 'tenant'
+    ? tenantActs(
+        `Correct the template and run ${TENANT_COMMANDS.sync()}, or try the same change again:`,
+        retry,
+      )
+    : adviseOnPlatformHalt(
+        snapshot,
+        "Find the cause in the cluster's timeline and the kernel logs, and fix it.",
+      );
 }
 
 /** The tenant's patches cannot be the cause if there are none, or if they are those that last worked. */

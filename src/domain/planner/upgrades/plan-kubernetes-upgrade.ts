@@ -95,8 +95,8 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
 
 /** Talos is upgraded first: a new Talos supports the old Kubernetes, but not always the reverse. */
 function whyTalosFirst(snapshot: ClusterSnapshot): string | undefined {
-  const { behind, inFlight, failed, target } = observeRollout(snapshot);
-  if (failed.length > 0) {
+  const { behind, inFlight, isHalted, target } = observeRollout(snapshot);
+  if (isHalted) {
     return `the upgrade to Talos ${target} has halted`;
   }
   // While a disruption budget holds the Talos upgrade, `kubernetesHoldOf` decides.

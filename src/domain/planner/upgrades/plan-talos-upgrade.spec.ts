@@ -1,4 +1,5 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { withFailedRelease } from '../../../../test/support/a-failed-change';
 import type { SentUpgrade } from '../model/machine-view';
 import { planCluster } from '../plan-cluster';
 import { UPGRADE_LIMIT_MS, UPGRADE_LOST_MS } from './plan-talos-upgrade';
@@ -242,6 +243,7 @@ describe('the control plane', () => {
 });
 
 describe('a machine whose upgrade was sent', () => {
+  const RECORDED = withFailedRelease();
   const flight = (
     is: 'ready' | 'down' | 'waiting' | 'gone',
     over: Partial<SentUpgrade> = {},
@@ -309,12 +311,27 @@ describe('a machine whose upgrade was sent', () => {
     },
     {
       name: 'is replaced if it disappears',
-      given: flight('gone').members({ id: 'b', hostname: 'b', isLearner: false }),
+      given: flight('gone')
+        .marked('b', { history: { healthyAt: T0 } })
+        .members({ id: 'b', hostname: 'b', isLearner: false }),
       steps: ['Remediate b !'],
     },
     {
-      name: 'halts the upgrade if it failed',
+      name: 'has its failure recorded on the cluster',
       given: flight('ready', { failure: 'RolledBack' }).seen('b', { talosVersion: OLD }),
+      steps: ['RecordFailedChanges b'],
+    },
+    {
+      name: 'halts the upgrade if it failed',
+      given: flight('ready', { failure: 'RolledBack' }).seen('b', { talosVersion: OLD }).with(RECORDED),
+      steps: [],
+    },
+    {
+      name: 'halts the upgrade after it has been replaced',
+      given: flight('ready')
+        .marked('b', { upgrade: undefined })
+        .seen('b', { talosVersion: OLD })
+        .with(RECORDED),
       steps: [],
     },
     {
@@ -326,7 +343,7 @@ describe('a machine whose upgrade was sent', () => {
       name: 'does not halt the upgrade after a retry',
       given: flight('ready', { failure: 'RolledBack' })
         .seen('b', { talosVersion: OLD })
-        .with({ upgradeRetriedAt: later(1) }),
+        .with({ ...RECORDED, upgradeRetriedAt: later(1) }),
       steps: ['UpgradeTalos b !'],
     },
     {
@@ -336,10 +353,12 @@ describe('a machine whose upgrade was sent', () => {
     },
     {
       name: 'blocks other machines if it returns late without a ready API server',
-      given: flight('ready', { failure: 'UpgradeTimedOut', sentAt: later(-UPGRADE_LIMIT_MS) }).seen('b', {
-        bootId: 'next',
-        kubernetesReady: false,
-      }),
+      given: flight('ready', { failure: 'UpgradeTimedOut', sentAt: later(-UPGRADE_LIMIT_MS) })
+        .seen('b', {
+          bootId: 'next',
+          kubernetesReady: false,
+        })
+        .with(RECORDED),
       steps: [],
     },
     {

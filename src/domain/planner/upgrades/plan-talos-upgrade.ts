@@ -51,7 +51,7 @@ export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const followed = memberMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
   const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
   // A failed machine halts the Talos upgrade until a user retries it or changes the target version.
-  const goesOn = rollout.failed.length === 0 && snapshot.cluster.bootstrappedAt !== undefined;
+  const goesOn = !rollout.isHalted && snapshot.cluster.bootstrappedAt !== undefined;
   const next = goesOn ? nextMachines(snapshot, rollout) : NOTHING;
   const upgrading = rollout.inFlight.find((m) => m.role === 'control-plane');
   return {

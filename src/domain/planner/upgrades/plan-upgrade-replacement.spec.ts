@@ -5,7 +5,7 @@ import { WEEKDAYS } from '../../maintenance/maintenance-window';
 import { STARTUP_LIMIT_MS } from '../../machines/startup-progress';
 import type { ClusterSpec } from '../../clusters/cluster-spec';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { ROOM_LIMIT_MS, SECOND_VOTER_LIMIT_MS } from '../observe/changes/replacement-failure';
+import { ROOM_LIMIT_MS, SECOND_VOTER_LIMIT_MS } from '../observe/supply/successor-failure';
 import { planCluster } from '../plan-cluster';
 
 const TARGET = '1.13.10';
@@ -66,6 +66,7 @@ function check(...[, given, expected, more]: Row): void {
 const table = (rows: readonly Row[]): void => rows.forEach((row) => test(row[0], () => check(...row)));
 
 const REBOOT = ['UpgradeTalos a'];
+const HALT = ['GiveUpSuccessor b'];
 
 describe('the only machine', () => {
   table([
@@ -126,7 +127,7 @@ describe('a replacement', () => {
     [
       'halts if the provider delivers no machine that boots',
       begun().request('b', { ...late, phase: 'Provisioned' }),
-      giveUp('halted'),
+      HALT,
     ],
     ['lets its machine join', begun().machine('b', 'maintenance'), ['ApplyConfig b']],
     [
@@ -134,7 +135,7 @@ describe('a replacement', () => {
       begun().machine('b', 'maintenance').seen('b', { isInstalled: true, talosVersion: '1.13.5' }),
       giveUp('in-place'),
     ],
-    ['halts if the installed image does not boot', begun().machine('b', 'installing'), giveUp('halted')],
+    ['halts if the installed image does not boot', begun().machine('b', 'installing'), HALT],
     ['removes the old machine when the new one serves', withVoter(), ['RequestDeprovision a']],
     ['finishes after the window has closed', outsideWindow(withVoter()), ['RequestDeprovision a']],
     ['finishes in a paused rollout', withVoter().with({ upgradeHold: PAUSED }), ['RequestDeprovision a']],
@@ -153,13 +154,13 @@ describe('a replacement', () => {
       withVoter()
         .seen('b', { kubernetesReady: false })
         .marked('b', { history: { memberId: 'b', unhealthySince: ago(SECOND_VOTER_LIMIT_MS) } }),
-      giveUp('halted'),
+      HALT,
     ],
     ['keeps the old machine while the new one waits for an extension service', withBlockedVoter(60), []],
-    ['halts if that lasts', withBlockedVoter(600), giveUp('halted')],
+    ['halts if that lasts', withBlockedVoter(600), HALT],
   ]);
 
-  test('that failed halts the upgrade, and names the new machine', () => {
+  test('that failed under release 0.7.0 stays halted, and its evidence moves to the cluster', () => {
     const successorFault = 'the new machine b did not become healthy';
     const upgrade = {
       kind: 'upgrade',
@@ -173,7 +174,12 @@ describe('a replacement', () => {
         .marked('a', { upgrade: { ...upgrade, successorFault } })
         .build(),
     );
-    expect(plan.steps).toEqual([]);
+    expect(plan.steps).toMatchObject([
+      {
+        type: 'RecordFailedChanges',
+        failedChanges: { release: { talosVersion: TARGET, workingVersion: '1.13.9', onSuccessor: true } },
+      },
+    ]);
     expect(plan.conditions.find(({ type }) => type === 'TalosUpToDate')).toMatchObject({
       reason: 'RolledBack',
       message: `${successorFault}; the upgrade to ${TARGET} is halted until it is retried`,
@@ -239,6 +245,28 @@ describe('one of two voters is lost:', () => {
       }),
       [],
     ],
+    [
+      'an upgrade that brought it halts first',
+      broken('gone', 'absent')
+        .with({ spec: specOf() })
+        .marked('a', { upgradeReplacement: { state: 'running', target: TARGET, at: T0 } }),
+      HALT,
+    ],
+    [
+      'that backup is restored although three machines are wanted',
+      broken('gone', 'absent')
+        .set({ id: 'cps', name: 'control-planes', replicas: 3 })
+        .request('c')
+        .request('d'),
+      ['RebuildFromSurvivor b'],
+    ],
+    [
+      'it is not restored if a third machine has its config, and may vote',
+      broken('gone', 'absent')
+        .set({ id: 'cps', name: 'control-planes', replicas: 3 })
+        .machine('c', 'installing', { configAppliedAt: ago(60_000) }),
+      [],
+    ],
     ['the other is not wiped if it is protected', broken('gone', 'absent').marked('a', { kept: word }), []],
   ]);
 
@@ -261,7 +289,6 @@ describe('one of two voters is lost:', () => {
     const fenced = (): SnapshotBuilder => fencing().marked('b', { destroyed: true });
     const serves = { kubernetesReady: true };
     const served = { history: { ...healthy, memberId: 'a', apiReturnedAt: ago(20_000) } };
-    const replaced = { upgradeReplacement: { state: 'running', target: TARGET, at: T0 } } as const;
     const DECISIONS = ['BeginRestore', 'ResetMachine', 'CancelRebuild', 'WithdrawRestore'];
 
     test.each<[string, SnapshotBuilder, string[]]>([
@@ -282,13 +309,6 @@ describe('one of two voters is lost:', () => {
     ])('%s', (_, given, expected) => {
       const types = planCluster(given.build()).steps.map(({ type }) => type);
       expect(types.filter((type) => DECISIONS.includes(type))).toEqual(expected);
-    });
-
-    test('halts an upgrade whose old machine it has taken back', () => {
-      const given = fenced()
-        .with({ ...BEGUN, spec: specOf() })
-        .marked('a', replaced);
-      expect(planCluster(given.build()).steps).toContainEqual(expect.objectContaining({ outcome: 'halted' }));
     });
   });
 });

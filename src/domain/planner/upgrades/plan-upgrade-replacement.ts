@@ -14,7 +14,12 @@ import {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type StepOf } from '../model/cluster-step';
 import { runningReplacement, type RunningReplacement } from '../observe/changes/observe-upgrade-replacement';
-import { findReplacementFailure, ROOM_LIMIT_MS } from '../observe/changes/replacement-failure';
+import { lacksRoom, whyUnfit } from '../observe/changes/upgrade-obstacles';
+import { failedRelease } from '../observe/changes/standing-failures';
+import { ROOM_LIMIT_MS } from '../observe/supply/successor-failure';
+import { giveUpSuccessor } from '../disruption/plan-successor-failure';
+import { observeSuccession } from '../observe/supply/observe-succession';
+import type { Symptom } from '../model/failed-changes';
 import { whyNotReplace, whyUnwanted } from '../observe/changes/replacement-terms';
 import { hasFreshBackup } from '../observe/etcd/observe-backups';
 import { hasTimedOut } from '../observe/health/has-timed-out';
@@ -54,16 +59,48 @@ export function beginReplacement(
   machine: MachineView,
   target: string,
 ): Decision | undefined {
-  const { id: machineId, hostname, facts, upgradeReplacement: earlier } = machine;
+  const { hostname, facts, upgradeReplacement: earlier } = machine;
   const from = facts?.talosVersion ?? target;
-  const isPatch = minorsUp(from, target) === 0 && compareVersions(from, target) < 0;
-  const isSafe = isMachineReady(machine) && hasFreshBackup(snapshot) && machine.awaitsImage !== true;
-  if (!isPatch || !isSafe || earlier?.target === target || whyNotReplace(snapshot, machine) !== undefined) {
-    return undefined;
+  if (mustNotReboot(snapshot)) {
+    const obstacle = whyNoSuccessor(snapshot, machine);
+    const wait = `Talos ${target} has failed on a new machine, so only another one may bring it, but`;
+    return (
+      (obstacle === undefined ? begin(snapshot, machine, from, target) : undefined) ??
+      waitingFor(hostname, `${wait} ${obstacle ?? 'its Node may have a claimed local volume'}`)
+    );
   }
-  const because = 'a new machine brings the patch release, so that the Kubernetes API stays available';
-  const begin = step('BeginUpgradeReplacement', hostname, because, { machineId, from, to: target });
-  const beginning = { steps: [{ ...begin, disruptive: true }], waiting: [] };
+  const isPatch = minorsUp(from, target) === 0 && compareVersions(from, target) < 0;
+  return isPatch && earlier?.target !== target && whyNoSuccessor(snapshot, machine) === undefined
+    ? begin(snapshot, machine, from, target)
+    : undefined;
+}
+
+/** The only etcd member never reboots into a release that has failed on its successor, not even after a retry. */
+export const mustNotReboot = (snapshot: ClusterSnapshot): boolean =>
+  controlPlaneSet(snapshot)?.replicas === 1 && failedRelease(snapshot.cluster)?.onSuccessor === true;
+
+function whyNoSuccessor(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (!isMachineReady(machine) || machine.awaitsImage === true) {
+    return 'the machine or its image is not ready';
+  }
+  return (
+    whyNotReplace(snapshot, machine) ?? (hasFreshBackup(snapshot) ? undefined : 'there is no recent backup')
+  );
+}
+
+function begin(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  from: string,
+  to: string,
+): Decision | undefined {
+  const because = 'a new machine brings the release, so that the Kubernetes API stays available';
+  const first = step('BeginUpgradeReplacement', machine.hostname, because, {
+    machineId: machine.id,
+    from,
+    to,
+  });
+  const beginning = { steps: [{ ...first, disruptive: true }], waiting: [] };
   return snapshot.cluster.hiddenNodes ? beginning : unlessHoldingVolumes(snapshot, machine, beginning);
 }
 
@@ -81,45 +118,57 @@ function unlessHoldingVolumes(
   return failures !== undefined || holders.includes(hostname) ? undefined : beginning;
 }
 
-type Ending = Pick<StepOf<'EndUpgradeReplacement'>, 'outcome' | 'because'>;
-
-/** Ends a replacement that has failed or is no longer wanted. It does so before a repair could replace the successor. */
+/** Ends a replacement that is no longer wanted, or can have no new machine. `planSuccessorFailure` ends one that fails. */
 export function planReplacementEnd(snapshot: ClusterSnapshot): Decision {
   const running = runningReplacement(snapshot);
   if (running === undefined) {
     return NOTHING;
   }
-  const { old, successor, target } = running;
-  const ending = findEnding(snapshot, running);
-  if (ending === undefined) {
-    const isInTheWay = snapshot.providerRoom === 'needed' && !(successor && hasConfig(successor));
-    return isInTheWay ? atOnce(old, giveUpSuccessor(snapshot, running, 'its room is needed')) : NOTHING;
-  }
-  const { outcome, because } = ending;
-  const fields = { machineId: old.id, to: target, outcome, schematicId: old.wantedSchematic };
-  const end = step('EndUpgradeReplacement', old.hostname, because, fields);
-  return atOnce(old, [end, ...giveUpSuccessor(snapshot, running, because)]);
-}
-
-function findEnding(snapshot: ClusterSnapshot, running: RunningReplacement): Ending | undefined {
-  // The restore has taken the old machine back, because its successor was lost after its removal was requested.
-  if (snapshot.cluster.restore?.isFromSurvivor === true) {
-    return { outcome: 'halted', because: 'the new machine stopped answering' };
-  }
-  const unwanted = whyUnwanted(snapshot, running);
-  return unwanted === undefined
-    ? (findReplacementFailure(snapshot, running) ?? findObstacle(snapshot, running.successor))
-    : { outcome: 'withdrawn', because: unwanted };
-}
-
-/** These steps change only records. No planner of lower priority acts until they have run. */
-const atOnce = ({ hostname }: MachineView, followUps: readonly ClusterStep[]): Decision =>
-  followUps.length === 0
+  const { old, successor } = running;
+  const isInTheWay = snapshot.providerRoom === 'needed' && !(successor && hasConfig(successor));
+  const followUps =
+    planEnding(snapshot, running) ??
+    (isInTheWay ? returnSuccessor(snapshot, running, 'its room is needed') : []);
+  // These steps change only records. No planner of lower priority acts until they have run.
+  return followUps.length === 0
     ? NOTHING
-    : { ...NOTHING, followUps, holds: `the replacement of ${hostname} is being stopped` };
+    : { ...NOTHING, followUps, holds: `the replacement of ${old.hostname} is being stopped` };
+}
+
+function planEnding(snapshot: ClusterSnapshot, running: RunningReplacement): ClusterStep[] | undefined {
+  const { old, target } = running;
+  const end = (outcome: StepOf<'EndUpgradeReplacement'>['outcome'], because: string): ClusterStep[] => [
+    step('EndUpgradeReplacement', old.hostname, because, { machineId: old.id, to: target, outcome }),
+    ...returnSuccessor(snapshot, running, because),
+  ];
+  const unwanted = whyUnwanted(snapshot, running);
+  if (unwanted !== undefined) {
+    return end('withdrawn', unwanted);
+  }
+  if (lacksRoom(snapshot, running)) {
+    return mustNotReboot(snapshot) ? undefined : end('in-place', 'no additional machine is available');
+  }
+  const obstacle = findObstacle(snapshot, running);
+  if (obstacle === undefined) {
+    return undefined;
+  }
+  const succession = observeSuccession(snapshot);
+  const [failed] = succession?.successors ?? [];
+  const halts = obstacle.symptom === 'NotInstalled' || mustNotReboot(snapshot);
+  return halts && succession && failed
+    ? [giveUpSuccessor(snapshot, { ...succession, ...obstacle, failed, bringsRelease: true })]
+    : end('in-place', obstacle.message);
+}
 
 /** A machine that has booted and may not get its config has no startup limit. */
-function findObstacle(snapshot: ClusterSnapshot, successor: MachineView | undefined): Ending | undefined {
+function findObstacle(
+  snapshot: ClusterSnapshot,
+  { successor, target }: RunningReplacement,
+): { readonly symptom: Symptom; readonly message: string } | undefined {
+  const unfit = successor && whyUnfit(successor, target);
+  if (unfit !== undefined) {
+    return { symptom: 'ConfigRejected', message: unfit };
+  }
   const isBlocked =
     successor?.facts?.contact === 'maintenance' &&
     whyNotInstall(snapshot, successor) !== undefined &&
@@ -128,12 +177,15 @@ function findObstacle(snapshot: ClusterSnapshot, successor: MachineView | undefi
     return undefined;
   }
   return successor.imageReplacement === undefined
-    ? { outcome: 'in-place', because: 'the new machine cannot join' }
-    : { outcome: 'halted', because: `the new machine ${successor.hostname} could not install its image` };
+    ? { symptom: 'NotStarted', message: 'the new machine cannot join' }
+    : {
+        symptom: 'NotInstalled',
+        message: `the new machine ${successor.hostname} could not install its image`,
+      };
 }
 
-/** A restore or a larger control plane may need the machine, so `planScaleDown` decides then. */
-function giveUpSuccessor(
+/** A restore or a larger control plane may need the machine, and a protected one may stay, so `planScaleDown` decides then. */
+function returnSuccessor(
   snapshot: ClusterSnapshot,
   { request, successor }: RunningReplacement,
   because: string,

@@ -131,6 +131,7 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
   const leaving = (minutes: number, limitMs?: number): SnapshotBuilder =>
     withWorker(cluster({}), limitMs)
       .marked('w', drainedFor(minutes + 1))
+      .machine('successor', 'ready', { setId: 'w' })
       .leaving('w', { neverClaimed: false, ...stored('Draining', { reason: 'Repair' }) });
 
   test.each<[string, SnapshotBuilder, string]>([

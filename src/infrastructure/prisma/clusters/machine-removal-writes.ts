@@ -1,18 +1,35 @@
-import { forgetRequestRows, releaseMachineRow } from '../../../database/statements/write-cluster-state';
+import {
+  forgetRequestRows,
+  markMachine,
+  releaseMachineRow,
+} from '../../../database/statements/write-cluster-state';
 import { changeTurnover, recordDeparture } from '../../../database/statements/write-departure';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import type { Claims } from '../../../domain/clusters/turnover';
 import type { Transition } from '../../../domain/machines/departure';
 import type { NodeDrain, ResetAttempts } from '../../../domain/planner/model/machine-view';
-import type { GateReason } from '../../../domain/planner/model/cluster-step';
+import type { FailureRecord, GateReason } from '../../../domain/planner/model/cluster-step';
 import type { ClusterRows, MachineRow } from '../../../reconcile/cluster/cluster-rows';
 import type { Lease } from '../../../reconcile/runtime/lease';
 import { FencedClusterWrites } from './fenced-cluster-writes';
+import { writeFailedChanges } from '../upgrades/write-failed-changes';
 
 /** The writes that drain, wipe and release a machine. */
 export abstract class MachineRemovalWrites extends FencedClusterWrites {
   requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void> {
     return this.write(lease, (tx) => requestDeprovision(tx, lease.id, requestId, at, approvedAt));
+  }
+
+  recordFailedChanges(
+    lease: Lease,
+    record: FailureRecord & { readonly requestId?: string },
+    at: Date,
+  ): Promise<void> {
+    return this.write(lease, (tx) => writeFailedChanges(tx, lease.id, record, at));
+  }
+
+  recordShutDown(lease: Lease, machineId: string, at: Date): Promise<void> {
+    return this.write(lease, (tx) => markMachine(tx, lease.id, machineId, 'shutDownAt', at));
   }
 
   recordClaims(lease: Lease, setId: string, claims: Claims): Promise<void> {

@@ -11,6 +11,7 @@ import type { PlatformConfigs } from '../../../reconcile/ports/platform-configs'
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { readClusterRecords } from '../../../database/statements/read-cluster-records';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
+import { withWorkingRelease } from '../upgrades/read-working-release';
 
 export class PrismaClusterInspector extends ClusterInspector {
   constructor(
@@ -66,6 +67,10 @@ export class PrismaClusterInspector extends ClusterInspector {
     const cluster = managed
       ? { ...rows.cluster, platformConfig: await this.configs.read(platformConfigId) }
       : rows.cluster;
-    return withImages({ ...rows, cluster }, this.settings.imageFactory, this.settings.linkArgs);
+    return withImages(
+      await withWorkingRelease(this.prisma, { ...rows, cluster }),
+      this.settings.imageFactory,
+      this.settings.linkArgs,
+    );
   }
 }

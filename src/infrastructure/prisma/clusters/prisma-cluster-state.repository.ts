@@ -97,6 +97,7 @@ import {
   withdrawPowerCycle,
 } from '../remediation/write-remediation';
 import { withProviderRoom } from '../provision/read-provider-room';
+import { withWorkingRelease } from '../upgrades/read-working-release';
 
 export class PrismaClusterStateRepository extends MachineRemovalWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
@@ -105,7 +106,8 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   async load(clusterId: string): Promise<ClusterRows | undefined> {
     const records = await readClusterRecords(this.prisma, clusterId);
-    return records && withProviderRoom(this.prisma, await withQuotas(this.prisma, rowsOf(records)));
+    const rows = records && (await withWorkingRelease(this.prisma, rowsOf(records)));
+    return rows && withProviderRoom(this.prisma, await withQuotas(this.prisma, rows));
   }
 
   writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void> {
@@ -414,9 +416,8 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     lease: Lease,
     machineId: string,
     upgradeReplacement: UpgradeReplacement | null,
-    failed?: SentUpgrade,
   ): Promise<void> {
-    return this.changeMachine(lease, machineId, { upgradeReplacement, upgrade: failed });
+    return this.changeMachine(lease, machineId, { upgradeReplacement });
   }
 
   recordUpgradeEnd(lease: Lease, machineId: string, failure: SentUpgrade['failure'] | null): Promise<void> {

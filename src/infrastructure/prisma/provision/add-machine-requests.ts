@@ -41,7 +41,7 @@ export async function addRequests(
   const { schematicId } = set;
   const spec = {
     shape,
-    talosVersion: cluster.spec.talosVersion,
+    talosVersion: cluster.workingRelease ?? cluster.spec.talosVersion,
     schematicId,
     className: set.supply?.className,
   };

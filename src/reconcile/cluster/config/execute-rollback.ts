@@ -70,7 +70,7 @@ export async function rollBackConfig(
 
 export function revertPatches(
   { store, now }: StepTools,
-  { setId, rejectedAtOnce, machines, because: message }: StepOf<'RevertPatches'>,
+  { setId, rejectedAtOnce, machines, haltedOn, because: message }: StepOf<'RevertPatches'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -80,6 +80,7 @@ export function revertPatches(
     at: now(),
     ...(rejectedAtOnce && { rejectedAtOnce }),
     ...(machines === 'new' && { onlyNewMachines: true as const }),
+    ...(haltedOn && { haltedOn }),
   };
   const { [setId]: _earlier, ...others } = rows.cluster.revertedSets ?? {};
   return store.recordRevertedSets(lease, machines === 'none' ? others : { ...others, [setId]: revert });

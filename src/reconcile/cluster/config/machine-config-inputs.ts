@@ -13,7 +13,7 @@ import { maySetNodeMask } from '../../../domain/machine-config/render/node-mask'
 import { talosHas } from '../../../domain/version/talos-capabilities';
 import { hasStagedFix, type StagedFix } from '../../../domain/patch/platform-config';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
-import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
+import type { MachineSetView, MachineView } from '../../../domain/planner/model/cluster-snapshot';
 import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
@@ -29,6 +29,7 @@ import {
   isAutoscalerPatch,
   type AutoscalerPlacement,
 } from '../../../domain/autoscaling/autoscaler-patch';
+import { hasNewPatches, needsNewPatches, predecessorsOf, talosVersionFor } from './successor-inputs';
 
 export interface ConfigSettings {
   readonly publicUrl: string;
@@ -95,26 +96,82 @@ function kubePrismEndpointOf(cluster: ClusterRow, machine: ClusterMember): strin
 const discoveryUrlOf = ({ embeddedDiscovery }: ClusterRow, settings: ConfigSettings): string =>
   (embeddedDiscovery ? settings.embeddedDiscoveryUrl : undefined) ?? settings.discoveryUrl;
 
-/**
- * Collects a machine's config inputs. A reverted set uses its last good patches, except on machines that already run
- * the template's.
- */
-export function machineConfigInput(
+export const machineConfigInput = (
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
   settings: ConfigSettings,
-): SecretlessInput {
+): SecretlessInput => chooseConfigInput(rows, set, machine, settings).input;
+
+interface ChosenInput extends Partial<Pick<MachineView, 'newPatches'>> {
+  readonly input: SecretlessInput;
+}
+
+/**
+ * Collects a machine's config inputs. A reverted set uses its last good patches, except on machines that already run
+ * the template's.
+ */
+export function chooseConfigInput(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  settings: ConfigSettings,
+): ChosenInput {
   const input = inputFrom(rows, set, machine, settings);
   if (sparesNewMachines(rows, set.id)) {
     const good = goodInput(rows, set, machine, settings);
-    return isStarting(rows, machine, good) ? good : input;
+    return { input: isStarting(rows, machine, good) ? good : input };
   }
-  const usesTemplate =
-    revertOf(rows, set.id) === undefined ||
-    (machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input));
-  return usesTemplate ? input : goodInput(rows, set, machine, settings);
+  if (revertOf(rows, set.id) === undefined) {
+    return hasNewPatches(rows, set) ? chooseForNewPatches(rows, set, machine, settings, input) : { input };
+  }
+  const usesTemplate = machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input);
+  return { input: usesTemplate ? input : goodInput(rows, set, machine, settings) };
 }
+
+/** A first config cannot be rolled back, so a successor starts with the last good patches unless a member has verified the new ones. */
+function chooseForNewPatches(
+  rows: ClusterRows,
+  set: MachineSetView,
+  machine: MachineRow,
+  settings: ConfigSettings,
+  input: SecretlessInput,
+): ChosenInput {
+  const olds = predecessorsOf(rows, set);
+  const hasVerified = (other: MachineRow): boolean =>
+    other.history.healthyAt !== undefined &&
+    other.configChange === undefined &&
+    other.configHash === inputHash(inputFrom(rows, set, other, settings));
+  const members = rows.machines.filter((other) => other.setId === set.id && other !== machine);
+  if (olds.includes(machine) || (olds.length > 0 ? olds : members).some(hasVerified)) {
+    return { input };
+  }
+  const good = goodInput(rows, set, machine, settings);
+  if (olds.length === 0) {
+    const isDeferred = isStarting(rows, machine, good) && maySkipNewPatches(rows, machine, input);
+    return isDeferred ? { input: good, newPatches: 'deferred' } : { input };
+  }
+  // Its serving chain arrives as a second config.
+  const { chainNames: _chainNames, ...history } = machine.history;
+  const goodHashes = [good, goodInput(rows, set, { ...machine, history }, settings)].map(inputHash);
+  const { configHash = machine.configChange?.hash, configAppliedAt } = machine;
+  const hasGoodPatches = configAppliedAt === undefined || goodHashes.includes(configHash ?? '');
+  return hasGoodPatches && !needsNewPatches(rows, machine)
+    ? { input: good, newPatches: 'deferred' }
+    : { input, newPatches: 'needed' };
+}
+
+/**
+ * A machine that joins running members leaves the new patches to the rollout. A restore uses them, because they may be the
+ * tenant's cure, unless they came with a release that has failed.
+ */
+const maySkipNewPatches = (rows: ClusterRows, machine: MachineRow, input: SecretlessInput): boolean =>
+  input.talosVersion !== rows.cluster.spec.talosVersion ||
+  (rows.cluster.restore === undefined &&
+    rows.machines.some(
+      ({ id, setId, history }) => id !== machine.id && setId === machine.setId && history.healthyAt,
+    ) &&
+    !needsNewPatches(rows, machine));
 
 /** Whether the machine gets its first config, or does not serve with that one yet. No rollback protects it until then. */
 function isStarting({ cluster }: ClusterRows, machine: MachineRow, good: SecretlessInput): boolean {
@@ -146,7 +203,8 @@ function inputFrom(
 ): SecretlessInput {
   const { cluster } = rows;
   const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
-  const { talosVersion, kubernetesVersion } = cluster.spec;
+  const { kubernetesVersion } = cluster.spec;
+  const talosVersion = talosVersionFor(cluster, machine);
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
   const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
   const patches = patchesFor(rows, set, machine, settings);

@@ -35,11 +35,30 @@ function currentFailureOf(rows: ClusterRows, setId: string): ConfigRejection | u
 /** Returns the config failure that made a whole set revert to its last good patches, if it still applies. */
 export function revertOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
   const failure = currentFailureOf(rows, setId);
-  return failure?.onlyNewMachines === true ? undefined : failure;
+  return sparesNewMachines(rows, setId) ? undefined : failure;
 }
 
-export const sparesNewMachines = (rows: ClusterRows, setId: string): boolean =>
-  currentFailureOf(rows, setId)?.onlyNewMachines === true;
+export function sparesNewMachines(rows: ClusterRows, setId: string): boolean {
+  const failure = currentFailureOf(rows, setId);
+  return failure?.onlyNewMachines === true && !hasLostItsHalt(rows, failure);
+}
+
+/** The halt ends when the machine that failed leaves. The whole set then reverts, so that no other machine tries the config. */
+function hasLostItsHalt(
+  { cluster, machines, requests }: ClusterRows,
+  { haltedOn }: ConfigRejection,
+): boolean {
+  if (haltedOn?.generation !== cluster.generation) {
+    return false;
+  }
+  const machine = machines.find(({ id }) => id === haltedOn.machineId);
+  const request = requests.find(({ id }) => id === machine?.requestId);
+  return (
+    machine === undefined ||
+    machine.gone ||
+    (machine.removal ?? request?.deprovisionRequestedAt) !== undefined
+  );
+}
 
 /** Returns the last good patches. A machine that had none of its own at that time keeps its current ones. */
 export function goodPatchesOf({ cluster: { goodPatches }, patches }: ClusterRows): readonly PatchRow[] {

@@ -26,15 +26,20 @@ export async function abandonMachines(
 /** The attempt is recorded first, because a restore must not be withdrawn once a machine may be stopping for it. */
 export async function shutDownMachine(
   tools: StepTools,
-  { machineId, target, because }: StepOf<'ShutDownMachine'>,
+  { machineId, target, because, isKept }: StepOf<'ShutDownMachine'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const machine = findMachine(rows, machineId);
   const lastAt = tools.now();
   const message = `${target}: shutting the machine down, because ${because}; it keeps its disk`;
-  await tools.store
-    .withEvent({ type: 'Warning', reason: 'MachineShutDown', message })
-    .recordResetAttempt(lease, machineId, { firstAt: machine.resetAttempts?.firstAt ?? lastAt, lastAt });
+  const store = tools.store.withEvent({ type: 'Warning', reason: 'MachineShutDown', message });
+  // A kept machine is wiped later, and must then have all of its attempts.
+  await (isKept
+    ? store.recordShutDown(lease, machineId, lastAt)
+    : store.recordResetAttempt(lease, machineId, {
+        firstAt: machine.resetAttempts?.firstAt ?? lastAt,
+        lastAt,
+      }));
   await tools.talos.shutDown(await targetOf(tools, rows, machine));
 }

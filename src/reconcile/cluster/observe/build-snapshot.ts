@@ -17,9 +17,9 @@ import { AVAILABLE } from '../../../domain/planner/status/available-condition';
 import type { Hold } from '../../../domain/shared/hold';
 import { STANDBY_TENANT_ID } from '../../../domain/standbys/standby';
 import {
+  chooseConfigInput,
   goodInput,
   inputHash,
-  machineConfigInput,
   onlyLacksChain,
   onlyTogglesAutoscaler,
   membersOf,
@@ -59,6 +59,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
       };
     }),
     requests,
+    setAside: rows.setAside,
     quotas: rows.quotas,
     sizes: rows.sizes,
     machines: rows.machines
@@ -119,6 +120,8 @@ function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): 
     pause: cluster.pause,
     freeze: cluster.freeze,
     upgradeHold: cluster.upgradeHold,
+    failedChanges: cluster.failedChanges,
+    workingRelease: cluster.workingRelease,
     bootstrappedAt: cluster.bootstrappedAt,
     discovery: cluster.discovery,
     backup: cluster.backup,
@@ -166,7 +169,7 @@ function machineViewOf(
   if (set === undefined) {
     return [];
   }
-  const input = machineConfigInput(rows, set, machine, settings);
+  const { input, newPatches } = chooseConfigInput(rows, set, machine, settings);
   const desiredConfigHash = inputHash(input);
   const { wanted, missing } = wantedImage(rows.cluster, settings.imageFactory, set.name, machine);
   const marks = rows.marks.filter((m) => m.machineId === (machine.requestId ?? machine.id));
@@ -198,6 +201,8 @@ function machineViewOf(
       drainSkipAsked,
       desiredConfigHash,
       ...markersOf(input),
+      newPatches,
+      hasWorkingRelease: input.talosVersion !== cluster.spec.talosVersion || undefined,
       needsNoWindow:
         (machine.configHash !== desiredConfigHash && needsNoWindow(rows, set, machine, settings, input)) ||
         undefined,

@@ -24,6 +24,7 @@ import {
   awaitsOnlyHealthChecks,
   isHeldByOtherRemoval,
 } from '../../../domain/planner/status/awaited-removals';
+import { RESIZE_HALTED } from '../../../domain/planner/observe/changes/standing-failures';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -227,6 +228,10 @@ function failureOf(
   const provisioned = plan.conditions.find((c) => c.type === 'MachinesProvisioned');
   if (provisioned?.reason === 'ProvisioningFailed') {
     return { code: 'PROVISIONING_FAILED', message: provisioned.message };
+  }
+  const resize = plan.conditions.find((c) => c.reason === RESIZE_HALTED);
+  if (resize !== undefined && TEMPLATE_OPERATIONS.includes(kind)) {
+    return { code: 'RESIZE_HALTED', message: resize.message };
   }
   const isOld = ({ type, reason }: ConditionDraft): boolean =>
     before.conditions.some((c) => c.type === type && c.reason === reason);

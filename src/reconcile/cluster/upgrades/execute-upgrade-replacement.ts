@@ -1,9 +1,7 @@
-/** Records the beginning and the early end of a Talos upgrade by a new machine. */
+/** Records the beginning and the early end of a Talos upgrade by a new machine, and the failure of any such machine. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterRows } from '../cluster-rows';
 import { normal, warning } from '../step-events';
-import { findMachine } from '../step-target';
 import type { StepTools } from '../step-tools';
 
 export function beginUpgradeReplacement(
@@ -16,11 +14,9 @@ export function beginUpgradeReplacement(
     .recordUpgradeReplacement(lease, machineId, { state: 'running', target: to, at: now() });
 }
 
-/** A halt is recorded as a failed upgrade of the old machine, so it is reported and retried like any other. */
 export function endUpgradeReplacement(
   { store, now }: StepTools,
-  { machineId, target: hostname, to, outcome, because, schematicId }: StepOf<'EndUpgradeReplacement'>,
-  rows: ClusterRows,
+  { machineId, target: hostname, to, outcome, because }: StepOf<'EndUpgradeReplacement'>,
   lease: Lease,
 ): Promise<void> {
   switch (outcome) {
@@ -32,17 +28,23 @@ export function endUpgradeReplacement(
       return store
         .withEvent(warning('UpgradingInPlace', `${hostname}: the upgrade reboots it, because ${because}`))
         .recordUpgradeReplacement(lease, machineId, { state: 'in-place', target: to, at: now() });
-    case 'halted':
-      return store
-        .withEvent(warning('RolledBack', `${hostname}: Talos was not upgraded, because ${because}`))
-        .recordUpgradeReplacement(lease, machineId, null, {
-          kind: 'upgrade',
-          target: to,
-          sentAt: now(),
-          bootId: findMachine(rows, machineId).history.bootId ?? '',
-          failure: 'RolledBack',
-          successorFault: because,
-          ...(schematicId !== undefined && { schematicId }),
-        });
   }
+}
+
+const CONSEQUENCES = {
+  RolledBack: 'Talos was not upgraded',
+  ResizeHalted: 'the resize has halted',
+  SuccessorFailed: 'the machine is given up',
+} as const;
+
+export function recordFailedChanges(
+  { store, now }: StepTools,
+  step: StepOf<'GiveUpSuccessor' | 'RecordFailedChanges'>,
+  lease: Lease,
+): Promise<void> {
+  const { event, because } = step;
+  const writer = event
+    ? store.withEvent(warning(event, `${CONSEQUENCES[event]}, because ${because}`))
+    : store;
+  return writer.recordFailedChanges(lease, step, now());
 }

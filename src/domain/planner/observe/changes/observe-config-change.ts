@@ -13,7 +13,7 @@ import { headcount } from '../../../quorum/etcd-membership';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from '../health/is-available';
-import { mayReturn } from '../health/machine-health';
+import { hasConfig, mayReturn } from '../health/machine-health';
 import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { observeMembership } from '../etcd/observe-membership';
 
@@ -161,7 +161,12 @@ function isOverdue(
 const isRestHealthy = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.role === 'worker'
     ? isAvailable(snapshot)
-    : unreadyApiServer(snapshot, machine) === undefined && !snapshot.machines.some(isLostMember);
+    : !activeMachines(snapshot).some((other) => other !== machine && hasLostApiServer(other)) &&
+      !snapshot.machines.some(isLostMember);
+
+/** A new machine that waits for its config is no sign of an outage. */
+const hasLostApiServer = (machine: MachineView): boolean =>
+  machine.role === 'control-plane' && hasConfig(machine) && machine.facts?.kubernetesReady !== true;
 
 const isLostMember = (machine: MachineView): boolean =>
   machine.role === 'control-plane' && mayReturn(machine);

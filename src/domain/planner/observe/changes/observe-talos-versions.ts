@@ -4,6 +4,7 @@ import { compareVersions, readVersion } from '../../../version/parse-version';
 import { isMachineReady, lacksOnlyExtension } from '../health/machine-health';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { rolloutMachines } from '../supply/member-machines';
+import { haltedRelease } from './standing-failures';
 
 /** A machine's Talos version compared with the target. It is `unknown` if not reported since the latest config. */
 export type VersionState = 'current' | 'behind' | 'ahead' | 'unknown';
@@ -49,6 +50,8 @@ export interface Rollout {
   readonly inFlight: readonly MachineView[];
   /** Machines whose Talos upgrade to the current target failed. Any of them halts the upgrade. */
   readonly failed: readonly MachineView[];
+  /** Also true if the machine on which the release has failed is gone. */
+  readonly isHalted: boolean;
   /** Machines that run a newer Talos than the target. */
   readonly ahead: readonly MachineView[];
 }
@@ -72,11 +75,13 @@ export const observeRollout = oncePer((snapshot: ClusterSnapshot): Rollout => {
   const standing = (wanted: VersionState): MachineView[] =>
     living.filter((m) => talosVersionState(m, target, m.wantedSchematic) === wanted);
   const inFlight = living.filter(isUpgrading);
+  const failed = living.filter((m) => hasFailed(snapshot, m));
   return {
     target,
     behind: standing('behind').filter((m) => !inFlight.includes(m)),
     inFlight,
-    failed: living.filter((m) => hasFailed(snapshot, m)),
+    failed,
+    isHalted: failed.length > 0 || haltedRelease(snapshot.cluster) !== undefined,
     ahead: standing('ahead'),
   };
 });

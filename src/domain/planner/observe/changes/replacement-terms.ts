@@ -9,6 +9,7 @@ import {
 import { hasConfig } from '../health/machine-health';
 import type { RunningReplacement } from './observe-upgrade-replacement';
 import { upgradeHoldOf } from './upgrade-hold';
+import { isReleaseProven } from './observe-release';
 
 /** What rules a replacement out, also after it has begun. */
 export function whyNotReplace(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
@@ -42,5 +43,7 @@ export function whyUnwanted(
   if (successor === undefined && hasOutage(old, 'silence')) {
     return 'the machine needs a repair first';
   }
-  return whyNotReplace(snapshot, old);
+  // The old machine would reboot into the release next, so a successor that has it first shows whether it works.
+  const isOnTrial = successor !== undefined && hasConfig(successor) && !isReleaseProven(snapshot);
+  return isOnTrial && snapshot.cluster.restore === undefined ? undefined : whyNotReplace(snapshot, old);
 }

@@ -95,6 +95,7 @@ export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): 
     (isUpgrading(machine) && !isBackButBlocked(machine)) ||
     (state === 'behind' &&
       !isLeaving(machine.departure) &&
+      machine.hasWorkingRelease !== true &&
       !observeOrder(snapshot).configsFirst &&
       !needsConfigFirst(machine))
   );

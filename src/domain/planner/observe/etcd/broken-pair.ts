@@ -1,15 +1,12 @@
 /**
- * A one-machine control plane has two etcd members while its machine is replaced, and loses its quorum with either
+ * etcd has two members while an only machine is replaced, or while it grows to three, and loses its quorum with either
  * voter. Each acknowledged write is on both voters, so the one that still runs has all the data.
  */
 import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
-import {
-  controlPlaneSet,
-  isInService,
-  type ClusterSnapshot,
-  type MachineView,
-} from '../../model/cluster-snapshot';
+import { isInService, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { hasConfig } from '../health/machine-health';
+import { confirmedPower } from '../../../machines/machine-presence';
+import { waitsToJoin } from './quorum-loss';
 
 export interface BrokenPair {
   /** Neither of its APIs answers. */
@@ -23,17 +20,31 @@ export interface BrokenPair {
 }
 
 export function findBrokenPair(snapshot: ClusterSnapshot): BrokenPair | undefined {
-  const set = controlPlaneSet(snapshot);
-  const pair = snapshot.machines.filter(
-    (m) => m.setId === set?.id && hasConfig(m) && m.removal?.leftAt === undefined,
-  );
-  if (set?.replicas !== 1 || pair.length !== 2 || !isInService(snapshot) || snapshot.cluster.restore) {
+  const { cluster, machines } = snapshot;
+  const pair = machines.filter((m) => m.role === 'control-plane' && hasConfig(m) && !isOutsideEtcd(m));
+  if (pair.length !== 2 || hasThirdMember(snapshot) || !isInService(snapshot) || cluster.restore) {
     return undefined;
   }
   const lost = pair.find((machine) => hasOutage(machine, 'silence'));
   const other = pair.find(waitsForLeader);
   return lost && other && describePair(snapshot, lost, other);
 }
+
+/** Talos joins etcd by itself, so a machine with a config counts as a possible voter until something rules that out. */
+function isOutsideEtcd(machine: MachineView): boolean {
+  const { facts, gone, history, removal, resetSentAt } = machine;
+  if (removal?.leftAt === undefined) {
+    return waitsToJoin(machine) && history.memberId === undefined;
+  }
+  const isWiped = resetSentAt !== undefined || facts?.contact === 'maintenance';
+  const hasNoEtcd = facts?.contact === 'configured' && facts.services?.['etcd']?.state !== 'Running';
+  return isWiped || hasNoEtcd || gone || confirmedPower(machine) === 'stopped';
+}
+
+/** Whether etcd has listed a member that is neither of the two. */
+const hasThirdMember = ({ cluster, machines }: ClusterSnapshot): boolean =>
+  cluster.strays.length > 0 ||
+  machines.some(({ facts }) => (facts?.etcd?.members ?? []).filter(({ isLearner }) => !isLearner).length > 2);
 
 function describePair(
   { cluster }: ClusterSnapshot,

@@ -1,5 +1,5 @@
 /** Tracks the control-plane machines that are being removed. */
-import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
+import { hasOutage } from '../../../machines/machine-outages';
 import { headcount, type EtcdMember, type Membership } from '../../../quorum/etcd-membership';
 import { mayRemove } from '../../../quorum/check-membership-change';
 import { oncePer } from '../../../shared/once-per';
@@ -13,6 +13,7 @@ import {
 } from '../../model/cluster-snapshot';
 import { hasConfig } from '../health/machine-health';
 import { observeMembership } from './observe-membership';
+import { whyNeeded } from '../health/needed-machines';
 
 export interface LeavingMachine {
   readonly machine: MachineView;
@@ -129,15 +130,15 @@ const awaitsOnlyReset = (
 
 /**
  * Whether a departing voter that may be healthy must stay in etcd, because the machine that replaces it does not exist
- * yet. Otherwise the cluster would lose its fault tolerance for as long as the provider takes. It also stays while it has
- * the only API server, as when its successor has failed since the removal was requested.
+ * yet. Otherwise the cluster would lose its fault tolerance for as long as the provider takes. It also stays while the
+ * control plane needs it, as when its successor has failed since the removal was requested.
  */
 export function awaitsReplacement(
   snapshot: ClusterSnapshot,
   membership: Membership,
   { machine }: LeavingMachine,
 ): boolean {
-  const { gone, facts } = machine;
+  const { gone, facts, removal } = machine;
   const mayBeHealthy =
     !hasOutage(machine, 'etcd') || facts?.kubernetesAnswers === true || facts?.nodeReady === true;
   if (gone || !mayBeHealthy || memberOf(membership, machine.id)?.isLearner !== false) {
@@ -147,13 +148,8 @@ export function awaitsReplacement(
   const present = stayingMachines(snapshot).filter((m) => hasConfig(m) || m.facts?.contact === 'maintenance');
   const set = controlPlaneSet(snapshot);
   const lacksMachine = set !== undefined && set.sourceKind !== 'machines' && present.length < set.replicas;
-  return lacksMachine || isLastServer(snapshot, machine);
+  return (lacksMachine && removal?.failedAt === undefined) || whyNeeded(snapshot, machine) !== undefined;
 }
-
-const isLastServer = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  snapshot.cluster.wasReady &&
-  !hasOutage(machine, 'serving') &&
-  !stayingMachines(snapshot).some(({ facts }) => facts !== undefined && servesKubernetes(facts));
 
 /** Whether the machine has left etcd, even if no member list shows that now. Talos stops the etcd of one that leaves. */
 export function hasLeftEtcd({ removal, facts }: MachineView): boolean {

@@ -32,6 +32,12 @@ export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
 /** The machine's boot waits for an extension service or a disk that its template asks for. */
 export const BOOT_BLOCKED = 'BootBlocked';
 
+/** How many times a new machine that fails early is itself replaced, in a repair, a resize or a move. */
+export const MAX_RETRIES = 3;
+
+/** A person has asked to replace a machine that has no problem. */
+export const ASKED_FOR = 'AskedFor';
+
 export function unhealthyLimitOf({ sets }: ClusterSnapshot, { setId }: MachineView): number {
   const seconds = sets.find(({ id }) => id === setId)?.repair?.afterSeconds;
   return seconds === undefined ? UNHEALTHY_LIMIT_MS : seconds * 1000;
@@ -125,7 +131,7 @@ function askedFor(machine: MachineView, problem: HealthProblem | undefined): Hea
   }
   const message = `replacement requested: ${asked.reason}`;
   const terms = { overdue: true, isTenantControlled: false };
-  return { machine, since: asked.at, reason: 'AskedFor', message, ...problem, ...terms };
+  return { machine, since: asked.at, reason: ASKED_FOR, message, ...problem, ...terms };
 }
 
 function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthProblem | undefined {

@@ -14,6 +14,7 @@ import { hasTimedOut } from '../health/has-timed-out';
 import { subnetOverlapOf } from '../health/observe-subnets';
 import { clashingAddress, controlPlaneRequests, servesWorkers } from './observe-move';
 import { isProviderOffline } from './observe-requests';
+import { failedMove } from '../changes/standing-failures';
 
 /** Shorter than the time after which a starting machine is replaced, which would only repeat the failure. */
 export const JOIN_LIMIT_MS = 10 * MINUTE_MS;
@@ -35,6 +36,10 @@ export function findMoveFailure(snapshot: ClusterSnapshot, move: MoveView): Move
   }
   if (newMachinesAt === 'source' || clock.state === 'stopped') {
     return undefined;
+  }
+  const failed = failedMove(snapshot.cluster);
+  if (failed?.halt !== undefined) {
+    return { message: failed.message, ...(failed.cause === 'tenant' && { isTenantCause: true }) };
   }
   const isOverdue: IsOverdue = (at, limitMs) =>
     at !== undefined && hasTimedOut(snapshot, at > clock.since ? at : clock.since, limitMs);

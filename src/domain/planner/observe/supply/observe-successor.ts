@@ -5,31 +5,28 @@ import { hasOutage } from '../../../machines/machine-outages';
 import { MINUTE_MS } from '../../../shared/units';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { isUnfinished } from '../../model/move-view';
-import {
-  configAwaitsWindow,
-  haltedRollouts,
-  needsLiveConfig,
-  waitsForReboot,
-} from '../changes/config-status';
+import { configAwaitsWindow, haltedRollouts, needsLiveConfig } from '../changes/config-status';
 import { lacksChain } from '../changes/observe-rotation';
-import { talosVersionState } from '../changes/observe-talos-versions';
-import { runningReplacement } from '../changes/observe-upgrade-replacement';
 import { isVoter, stayingMachines } from '../etcd/leaving-machines';
 import { observeMembership } from '../etcd/observe-membership';
 import { hasTimedOut } from '../health/has-timed-out';
 import { isMachineReady } from '../health/machine-health';
 import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { isMoving, servesWorkers } from './observe-move';
+import type { Symptom } from '../../model/failed-changes';
+import {
+  API_SERVER,
+  componentsOf,
+  isComponentBroken,
+  isComponentWorking,
+} from '../health/observe-components';
 
 /** How long a successor is awaited for something that the tenant can block, such as its agents or its Node. */
 export const TENANT_WAIT_MS = 5 * MINUTE_MS;
 /** A kubelet updates a mounted ConfigMap at its pod's next sync, which it runs every 60 to 90 seconds. */
 export const MEMBER_LIST_MS = 90_000;
 
-/**
- * Says what a successor still lacks before `old` may leave; undefined if it serves. It must always be a healthy voter.
- * Its API server is not awaited if that of the old machine is confirmed to be down, because nothing is lost then.
- */
+/** Says what a successor still lacks before `old` may leave; undefined if it serves. It must always be a healthy voter. */
 export function whyNotServing(
   snapshot: ClusterSnapshot,
   successor: MachineView | undefined,
@@ -38,18 +35,10 @@ export function whyNotServing(
   if (successor === undefined || !isVoter(observeMembership(snapshot), successor.id)) {
     return 'it is not a healthy etcd voter yet';
   }
-  if (old === undefined || hasOutage(old, 'serving')) {
-    return undefined;
-  }
-  // It is ready between two kills. The tenant ends this wait by choosing a size that holds the load.
-  if (isOverloaded(successor) && (successor.memoryBytes ?? 0) < (old.memoryBytes ?? 0)) {
-    return OUT_OF_MEMORY;
-  }
-  if (successor.facts?.kubernetesReady !== true) {
-    return 'its API server is not ready';
-  }
-  if (awaitsBoot(snapshot, successor, old)) {
-    return 'its boot waits for a service';
+  const defect = findDefect(successor, old);
+  // The other waits only spare the clients of an old machine that serves.
+  if (defect !== undefined || old === undefined || hasOutage(old, 'serving')) {
+    return defect?.message;
   }
   if (awaitsConfig(snapshot, successor)) {
     return 'its API server may restart for a new config';
@@ -59,25 +48,45 @@ export function whyNotServing(
     : whyWorkersCannotUse(snapshot, successor);
 }
 
-const isWaiting = ({ facts }: MachineView): boolean => facts !== undefined && waitsForExtension(facts);
+export interface Defect {
+  readonly symptom: Extract<Symptom, 'Overloaded' | 'ComponentDown' | 'BootBlocked'>;
+  readonly message: string;
+}
 
 /**
- * Talos reboots a waiting machine every 70 minutes, so the old one stays. A move or an upgrade then halts. A resize goes on
- * if the old machine is no better, or if a correction needs a reboot, which no member gets while there is one too many.
+ * Makes the checks of a change in place. A successor with the old machine's release and patches is excused what is broken
+ * on both, so that an overloaded control plane can be resized.
  */
-function awaitsBoot(snapshot: ClusterSnapshot, successor: MachineView, old: MachineView): boolean {
-  if (!isWaiting(successor)) {
-    return false;
+export function findDefect(successor: MachineView, old: MachineView | undefined): Defect | undefined {
+  const alike = old !== undefined && isAlike(successor, old) ? old : undefined;
+  // It is ready between two kills.
+  if (isOverloaded(successor) && !(alike && sharesOverload(successor, alike))) {
+    return { symptom: 'Overloaded', message: OUT_OF_MEMORY };
   }
-  if (isMoving(snapshot) || runningReplacement(snapshot) !== undefined) {
-    return true;
+  const down = componentsOf(successor).find(
+    (name) => !isComponentWorking(successor, name) && !(alike && isComponentBroken(alike, name)),
+  );
+  if (down !== undefined) {
+    return {
+      symptom: 'ComponentDown',
+      message: `its ${down === API_SERVER ? 'API server' : down} is not ready`,
+    };
   }
-  const { talosVersion } = snapshot.cluster.spec;
-  const isRebootDue =
-    waitsForReboot(successor) ||
-    talosVersionState(successor, talosVersion, successor.wantedSchematic) === 'behind';
-  return !isRebootDue && !isWaiting(old) && !isOverloaded(old);
+  // Talos reboots such a machine every 70 minutes.
+  return isWaiting(successor) && !(alike && (isWaiting(alike) || isOverloaded(alike)))
+    ? { symptom: 'BootBlocked', message: 'its boot waits for a service' }
+    : undefined;
 }
+
+const isAlike = (successor: MachineView, old: MachineView): boolean =>
+  successor.newPatches !== 'needed' &&
+  successor.facts?.talosVersion === old.facts?.talosVersion &&
+  (successor.wantedSchematic === undefined || successor.facts?.schematicId === old.facts?.schematicId);
+
+const sharesOverload = (successor: MachineView, old: MachineView): boolean =>
+  hasOutage(old, 'serving') || (isOverloaded(old) && (successor.memoryBytes ?? 0) >= (old.memoryBytes ?? 0));
+
+const isWaiting = ({ facts }: MachineView): boolean => facts !== undefined && waitsForExtension(facts);
 
 /** The serving chain arrives as a second config. A config that nothing is about to send is not awaited. */
 function awaitsConfig(snapshot: ClusterSnapshot, successor: MachineView): boolean {

@@ -1,5 +1,5 @@
 /** Finds the workers that must leave a pool, and how many of them the ready new workers make up for. */
-import { isLeaving } from '../../../machines/departure';
+import { isLeaving, isRevocable } from '../../../machines/departure';
 import { oncePer } from '../../../shared/once-per';
 import {
   activeMachines,
@@ -47,6 +47,33 @@ const hasSpareWorker = (snapshot: ClusterSnapshot, { setId }: MachineView): bool
 export const awaitsSuccessor = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
   machine?.replacementAsked !== undefined && mayAwaitSuccessor(snapshot, machine);
 
+/** Lists the successors that a pool keeps beyond its size, one for each protected or locked worker that is not Ready. */
+export function neededStandIns(
+  snapshot: ClusterSnapshot,
+  { id, turnover }: MachineSetView,
+): MachineRequestView[] {
+  const { standIns = [] } = turnover ?? {};
+  if (standIns.length === 0) {
+    return [];
+  }
+  const machines = machinesByRequest(snapshot);
+  const down = snapshot.machines.filter(
+    (m) => m.setId === id && isProtected(m) && !isReadyWorker(m) && !standIns.includes(m.hostname),
+  );
+  const mayStay = (request: MachineRequestView): boolean => {
+    const machine = machines.get(request.id);
+    return (
+      request.deprovisionRequestedAt === undefined ||
+      (machine !== undefined && isRevocable(machine.departure))
+    );
+  };
+  return snapshot.requests.filter((r) => standIns.includes(r.name) && mayStay(r)).slice(0, down.length);
+}
+
+/** Its Node may be Ready although its Talos API does not answer. */
+export const isReadyWorker = (machine: MachineView): boolean =>
+  !machine.gone && (machine.facts?.nodeReady === true || isMachineReady(machine));
+
 export interface PoolRequests {
   /** The requests to replace, because of their class or at a user's request, in the order of their removal. */
   readonly old: readonly MachineRequestView[];
@@ -60,7 +87,8 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
   const machines = machinesByRequest(snapshot);
   const isHeld = (machine: MachineView | undefined): boolean =>
     machine?.gone === false && isProtected(machine);
-  const ofPool = ({ id, replicas }: MachineSetView): PoolRequests => {
+  const ofPool = (set: MachineSetView): PoolRequests => {
+    const { id, replicas } = set;
     const alive = aliveRequests(snapshot, id);
     const isOld = (request: MachineRequestView): boolean =>
       (request.outdated && !isHeld(machines.get(request.id))) ||
@@ -71,10 +99,12 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
       return { old, current, surplus: [] };
     }
     const order = scaleDownOrder(snapshot);
+    const standIns = neededStandIns(snapshot, set);
+    const counted = current.filter((request) => !standIns.includes(request));
     return {
       old: old.sort(order),
       current,
-      surplus: [...current].sort(order).slice(0, Math.max(0, current.length - replicas)),
+      surplus: counted.sort(order).slice(0, Math.max(0, counted.length - replicas)),
     };
   };
   return new Map(snapshot.sets.filter(({ role }) => role === 'worker').map((set) => [set.id, ofPool(set)]));

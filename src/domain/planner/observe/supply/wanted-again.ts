@@ -9,7 +9,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../../model/cluster-snapshot';
-import { isDispensable, poolRequests } from './observe-turnover';
+import { isDispensable, neededStandIns, poolRequests } from './observe-turnover';
 import { scaleDownOrder } from './scale-down-order';
 
 /** A worker that was replaced for its own sake does not return when its pool grows. */
@@ -47,7 +47,8 @@ export function mayFillVacancy(machine: MachineView): boolean {
 
 /** How many more workers of its class the pool wants. It is negative if the pool has too many. */
 export const countVacancies = (snapshot: ClusterSnapshot, set: MachineSetView): number =>
-  set.replicas -
+  set.replicas +
+  neededStandIns(snapshot, set).length -
   poolRequests(snapshot, set).current.length -
   snapshot.machines.filter((machine) => machine.setId === set.id && isWithdrawn(machine)).length;
 

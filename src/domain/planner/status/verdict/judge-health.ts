@@ -29,6 +29,7 @@ import {
 } from './advise';
 import { isStarting, plannedUntil } from './expected-outage';
 import { earliest, lastServedAt } from './first-failure';
+import { haltedRelease } from '../../observe/changes/standing-failures';
 
 const NOBODY: Advice = { actor: 'nobody', next: '' };
 const SERVING = 'The Kubernetes API is serving';
@@ -104,8 +105,10 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   if (missing > 0 || !failed.every(isOverloaded)) {
     return judgeMachines(snapshot, failed, missing);
   }
-  if (machines.some(isOverloaded)) {
-    const message = `${SERVING}, but an API server keeps running out of memory.`;
+  const isOverloading = machines.some(isOverloaded);
+  if (isOverloading || haltedRelease(snapshot.cluster)?.symptom === 'Overloaded') {
+    const trouble = isOverloading ? 'an API server keeps running' : "the upgrade's new API server ran";
+    const message = `${SERVING}, but ${trouble} out of memory.`;
     // Each restart serves for a while, and must not make the next kill a new outage to announce.
     const alarm = snapshot.cluster.alarm === 'unavailable' ? 'unavailable' : 'at-risk';
     return { ...alarming(snapshot, 'at-risk', OVERLOADED, message, adviseOnOverload(snapshot)), alarm };

@@ -1,0 +1,206 @@
+/**
+ * What upgrades, resizes and moves do when a new machine fails: it leaves, the old machines stay, and the cluster keeps the
+ * evidence. A release halts at its first failure, and a resize or a move after as many attempts as a repair has.
+ */
+import { type Decision, NOTHING } from '../model/cluster-plan';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { step, type ClusterStep, type FailureRecord } from '../model/cluster-step';
+import type { FailedAttempts, FailedChanges, FailedRelease, Failure } from '../model/failed-changes';
+import { formerRelease, isReleaseProven } from '../observe/changes/observe-release';
+import { failedMove, failedRelease, failedResize, haltedRelease } from '../observe/changes/standing-failures';
+import { isVoter } from '../observe/etcd/leaving-machines';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { hasConfig } from '../observe/health/machine-health';
+import { whyNeeded } from '../observe/health/needed-machines';
+import { hasWorkingComponents } from '../observe/health/observe-components';
+import {
+  findFailedStart,
+  findSuccessorFailure,
+  type SuccessorFailure,
+} from '../observe/supply/successor-failure';
+import { MAX_RETRIES } from '../observe/health/unhealthy-machines';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { whyUnwanted } from '../observe/changes/replacement-terms';
+
+/** It acts before a repair could replace the new machine. Its steps change only records. */
+export function planSuccessorFailure(snapshot: ClusterSnapshot): Decision {
+  const running = runningReplacement(snapshot);
+  if (running !== undefined && whyUnwanted(snapshot, running) !== undefined) {
+    return NOTHING;
+  }
+  const failure = findSuccessorFailure(snapshot);
+  const followUps = failure === undefined ? updateEvidence(snapshot) : handleFailure(snapshot, failure);
+  return followUps.length === 0
+    ? NOTHING
+    : { ...NOTHING, followUps, holds: 'a failed change is being recorded' };
+}
+
+function handleFailure(snapshot: ClusterSnapshot, failure: SuccessorFailure): readonly ClusterStep[] {
+  const { failed, bringsRelease, change, message, successors } = failure;
+  // Only its owner wipes a listed machine. One that has the only working API server stays too.
+  if (failed.request === undefined || (failed.machine && whyNeeded(snapshot, failed.machine)) !== undefined) {
+    const isRecorded =
+      change !== 'upgrade' && (!bringsRelease || haltedRelease(snapshot.cluster) !== undefined);
+    return isRecorded ? [] : [step('RecordFailedChanges', failed.name, message, recordOf(snapshot, failure))];
+  }
+  const giveUp = giveUpSuccessor(snapshot, failure);
+  const hasHalted = 'failedChanges' in giveUp && giveUp.event === 'ResizeHalted';
+  const unused = successors.filter(
+    (one) => hasHalted && one !== failed && !(one.machine && hasConfig(one.machine)),
+  );
+  return [
+    giveUp,
+    ...unused.flatMap(({ name, request }) =>
+      request ? step('RequestDeprovision', name, 'the resize has halted', { requestId: request.id }) : [],
+    ),
+  ];
+}
+
+export function giveUpSuccessor(snapshot: ClusterSnapshot, failure: SuccessorFailure): ClusterStep {
+  const { failed, message } = failure;
+  return step('GiveUpSuccessor', failed.name, message, {
+    requestId: failed.request?.id ?? '',
+    ...recordOf(snapshot, failure),
+  });
+}
+
+function recordOf(snapshot: ClusterSnapshot, failure: SuccessorFailure): FailureRecord {
+  const { cluster } = snapshot;
+  const { change, bringsRelease, olds, failed } = failure;
+  const evidence = evidenceOf(snapshot, failure);
+  const isNewHalt = bringsRelease && haltedRelease(cluster) === undefined;
+  const release = isNewHalt
+    ? { ...releaseFailure(snapshot, evidence, failed.machine), onSuccessor: true as const }
+    : undefined;
+  const attempts =
+    change === 'resize' || change === 'move' ? { [change]: countAttempt(snapshot, failure, evidence) } : {};
+  const failedChanges: FailedChanges = { ...cluster.failedChanges, ...(release && { release }), ...attempts };
+  const halted = change === 'resize' && failedChanges.resize?.halt ? 'ResizeHalted' : undefined;
+  return {
+    failedChanges,
+    event: halted ?? (isNewHalt ? 'RolledBack' : 'SuccessorFailed'),
+    keptRequestIds: olds.flatMap(({ requestId }) => requestId ?? []),
+  };
+}
+
+function evidenceOf(
+  { cluster, now }: ClusterSnapshot,
+  { symptom, message, failed }: SuccessorFailure,
+): Failure {
+  const isTenants = !cluster.managed || symptom === 'Overloaded' || failed.machine?.newPatches === 'needed';
+  return {
+    at: now,
+    generation: cluster.generation,
+    symptom,
+    cause: isTenants ? 'tenant' : 'platform',
+    message,
+  };
+}
+
+function releaseFailure(
+  snapshot: ClusterSnapshot,
+  evidence: Failure,
+  tried: MachineView | undefined,
+): FailedRelease {
+  const { cluster } = snapshot;
+  const earlier = failedRelease(cluster);
+  const workingVersion = formerRelease(snapshot, tried) ?? cluster.failedChanges?.release?.workingVersion;
+  return {
+    ...evidence,
+    talosVersion: cluster.spec.talosVersion,
+    ...(workingVersion !== undefined && { workingVersion }),
+    ...(earlier?.onSuccessor && { onSuccessor: true }),
+  };
+}
+
+/** Machines that were requested together count as one attempt. */
+function countAttempt(
+  snapshot: ClusterSnapshot,
+  failure: SuccessorFailure,
+  evidence: Failure,
+): FailedAttempts {
+  const { change, failed } = failure;
+  const earlier = change === 'move' ? failedMove(snapshot.cluster) : failedResize(snapshot.cluster);
+  const isCounted = earlier !== undefined && (failed.request?.createdAt ?? earlier.at) < earlier.at;
+  const attempts = (earlier?.attempts ?? 0) + (isCounted ? 0 : 1);
+  const halts = attempts > MAX_RETRIES || wouldFailAgain(snapshot, failure);
+  return {
+    ...evidence,
+    ...(isCounted && { at: earlier.at }),
+    attempts,
+    ...(halts && { halt: sizeToKeep(snapshot, failure) }),
+  };
+}
+
+/** After a release has failed, the next machine gets the last working one, if there is any. */
+function wouldFailAgain(
+  { cluster }: ClusterSnapshot,
+  { bringsRelease, symptom, failed }: SuccessorFailure,
+): boolean {
+  if (bringsRelease) {
+    return haltedRelease(cluster) !== undefined && cluster.workingRelease === undefined;
+  }
+  const { configHash, desiredConfigHash } = failed.machine ?? {};
+  return (symptom === 'Overloaded' || symptom === 'BootBlocked') && configHash === desiredConfigHash;
+}
+
+/** The control plane keeps the members that it has. An even number grows by one, and never shrinks. */
+function sizeToKeep(
+  snapshot: ClusterSnapshot,
+  { olds, successors, failed }: SuccessorFailure,
+): NonNullable<FailedAttempts['halt']> {
+  const membership = observeMembership(snapshot);
+  const proven = successors.filter(
+    ({ machine }) =>
+      machine !== failed.machine &&
+      machine &&
+      isVoter(membership, machine.id) &&
+      hasWorkingComponents(machine),
+  );
+  const members = olds.length + proven.length;
+  const wanted = Math.max(controlPlaneSet(snapshot)?.replicas ?? 1, olds.length);
+  const shape = snapshot.requests.find(({ id }) => id === olds[0]?.requestId)?.formerShape;
+  return { replicas: Math.min(wanted, members + 1 - (members % 2)), ...(shape && { shape }) };
+}
+
+/** Keeps a member's failed upgrade in place on the cluster, because a repair would remove it with the machine. */
+function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
+  const { cluster, machines } = snapshot;
+  const start = findFailedStart(snapshot);
+  if (start !== undefined) {
+    return [step('RecordFailedChanges', start.failed.name, start.message, recordOf(snapshot, start))];
+  }
+  const { name, failedChanges, spec, generation, managed } = cluster;
+  const standing = failedRelease(cluster);
+  const tried = machines.find(
+    ({ role, upgrade }) =>
+      role === 'control-plane' &&
+      upgrade?.kind === 'upgrade' &&
+      upgrade.failure !== undefined &&
+      upgrade.target === spec.talosVersion &&
+      (standing === undefined || standing.at < upgrade.sentAt),
+  );
+  if (tried === undefined && failedChanges?.release === undefined) {
+    return [];
+  }
+  if (isReleaseProven(snapshot)) {
+    const because = `a machine works with Talos ${spec.talosVersion}`;
+    const rest = { ...failedChanges, release: undefined };
+    return failedChanges?.release
+      ? [step('RecordFailedChanges', name, because, { failedChanges: rest })]
+      : [];
+  }
+  if (tried?.upgrade?.failure === undefined) {
+    return [];
+  }
+  const { sentAt: at, failure: symptom, successorFault } = tried.upgrade;
+  const message = successorFault ?? `the upgrade of ${tried.hostname} failed`;
+  const evidence = { at, generation, symptom, cause: managed ? 'platform' : 'tenant', message } as const;
+  const release = {
+    ...releaseFailure(snapshot, evidence, tried),
+    ...(successorFault && { onSuccessor: true as const }),
+  };
+  return [
+    step('RecordFailedChanges', tried.hostname, message, { failedChanges: { ...failedChanges, release } }),
+  ];
+}

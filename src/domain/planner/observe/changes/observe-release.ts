@@ -1,0 +1,36 @@
+/** What the control plane's machines show about the template's Talos release. */
+import { compareVersions, readVersion } from '../../../version/parse-version';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { stayingMachines } from '../etcd/leaving-machines';
+import { hasWorkingComponents } from '../health/observe-components';
+import { isOverloaded } from '../health/observe-overload';
+
+export const runningVersionOf = ({ facts }: MachineView): string | undefined =>
+  facts?.contact === 'configured' && readVersion(facts.talosVersion ?? '') ? facts.talosVersion : undefined;
+
+export function runsTarget({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
+  const version = runningVersionOf(machine);
+  return version !== undefined && compareVersions(version, cluster.spec.talosVersion) === 0;
+}
+
+/** Whether a member works with the release. */
+export const isReleaseProven = (snapshot: ClusterSnapshot): boolean =>
+  stayingMachines(snapshot).some(
+    (m) =>
+      runsTarget(snapshot, m) && m.facts?.stage === 'running' && hasWorkingComponents(m) && !isOverloaded(m),
+  );
+
+/** The release that the control plane ran before the template's. `tried` has had the template's. */
+export function formerRelease(
+  { cluster, machines }: ClusterSnapshot,
+  tried: MachineView | undefined,
+): string | undefined {
+  const members = machines.filter(({ role }) => role === 'control-plane');
+  const isAnySeen = members.some((m) => m !== tried && runningVersionOf(m) !== undefined);
+  const reached = isAnySeen ? [] : (cluster.maintenance?.reachedTalos ?? []);
+  return [members.flatMap((m) => runningVersionOf(m) ?? []), reached]
+    .flat()
+    .filter((version) => compareVersions(version, cluster.spec.talosVersion) < 0)
+    .sort(compareVersions)
+    .at(-1);
+}

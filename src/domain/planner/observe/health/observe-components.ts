@@ -1,0 +1,29 @@
+/** Which components of a control-plane machine work. The others use their own machine's API server, and fail with it. */
+import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
+import type { MachineView } from '../../model/cluster-snapshot';
+
+export const API_SERVER = 'kube-apiserver';
+
+/** The API server, and every other static pod that Talos has specified. */
+export const componentsOf = ({ facts }: MachineView): readonly string[] => [
+  ...new Set([API_SERVER, ...Object.keys(facts?.staticPodSpecs ?? {})]),
+];
+
+/** Whether the latest probe saw it work. A component that the machine's config turns off is not missed. */
+export function isComponentWorking({ gone, facts }: MachineView, name: string): boolean {
+  if (gone || facts === undefined || !servesKubernetes(facts)) {
+    return false;
+  }
+  const isOff = facts.staticPodSpecs !== undefined && !(name in facts.staticPodSpecs);
+  return name === API_SERVER || isOff || facts.staticPods?.[name] === true;
+}
+
+/** Whether its outage is confirmed. */
+export const isComponentBroken = (machine: MachineView, name: string): boolean =>
+  machine.gone ||
+  machine.facts?.contact === 'maintenance' ||
+  hasOutage(machine, 'serving') ||
+  (hasOutage(machine, 'pods') && !isComponentWorking(machine, name));
+
+export const hasWorkingComponents = (machine: MachineView): boolean =>
+  componentsOf(machine).every((name) => isComponentWorking(machine, name));

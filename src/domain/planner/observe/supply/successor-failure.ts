@@ -1,0 +1,232 @@
+/** The one rule for when a new control-plane machine has failed. Tenants read the messages, so they name no provider's error. */
+import { hasOutage } from '../../../machines/machine-outages';
+import { isQuorate } from '../../../quorum/etcd-membership';
+import { oncePer } from '../../../shared/once-per';
+import { MINUTE_MS } from '../../../shared/units';
+import {
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type MachineRequestView,
+  type MachineView,
+} from '../../model/cluster-snapshot';
+import type { Symptom } from '../../model/failed-changes';
+import { currentRejection, waitsForReboot } from '../changes/config-status';
+import { isChangeInFlight } from '../changes/observe-config-change';
+import { formerRelease, isReleaseProven, runningVersionOf, runsTarget } from '../changes/observe-release';
+import { failedRelease, haltedRelease } from '../changes/standing-failures';
+import { findBrokenPair } from '../etcd/broken-pair';
+import { isVoter } from '../etcd/leaving-machines';
+import { observeMembership } from '../etcd/observe-membership';
+import { hasTimedOut } from '../health/has-timed-out';
+import { hasConfig } from '../health/machine-health';
+import { lacksDiscovery } from '../health/observe-discovery';
+import { BOOT_BLOCKED, healthProblems, startupLimitOf } from '../health/unhealthy-machines';
+import { isProviderOffline } from './observe-requests';
+import { observeSuccession, type Succession, type Successor } from './observe-succession';
+import { findDefect, type Defect } from './observe-successor';
+
+/** How long a voter may take to pass its checks. Two voters tolerate no failure. */
+export const SECOND_VOTER_LIMIT_MS = 10 * MINUTE_MS;
+/** How long a change waits for room, or for another obstacle to end. */
+export const ROOM_LIMIT_MS = 10 * MINUTE_MS;
+
+interface Fault {
+  readonly symptom: Symptom;
+  /** It continues the sentence "the new machine NAME". */
+  readonly words: string;
+}
+
+export interface SuccessorFailure extends Succession {
+  readonly failed: Successor;
+  readonly symptom: Symptom;
+  readonly message: string;
+  /** It had the template's Talos release, with which no member works. */
+  readonly bringsRelease: boolean;
+}
+
+/** The limits count only phases that go on during a pause, so a pause fails no machine. */
+export const findSuccessorFailure = oncePer((snapshot: ClusterSnapshot): SuccessorFailure | undefined => {
+  const succession = observeSuccession(snapshot);
+  return succession?.successors
+    .flatMap((failed) => {
+      const bringsRelease = hasUnprovenRelease(snapshot, succession, failed);
+      const fault = isOnTrial(snapshot, succession, failed, bringsRelease)
+        ? findFault(snapshot, succession, failed, bringsRelease)
+        : undefined;
+      const message = `the new machine ${failed.name} ${fault?.words}`;
+      return fault ? { ...succession, failed, symptom: fault.symptom, message, bringsRelease } : [];
+    })
+    .at(0);
+});
+
+/** The new member that is the first to run a release, until it works or fails. No other joins meanwhile. */
+export function findReleaseTester(snapshot: ClusterSnapshot): MachineView | undefined {
+  const succession = haltedRelease(snapshot.cluster) === undefined ? observeSuccession(snapshot) : undefined;
+  const isTester = (one: Successor): boolean =>
+    one.machine !== undefined &&
+    hasConfig(one.machine) &&
+    succession !== undefined &&
+    hasUnprovenRelease(snapshot, succession, one) &&
+    isOnTrial(snapshot, succession, one, true);
+  return succession?.successors.find(isTester)?.machine;
+}
+
+/** A restore has no succession, and repairs replace its machines. One that never starts with a new release is evidence all the same. */
+export function findFailedStart(snapshot: ClusterSnapshot): SuccessorFailure | undefined {
+  const set = controlPlaneSet(snapshot);
+  const { cluster, requests } = snapshot;
+  if (set === undefined || cluster.restore === undefined || haltedRelease(cluster) !== undefined) {
+    return undefined;
+  }
+  const succession = { change: 'join', olds: [], successors: [] } as const;
+  const failed = healthProblems(snapshot, set)
+    .filter(({ machine, overdue }) => overdue && hasConfig(machine) && machine.replacementAsked === undefined)
+    .map(({ machine }) => ({
+      name: machine.hostname,
+      machine,
+      request: requests.find(({ id }) => id === machine.requestId),
+    }))
+    .filter(({ request }) => request?.isAtLostSite !== true)
+    .find(
+      (one) => hasUnprovenRelease(snapshot, succession, one) && isOnTrial(snapshot, succession, one, true),
+    );
+  const message = `the new machine ${failed?.name} did not become healthy`;
+  return failed && { ...succession, failed, symptom: 'NotStarted', message, bringsRelease: true };
+}
+
+function hasUnprovenRelease(
+  snapshot: ClusterSnapshot,
+  { change }: Succession,
+  { machine }: Successor,
+): boolean {
+  if (change === 'join' && machine?.history.healthyAt !== undefined) {
+    return false;
+  }
+  if (change !== 'upgrade' && (formerRelease(snapshot, machine) === undefined || isReleaseProven(snapshot))) {
+    return false;
+  }
+  if (machine === undefined || !hasConfig(machine)) {
+    return snapshot.cluster.workingRelease === undefined;
+  }
+  // A machine that does not answer has the release of its config, which a sync may have changed since.
+  const { configHash = machine.desiredConfigHash, desiredConfigHash, hasWorkingRelease } = machine;
+  const isInstalledWithTarget =
+    change === 'upgrade' || (configHash === desiredConfigHash && !hasWorkingRelease);
+  return runningVersionOf(machine) === undefined ? isInstalledWithTarget : runsTarget(snapshot, machine);
+}
+
+/** Repairs deal with the faults of a member that has worked, and with a joining machine that brings no new release. */
+function isOnTrial(
+  { cluster }: ClusterSnapshot,
+  { change, successors }: Succession,
+  successor: Successor,
+  bringsRelease: boolean,
+): boolean {
+  const { machine, request } = successor;
+  if (change === 'join') {
+    const failedAt = failedRelease(cluster)?.at;
+    return bringsRelease && (failedAt === undefined || (request?.createdAt ?? failedAt) <= failedAt);
+  }
+  const isBrokenMember =
+    machine?.history.healthyAt !== undefined && (machine.gone || hasOutage(machine, 'machine'));
+  return bringsRelease || successor === successors[0] || !isBrokenMember;
+}
+
+function findFault(
+  snapshot: ClusterSnapshot,
+  { olds }: Succession,
+  { request, machine }: Successor,
+  bringsRelease: boolean,
+): Fault | undefined {
+  if (machine === undefined) {
+    return bringsRelease && request !== undefined ? whyNoMachine(snapshot, request) : undefined;
+  }
+  return whyNotInstalled(machine) ?? whyLost(snapshot, machine) ?? whyNotRunning(snapshot, machine, olds);
+}
+
+/** Whether the provider has not tried to boot the machine, for lack of room or of an agent. */
+export const isUntried = (request: MachineRequestView): boolean =>
+  request.lacksCapacity === true ||
+  request.neverClaimed ||
+  (isProviderOffline(request) && request.phase !== 'Provisioned');
+
+/** Some providers fail a request whose machine does not boot. */
+function whyNoMachine(snapshot: ClusterSnapshot, request: MachineRequestView): Fault | undefined {
+  const isOver = request.givenUp || hasTimedOut(snapshot, request.createdAt, startupLimitOf(snapshot));
+  return isOver && !isUntried(request) ? { symptom: 'NotStarted', words: 'did not start' } : undefined;
+}
+
+/** A machine that has lost its link is restarted first, so that it can be given up without a wipe. */
+function whyNotInstalled(machine: MachineView): Fault | undefined {
+  const { facts, configRejection, rejoin, newPatches, configHash, desiredConfigHash } = machine;
+  const hasFailed = configRejection?.failedInstalls !== undefined || rejoin?.askedAt !== undefined;
+  const triesPatchesNext =
+    newPatches === 'needed' && ![configHash, configRejection?.hash].includes(desiredConfigHash);
+  return hasFailed && !triesPatchesNext && facts?.contact === 'maintenance'
+    ? { symptom: 'NotInstalled', words: 'could not install Talos' }
+    : undefined;
+}
+
+function whyLost(snapshot: ClusterSnapshot, machine: MachineView): Fault | undefined {
+  const wasMember = machine.history.memberId !== undefined && hasOutage(machine, 'silence');
+  const isLost = machine.gone || wasMember || findBrokenPair(snapshot)?.lost === machine;
+  return isLost && !machine.remediationPaused ? { symptom: 'Lost', words: 'stopped answering' } : undefined;
+}
+
+function whyNotRunning(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  olds: readonly MachineView[],
+): Fault | undefined {
+  // Without a quorum, a machine that does not join says nothing about itself.
+  const membership = observeMembership(snapshot);
+  if (!membership.known || !isQuorate(membership.members)) {
+    return undefined;
+  }
+  if (!isVoter(membership, machine.id)) {
+    return whyNoVoter(snapshot, machine);
+  }
+  const defects =
+    olds.length === 0 ? [findDefect(machine, undefined)] : olds.map((old) => findDefect(machine, old));
+  const defect = defects.find((one) => one !== undefined);
+  return defect !== undefined && hasLasted(snapshot, machine, defect)
+    ? { symptom: defect.symptom, words: `did not take over, because ${defect.message}` }
+    : undefined;
+}
+
+/** A boot that an extension blocks counts too, because the image may be the cause. */
+function whyNoVoter(snapshot: ClusterSnapshot, machine: MachineView): Fault | undefined {
+  if (
+    currentRejection(machine)?.rolledBack === true ||
+    (waitsForReboot(machine) && isStartOver(snapshot, machine))
+  ) {
+    return { symptom: 'NotStarted', words: 'did not become healthy' };
+  }
+  const set = controlPlaneSet(snapshot);
+  const problem = set && healthProblems(snapshot, set).find((one) => one.machine === machine);
+  if (problem?.overdue !== true || machine.remediationPaused || lacksDiscovery(snapshot, machine)) {
+    return undefined;
+  }
+  return {
+    symptom: problem.reason === BOOT_BLOCKED ? 'BootBlocked' : 'NotStarted',
+    words: 'did not become healthy',
+  };
+}
+
+const isStartOver = (snapshot: ClusterSnapshot, { configAppliedAt, firstSeenAt }: MachineView): boolean =>
+  hasTimedOut(snapshot, configAppliedAt ?? firstSeenAt, startupLimitOf(snapshot));
+
+function hasLasted(snapshot: ClusterSnapshot, machine: MachineView, { symptom }: Defect): boolean {
+  const { configAppliedAt, history } = machine;
+  const { serving, pods, extension } = history.outages ?? {};
+  const outages = { ComponentDown: [pods, serving], BootBlocked: [extension], Overloaded: undefined }[
+    symptom
+  ];
+  const isOld = (since: Date | undefined): boolean =>
+    since === undefined || hasTimedOut(snapshot, since, SECOND_VOTER_LIMIT_MS);
+  return (
+    !isChangeInFlight(snapshot, machine) &&
+    [configAppliedAt, history.progressAt].every(isOld) &&
+    (outages?.some((outage) => outage?.confirmed === true && isOld(outage.since)) ?? true)
+  );
+}
