@@ -38,7 +38,7 @@ export function declareMachineControlCommands(cluster: Command): void {
     formerly: ['lock-machine'],
     about: 'Lock a worker against config changes, upgrades and replacement',
     examples: ['quorate cluster machine lock shop shop-pool-4k2 --reason "long batch job"'],
-    options: [REASON()],
+    options: [REASON(), DRY_RUN()],
     run: () => load().mark('lock'),
   });
   leaf(machine, {
@@ -46,14 +46,14 @@ export function declareMachineControlCommands(cluster: Command): void {
     formerly: ['unlock-machine'],
     about: 'Unlock a worker',
     examples: ['quorate cluster machine unlock shop shop-pool-4k2'],
-    run: () => load().mark('unlock'),
+    run: () => load().unmark('unlock'),
   });
   leaf(machine, {
     usage: 'protect <cluster> <machine>',
     formerly: ['protect-machine', 'keep-machine'],
     about: 'Exclude a machine from replacement, or withdraw the replacement of a worker',
     examples: ['quorate cluster machine protect shop shop-pool-4k2 --reason "disk is being read"'],
-    options: [REASON()],
+    options: [REASON(), DRY_RUN()],
     run: () => load().mark('keep'),
   });
   leaf(machine, {
@@ -61,7 +61,7 @@ export function declareMachineControlCommands(cluster: Command): void {
     formerly: ['unprotect-machine', 'unkeep-machine'],
     about: 'Re-enable automatic replacement of a machine',
     examples: ['quorate cluster machine unprotect shop shop-pool-4k2'],
-    run: () => load().mark('unkeep'),
+    run: () => load().unmark('unkeep'),
   });
   leaf(machine, {
     usage: 'replace <cluster> <machine>',

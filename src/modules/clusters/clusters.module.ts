@@ -40,6 +40,7 @@ import {
   PreviewMachineActionHandler,
   PreviewResumeHandler,
 } from './queries/preview-change.query';
+import { PreviewProtectionHandler } from './queries/preview-protection.query';
 import { PreviewRestoreHandler } from './queries/preview-restore.query';
 import { ClusterMachineRepository } from './machines/cluster-machine.repository';
 import { RestoreChecks } from './restore-checks';
@@ -81,6 +82,7 @@ import { WindowOverrides } from './window-overrides';
     ExplainClusterHandler,
     PreviewResumeHandler,
     PreviewMachineActionHandler,
+    PreviewProtectionHandler,
     PreviewDefragmentationHandler,
     GetControlPlaneHandler,
     GetMachineConfigsHandler,

@@ -5,16 +5,34 @@ import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { printForeseen, type DryRunFlags } from '../templates/run-change';
 import { durationFlag, type Session } from '../session';
-import { printDryRun, refuseIfBlocked, showRisks } from './check-request';
+import { printDryRun, refuseIfBlocked, showRisks, warnOfLoss } from './check-request';
 
 type Flags = DryRunFlags & WaitFlags & { readonly reason: string };
 
 export const mark =
-  (verb: 'lock' | 'unlock' | 'keep' | 'unkeep') =>
-  async (session: Session, cluster: string, machine: string, { reason }: Flags): Promise<void> => {
-    const input = { cluster, machine, body: { reason } };
-    const marked = await session.api.post(`clusters/{cluster}/machines/{machine}:${verb}`, input);
-    await printOne(session, marked, clusterMachineShape(session.now));
+  (verb: 'lock' | 'keep') =>
+  async (session: Session, cluster: string, machine: string, flags: Flags): Promise<void> => {
+    const route = `clusters/{cluster}/machines/{machine}:${verb}` as const;
+    const input = { cluster, machine, body: { reason: flags.reason } };
+    const preview = session.api
+      .post(route, { ...input, query: { dryRun: true } })
+      .then(({ consequences = [] }) => ({ consequences }));
+    if (flags.dryRun === true) {
+      return printForeseen(session, await preview);
+    }
+    await warnOfLoss(session.terminal, preview);
+    await printOne(session, await session.api.post(route, input), clusterMachineShape(session.now));
+  };
+
+export const unmark =
+  (verb: 'unlock' | 'unkeep') =>
+  async (session: Session, cluster: string, machine: string): Promise<void> => {
+    const route = `clusters/{cluster}/machines/{machine}:${verb}` as const;
+    await printOne(
+      session,
+      await session.api.post(route, { cluster, machine }),
+      clusterMachineShape(session.now),
+    );
   };
 
 export async function forceDelete(

@@ -26,6 +26,7 @@ import {
   unlockMachine,
 } from './machine-control.schemas';
 import { PreviewMachineAction } from '../queries/preview-change.query';
+import { PreviewProtection } from '../queries/preview-protection.query';
 
 type Marked = ResponseOf<typeof lockMachine>;
 type DryRunResult = ReturnType<typeof presentDryRun>;
@@ -40,7 +41,7 @@ export class MachineControlController {
 
   @Route(lockMachine)
   lock(@Checked() call: Call<typeof lockMachine>): Promise<Marked> {
-    return this.mark(call, 'lock', call.body.reason);
+    return this.protect(call, 'lock');
   }
 
   @Route(unlockMachine)
@@ -50,7 +51,7 @@ export class MachineControlController {
 
   @Route(keepMachine)
   keep(@Checked() call: Call<typeof keepMachine>): Promise<Marked> {
-    return this.mark(call, 'keep', call.body.reason);
+    return this.protect(call, 'keep');
   }
 
   @Route(unkeepMachine)
@@ -123,6 +124,19 @@ export class MachineControlController {
     );
     const { consequences, blocked } = await this.queries.execute(query);
     return presentDryRun(consequences, blocked);
+  }
+
+  private async protect(
+    call: Call<typeof lockMachine | typeof keepMachine>,
+    kind: MarkMachine['kind'],
+  ): Promise<Marked> {
+    if (call.query.dryRun !== 'true') {
+      return this.mark(call, kind, call.body.reason);
+    }
+    const { cluster, machine } = call.params;
+    const query = new PreviewProtection(call.tenant.id, callerOf(call), cluster, machine, kind);
+    const preview = await this.queries.execute(query);
+    return { ...presentClusterMachine(preview.machine, call), ...presentDryRun(preview.consequences) };
   }
 
   private async mark(

@@ -4,10 +4,15 @@ import { declareRoute } from '../../../platform/http/route';
 import { OperationView } from '../../operations/operations.schemas';
 import { WithReason } from '../cluster-control.schemas';
 import { ClusterMachineView, ClusterParams } from '../clusters.schemas';
-import { DryRun, DryRunView } from '../dry-run.schemas';
+import { Consequences, DryRun, DryRunView } from '../dry-run.schemas';
 
 const Params = ClusterParams.extend({ machine: PathName });
 const PATH = 'tenants/{tenant}/clusters/{cluster}/machines/{machine}';
+
+/** Released clients expect a machine from these routes, so a dry run adds a field instead of a second kind of response. */
+const ProtectedMachineView = ClusterMachineView.extend({
+  consequences: Consequences.optional().describe('Only in a dry run: what would happen, in this order.'),
+}).meta({ id: 'ProtectedMachine' });
 
 export const lockMachine = declareRoute({
   id: 'lockMachine',
@@ -16,12 +21,13 @@ export const lockMachine = declareRoute({
   tag: 'Clusters',
   summary: 'Locks a worker against config changes, upgrades and replacement',
   description:
-    'Independent of `locked` in the template: a sync removes only locks set by a template. A lock withdraws the replacement of the worker. It is refused with MACHINE_LEAVING if the worker leaves in a scale-down, or its wipe is ordered.',
+    'Independent of `locked` in the template: a sync removes only locks set by a template. A lock withdraws the replacement of the worker. It is refused with MACHINE_LEAVING if the worker leaves in a scale-down, or its wipe is ordered. Use dryRun to see which machine leaves instead, and when.',
   access: { resource: 'cluster-machine', verb: 'lock' },
   params: Params,
+  query: DryRun,
   body: WithReason,
   status: 200,
-  response: ClusterMachineView,
+  response: ProtectedMachineView,
 });
 
 export const unlockMachine = declareRoute({
@@ -43,12 +49,13 @@ export const keepMachine = declareRoute({
   tag: 'Clusters',
   summary: 'Excludes a machine from replacement, even if it is unhealthy',
   description:
-    'Withdraws the replacement of a worker, whose successor then leaves. It is refused with MACHINE_LEAVING if the machine leaves in a scale-down, or it is too late to keep it. Only platform operators can do this on a managed control plane.',
+    'Withdraws the replacement of a worker, whose successor leaves once the worker is Ready. Use dryRun to preview that. It is refused with MACHINE_LEAVING if the machine leaves in a scale-down, or it is too late to keep it. Only platform operators can do this on a managed control plane.',
   access: { resource: 'cluster-machine', verb: 'keep' },
   params: Params,
+  query: DryRun,
   body: WithReason,
   status: 200,
-  response: ClusterMachineView,
+  response: ProtectedMachineView,
 });
 
 export const unkeepMachine = declareRoute({

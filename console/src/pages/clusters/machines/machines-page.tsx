@@ -2,12 +2,13 @@ import { ActionIcon, Menu } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';
-import { api } from '../../../api/client';
+import { api, unwrap } from '../../../api/client';
 import { machinesQuery, type ClusterMachine } from '../../../api/cluster';
 import { useAction } from '../../../api/mutation';
 import { displayLabel } from '../../../ui/format';
 import { ActionItem, refusalOf } from '../../../ui/forms/action-button';
 import { ConfirmDialog } from '../../../ui/forms/confirm-dialog';
+import { DRY_RUN, DryRun } from '../../../ui/forms/dry-run';
 import { Listing } from '../../../ui/lists/listing';
 import { Note, PlainTable } from '../../../ui/lists/plain-table';
 import { Empty, Section } from '../../../ui/page';
@@ -27,13 +28,13 @@ const ACTS = {
   lock: {
     label: 'Lock',
     title: 'Lock',
-    text: 'The machine is excluded from config changes, upgrades and replacement until you unlock it. If it is being replaced, it stays and its successor is wiped.',
+    text: 'The machine is excluded from config changes, upgrades and replacement until you unlock it.',
   },
   unlock: { label: 'Unlock' },
   keep: {
     label: 'Disable auto-replacement',
     title: 'Protect',
-    text: 'The machine will not be replaced automatically, even if it is unhealthy. A worker that is being replaced stays, and its successor is wiped.',
+    text: 'The machine will not be replaced automatically, even if it is unhealthy.',
   },
   unkeep: { label: 'Enable auto-replacement' },
   remediate: {
@@ -117,6 +118,7 @@ export function MachineMenu({ machine }: { machine: ClusterMachine }) {
   const { tenant, cluster } = useCluster();
   const [asked, setAsked] = useState<Act>();
   const params = { path: { tenant, cluster, machine: machine.name } };
+  const dryRun = { params: { ...params, query: DRY_RUN.query }, body: DRY_RUN.body };
   const send = (action: Act, reason = '') =>
     action === 'unlock' || action === 'unkeep'
       ? api.POST(`${PATH}:${action}`, { params })
@@ -158,6 +160,9 @@ export function MachineMenu({ machine }: { machine: ClusterMachine }) {
           close={() => setAsked(undefined)}
         >
           <p>{question.text}</p>
+          {(asked === 'lock' || asked === 'keep') && (
+            <DryRun run={() => unwrap(api.POST(`${PATH}:${asked}`, dryRun))} />
+          )}
         </ConfirmDialog>
       )}
     </>
