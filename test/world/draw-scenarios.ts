@@ -166,6 +166,19 @@ function withStaffRetry(scenario: Scenario): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, retry].sort((a, b) => a.at - b.at) };
 }
 
+/** Adds a bad release or a bad patch to some scenarios, and a resize just after it to half of those. */
+function withBadChange(scenario: Scenario, isForced: boolean): Scenario {
+  const random = new SeededRandom(scenario.seed + 11_000_003);
+  if (!random.chance(0.15) && !isForced) {
+    return scenario;
+  }
+  const at = random.between(5 * MINUTE, 20 * MINUTE);
+  const luck = random.roll();
+  const change = { at, kind: random.chance(0.6) ? 'badRelease' : 'badPatch', luck } as const;
+  const resize = random.chance(0.5) ? [{ at: at + 1, kind: 'resize', luck: random.roll() } as const] : [];
+  return { ...scenario, incidents: [...scenario.incidents, change, ...resize].sort((a, b) => a.at - b.at) };
+}
+
 function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   const episodes = EPISODES.filter(([, chance]) => random.chance(chance)).map(([kind, , from, until]) => ({
     at: random.between(from * MINUTE + 1_000, until * MINUTE),
@@ -186,6 +199,7 @@ export function drawScenarios(
     dataDisks = false,
     departures = false,
     patched = false,
+    spoiled = false,
   } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
@@ -211,7 +225,7 @@ export function drawScenarios(
     if (random.chance(0.15) || patched) {
       scenario = withPatch(scenario);
     }
-    return { name: `seed ${seed}`, scenario: withStaffRetry(scenario) };
+    return { name: `seed ${seed}`, scenario: withBadChange(withStaffRetry(scenario), spoiled) };
   });
 }
 

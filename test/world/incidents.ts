@@ -26,7 +26,8 @@ import { loseRestoredEtcd, restoreOldThenLose } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { interruptUpgrade } from './upgrades/interrupt-upgrade';
-import { patchByReplacement } from './upgrades/patch-by-replacement';
+import { patchByReplacement } from './replacements/patch-by-replacement';
+import { syncBadPatch, syncBadRelease } from './outcomes/bad-changes';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -96,6 +97,8 @@ const EPISODES = {
   fillProvider: toCluster(fillProvider),
   drainProvider,
   patchByReplacement,
+  badRelease: toCluster(syncBadRelease),
+  badPatch: toCluster(syncBadPatch),
   blockBoot,
   interruptUpgrade,
   loseSite: toCluster(loseSite),

@@ -6,6 +6,7 @@ import type { Row } from './database/match-row';
 import type { IncidentTarget, LivingCluster } from './incident-target';
 import { isDeleting, isReportedStranded, listMachines, machineBehind } from './universe/cluster-status';
 import type { World } from './universe/world';
+import { checkNeedForPerson } from './outcomes/lost-voter';
 
 /** A restore loses data, so people first wait for the repairs that may still help. */
 const RESTORE_AFTER_MS = 60 * 60_000;
@@ -39,6 +40,7 @@ export function followAdvice({ world, orders, clusters }: IncidentTarget, waited
       return [orders.move(tenant, name, world.site('spare'))];
     }
     if (isRestoreAdvised && waitedMs >= RESTORE_AFTER_MS) {
+      checkNeedForPerson(world, cluster);
       world.note('--', 'advised restore', name);
       return [orders.restore(tenant, name)];
     }

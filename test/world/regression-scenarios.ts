@@ -7,7 +7,8 @@ import { PLACEMENT_SCENARIOS } from './placement-scenarios';
 import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario, Scenario } from './scenario';
 import { INTERRUPTED_UPGRADE_SCENARIOS } from './upgrades/interruption-scenarios';
-import { REPLACEMENT_SCENARIOS } from './upgrades/replacement-scenarios';
+import { REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios';
+import { OUTCOME_SCENARIOS } from './outcomes/outcome-scenarios';
 
 interface Regression {
   /** What went wrong. */
@@ -928,5 +929,6 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...INTERRUPTED_UPGRADE_SCENARIOS,
   ...PLACEMENT_SCENARIOS,
   ...DEPARTURE_SCENARIOS,
+  ...OUTCOME_SCENARIOS,
   ...REPLACEMENT_SCENARIOS,
 ];

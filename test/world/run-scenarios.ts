@@ -10,9 +10,9 @@ import { replays } from './replay-invariant';
 import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
-import { ALL_REPLACEMENT_SCENARIOS } from './upgrades/replacement-scenarios';
+import { ALL_REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--replacements] [--bundles] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--replacements] [--bundles] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -26,7 +26,9 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --data-disks  give the workers of every drawn run data disks, not only of some
   --departures  give every drawn run a worker's removal that is held or withdrawn, not only some
   --patched    give every drawn run an upgrade by replacement, not only some
-  --replacements  instead, run each fault and command in each phase of such an upgrade
+  --spoiled    give every drawn run a bad release or a bad patch, not only some
+  --replacements  instead, run each way to replace a machine, in each phase, with each fault and then each
+               command; --seed and --histories choose a range of these cases
   --bundles    also check that a support bundle replays the first plan of each kind in a run
   --json       print one line of JSON for each scenario and mutant, and nothing else
   --fleet-outage  instead, cut 50 clusters off for two hours and print the outcome`;
@@ -50,6 +52,7 @@ export async function main(words: readonly string[]): Promise<number> {
       'data-disks': { type: 'boolean' },
       departures: { type: 'boolean' },
       patched: { type: 'boolean' },
+      spoiled: { type: 'boolean' },
       replacements: { type: 'boolean' },
       bundles: { type: 'boolean' },
       mutants: { type: 'boolean' },
@@ -73,7 +76,7 @@ export async function main(words: readonly string[]): Promise<number> {
   }
   const regressions = values.seed === undefined ? REGRESSION_SCENARIOS : [];
   const drawn = drawScenarios(seed, histories, { ...values, dataDisks: values['data-disks'] });
-  const listed = values.replacements === true ? ALL_REPLACEMENT_SCENARIOS : [...regressions, ...drawn];
+  const listed = values.replacements === true ? listReplacements(values) : [...regressions, ...drawn];
   const scenarios =
     values.course === undefined
       ? listed
@@ -90,6 +93,11 @@ export async function main(words: readonly string[]): Promise<number> {
   }
   report.say(`${report.passed} passed, ${report.failed} failed`);
   return report.failed === 0 ? 0 : 1;
+}
+
+function listReplacements({ seed = '1', histories = 'Infinity' }): readonly NamedScenario[] {
+  const first = Number(seed) - 1;
+  return ALL_REPLACEMENT_SCENARIOS.slice(first, first + Number(histories));
 }
 
 const replayOf = (scenario: Scenario): string =>

@@ -27,6 +27,10 @@ import { Orders, type NewCluster } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
 import { T0, World } from './universe/world';
 import type { LivingCluster } from './incident-target';
+import { asksForPerson, correctBadChange, hasBadChange } from './outcomes/bad-changes';
+import { Outcomes } from './outcomes/outcomes';
+import { replaceUnderFault, type ReplacementCase } from './replacements/replace-under-fault';
+import type { Action } from './universe/talos-api';
 
 export interface Incident {
   readonly at: number;
@@ -48,6 +52,8 @@ export interface Scenario {
   readonly forbidsHalt?: boolean;
   /** The clusters must recover although nobody follows any advice. */
   readonly isUnattended?: boolean;
+  /** A replacement that meets a fault and a command. */
+  readonly replacement?: ReplacementCase;
 }
 
 export interface NamedScenario {
@@ -68,11 +74,24 @@ const BACKED_UP: readonly IncidentKind[] = [
   'loseSite',
   'loseRestoredEtcd',
   'patchByReplacement',
+  'badRelease',
+  'badPatch',
 ];
 /** How often people look at what Quorate advises, once the faults have ended. */
 const ADVICE_EVERY_MS = 20 * MINUTE;
+/** How long people take to correct a bad change while its cluster is still busy. */
+const NOTICE_MS = 150 * MINUTE;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
+
+/** After the first backup. */
+const REPLACEMENT_AT_MS = 6 * MINUTE;
+
+const needsBackups = ({ incidents, replacement }: Scenario): boolean =>
+  replacement !== undefined ||
+  incidents.some(
+    ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || BACKED_UP.includes(kind),
+  );
 
 export class Simulation {
   readonly world: World;
@@ -83,8 +102,15 @@ export class Simulation {
   faultsUntil = 0;
   readonly atRelease: (() => void)[] = [];
   readonly atDeletion: (() => void)[] = [];
+  private readonly outcomes: Outcomes;
+
   private constructor(private readonly scenario: Scenario) {
-    this.world = new World(scenario.seed, watchAction, scenario.oldAgents, scenario.dataDisks);
+    const watch = (world: World, action: Action): (() => void) => {
+      const checks = [watchAction(world, action), this.outcomes.watch(action)];
+      return () => checks.forEach((check) => check());
+    };
+    this.world = new World(scenario.seed, watch, scenario.oldAgents, scenario.dataDisks);
+    this.outcomes = new Outcomes(this.world);
     this.world.lagMs = scenario.lagMs;
     this.world.onCommit.push(
       watchMoves(this.world),
@@ -119,11 +145,7 @@ export class Simulation {
     const { world, orders, scenario } = this;
     const { clock } = world;
     // Only a cluster with scheduled backups is ever rebuilt while its machine exists.
-    const backupIntervalSeconds = scenario.incidents.some(
-      ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || BACKED_UP.includes(kind),
-    )
-      ? 3600
-      : 0;
+    const backupIntervalSeconds = needsBackups(scenario) ? 3600 : 0;
     scenario.clusters.forEach((cluster, index) => {
       const tenant = world.tenants[index % world.tenants.length];
       if (tenant !== undefined) {
@@ -138,12 +160,19 @@ export class Simulation {
         void this.order(Promise.resolve(INCIDENTS[kind](this, luck)));
       });
     }
+    const { replacement } = scenario;
+    if (replacement !== undefined) {
+      this.faultsUntil = T0 + REPLACEMENT_AT_MS + MINUTE;
+      clock.after(REPLACEMENT_AT_MS, () => void this.order(replaceUnderFault(this, replacement)));
+    }
     await this.until(T0 + MINUTE + (scenario.incidents.at(-1)?.at ?? 0), () => false);
     // An incident that waits for its moment prolongs the faults when that comes.
     while (clock.now < this.faultsUntil && this.broken === undefined) {
       await this.until(this.faultsUntil, () => false);
     }
     await this.releaseHolds();
+    this.outcomes.haveFaultsEnded = true;
+    await this.correctBadChanges();
     await this.converge();
     const down = this.hasConverged ? undefined : findClusterThatIsDown(world);
     if (down !== undefined) {
@@ -168,6 +197,22 @@ export class Simulation {
       this.world.break(delay);
     }
     this.atRelease.forEach((happen) => happen());
+  }
+
+  /** A bad release or patch outlasts the faults, until Quorate has stopped trying it and asks for a person. */
+  private async correctBadChanges(): Promise<void> {
+    const { world } = this;
+    const spoiled = this.clusters.filter((cluster) => hasBadChange(world, cluster));
+    if (spoiled.length === 0) {
+      return;
+    }
+    const start = world.clock.now;
+    const isReported = (): boolean => spoiled.every((cluster) => asksForPerson(world, cluster));
+    await this.waitFor(() => isReported() && (this.hasConverged || world.clock.now - start >= NOTICE_MS));
+    if (!isReported()) {
+      world.break(`saysWhoMustAct: a bad change has halted nothing: ${this.unsettled}`);
+    }
+    await Promise.all(spoiled.map((cluster) => this.order(correctBadChange(this, cluster))));
   }
 
   private async converge(): Promise<void> {
@@ -213,7 +258,7 @@ export class Simulation {
   }
 
   get isUndisturbed(): boolean {
-    return this.scenario.incidents.length === 1;
+    return this.scenario.incidents.length === 1 && this.scenario.replacement === undefined;
   }
 
   get broken(): string | undefined {

@@ -56,7 +56,7 @@ export class DataCenter {
     const find = (id: string): Machine | undefined => this.machines.find((m) => m.id === id);
     const etcd = new Etcd(
       `${identity.replace(/\D/g, '').slice(-4)}${this.founded}`,
-      (id) => find(id)?.isUp === true && find(id)?.memberId !== undefined,
+      (id) => find(id)?.isUp === true && find(id)?.memberId !== undefined && find(id)?.isStalled === false,
       (id) => find(id)?.isCutFromPeers === true,
     );
     this.founded += 1;
@@ -152,7 +152,7 @@ export class DataCenter {
 
   private boot(machine: Machine): void {
     const { config, id } = machine;
-    if (config === undefined) {
+    if (config === undefined || machine.isStalled) {
       return;
     }
     const affiliates = this.affiliates.get(config.discoveryId) ?? new Map<string, string>();

@@ -6,6 +6,7 @@ import {
 } from '../../../src/domain/kubernetes/components';
 import type { ContainerFact, MachineFacts, ServiceFact } from '../../../src/domain/machines/machine-facts';
 import { minorOf } from '../../../src/domain/version/parse-version';
+import { breakageOfConfig, type Breakage } from './breakages';
 
 const IMAGE = /image: \S+\/(kube[\w-]*):v(\S+)/g;
 /** The kubelet fetches the pod specs, and Talos reads the pod statuses, at these intervals. */
@@ -15,8 +16,8 @@ const STATUS_POLL_MS = 15_000;
 const UNKNOWN_HEALTH_MS = 2_000;
 /** A kubelet of another minor version starts new pods at once, and stops the old ones this much later. */
 const ORPHAN_MS = 8_000;
-const STATIC_PODS = ['apiServer', 'controllerManager', 'scheduler'] as const;
-type StaticPod = (typeof STATIC_PODS)[number];
+export const STATIC_PODS = ['apiServer', 'controllerManager', 'scheduler'] as const;
+export type StaticPod = (typeof STATIC_PODS)[number];
 
 interface Pod {
   readonly id: string;
@@ -48,6 +49,12 @@ export class KubernetesParts {
   private kubeletStoppedAt = 0;
   private kubeletHealthyAt = 0;
 
+  /** What the config that it has taken breaks. */
+  breakage: Breakage | undefined;
+
+  /** @param brokenByRelease says what the machine's Talos release breaks now. */
+  constructor(private readonly brokenByRelease: () => Breakage | undefined) {}
+
   /** Takes a config. Returns when the API server will be down because of it, if it restarts. */
   take(config: string, cas: string, now: number, startMs: () => number): Period | undefined {
     const named = new Map([...config.matchAll(IMAGE)].map(([, name = '', version = '']) => [name, version]));
@@ -66,19 +73,20 @@ export class KubernetesParts {
     }
     this.cas = cas;
     const orphans = before !== undefined && minorOf(kubelet) !== minorOf(before);
-    const isBad = config.includes('NoSuchGate');
+    this.breakage = scheduler === undefined ? undefined : breakageOfConfig(config);
     const hasChain = config.includes('tls-sni-cert-key');
     const [apiServer] = STATIC_PODS.map((name) => {
       const version = this.versions[name];
       // The scheduler's config is one of the files whose versions are part of the API server's spec.
-      const spec = [version, cas, ...(name === 'apiServer' ? [scheduler, isBad, hasChain] : [])].join();
+      const isBad = this.breakage === name;
+      const spec = [version, cas, isBad, ...(name === 'apiServer' ? [scheduler, hasChain] : [])].join();
       const last = this.pods[name].at(-1);
       if (version === undefined || (spec === last?.spec && !orphans)) {
         return undefined;
       }
       const listedAt = last === undefined ? now : this.nextSync(now);
       const startsAt = listedAt + (orphans ? ORPHAN_MS : 0);
-      const readyAt = isBad && name === 'apiServer' ? Infinity : startsAt + startMs();
+      const readyAt = isBad ? Infinity : startsAt + startMs();
       const pod = { id: `${++this.created}`, spec, version, listedAt, startsAt, readyAt };
       this.pods[name] = [...this.pods[name].filter((one) => one.listedAt <= now).slice(-2), pod];
       return pod;
@@ -91,7 +99,7 @@ export class KubernetesParts {
   }
 
   isReady(name: StaticPod, now: number): boolean {
-    return now >= (this.pods[name].findLast(({ startsAt }) => startsAt <= now)?.readyAt ?? 0);
+    return now >= (this.podsOf(name).findLast(({ startsAt }) => startsAt <= now)?.readyAt ?? 0);
   }
 
   /** Talos's readiness covers the kubelet, and only the pod statuses that Talos has. */
@@ -108,7 +116,7 @@ export class KubernetesParts {
       return spec === undefined ? [] : [[COMPONENT_NAMES[name], spec] as const];
     });
     const listed = STATIC_PODS.flatMap((name) => {
-      const pod = this.pods[name].findLast(({ listedAt }) => listedAt <= readAt);
+      const pod = this.podsOf(name).findLast(({ listedAt }) => listedAt <= readAt);
       return pod === undefined || readAt < this.kubeletHealthyAt ? [] : [{ name, pod }];
     });
     const byPod = <T>(value: (pod: Pod) => T): Record<string, T> =>
@@ -136,7 +144,7 @@ export class KubernetesParts {
           listedAt <= now && readyAt !== Infinity && now < (pods[index + 1]?.startsAt ?? Infinity),
       );
     return Object.fromEntries(
-      STATIC_PODS.map((name) => [COMPONENT_NAMES[name], running(this.pods[name]).map(({ id }) => id)]),
+      STATIC_PODS.map((name) => [COMPONENT_NAMES[name], running(this.podsOf(name)).map(({ id }) => id)]),
     );
   }
 
@@ -155,10 +163,15 @@ export class KubernetesParts {
       : { state: 'Running', healthy: true, since: `${this.kubeletHealthyAt}` };
   }
 
+  private podsOf(name: StaticPod): readonly Pod[] {
+    const pods = this.pods[name];
+    return this.brokenByRelease() === name ? pods.map((pod) => ({ ...pod, readyAt: Infinity })) : pods;
+  }
+
   private nextSync(now: number): number {
     return now < this.kubeletHealthyAt ? this.kubeletHealthyAt : now - (now % SPEC_POLL_MS) + SPEC_POLL_MS;
   }
 }
 
 const containerOf = ({ id, readyAt }: Pod): ContainerFact =>
-  readyAt === Infinity ? { id, restarts: 3, waiting: 'CrashLoopBackOff' } : { id, restarts: 0 };
+  readyAt === Infinity ? { id, restarts: 5, waiting: 'CrashLoopBackOff' } : { id, restarts: 0 };

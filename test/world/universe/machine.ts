@@ -8,6 +8,8 @@ import type { Clock } from './clock';
 import type { Etcd } from './etcd';
 import { KubernetesParts, type Period } from './kubernetes-parts';
 import { identityIn } from './world-secrets';
+import { breakageOfRelease, type Breakage } from './breakages';
+import { Service } from './service';
 
 /** What its config says that matters here. */
 export interface Config {
@@ -78,6 +80,8 @@ export class Machine {
   hold: { readonly by: string; readonly since: number; readonly until: number } | undefined;
   /** A person's `force-delete` was accepted for it. */
   isForced = false;
+  /** The autoscaler has chosen it for a scale-down. */
+  isNamedForScaleDown = false;
   /** Its API server often takes longer than an ordinary probe waits. */
   slowUntil = 0;
   /** Its Node was deleted. A kubelet registers a new one when it starts, unless a webhook rejects it. */
@@ -100,8 +104,12 @@ export class Machine {
   lostPeersAt: number | undefined;
   boots = 1;
   readonly slots = new BootSlots();
+  /** When it last got a config or a release. */
+  changedAt = 0;
+  wipedAt: number | undefined;
   config: Config | undefined;
-  kubernetes = new KubernetesParts();
+  kubernetes = this.newKubernetes();
+  readonly service = new Service();
   /** When its API server, which was serving, is down for the latest config or reboot that the server asked for. */
   apiRestart: Period | undefined;
   memberId: string | undefined;
@@ -135,7 +143,24 @@ export class Machine {
   }
 
   get isUp(): boolean {
-    return this.exists && !this.isOff && !this.isHung && this.clock.now >= this.awayUntil;
+    const boots = this.config === undefined || breakageOfRelease(this.talosVersion) !== 'boot';
+    return this.exists && !this.isOff && !this.isHung && this.clock.now >= this.awayUntil && boots;
+  }
+
+  /** Its config keeps every service but the Talos API from starting. */
+  get isStalled(): boolean {
+    return this.kubernetes.breakage === 'boot';
+  }
+
+  /** What its release or its config breaks. */
+  get breakage(): Breakage | undefined {
+    return this.isControlPlane
+      ? (breakageOfRelease(this.talosVersion) ?? this.kubernetes.breakage)
+      : undefined;
+  }
+
+  private newKubernetes(): KubernetesParts {
+    return new KubernetesParts(() => breakageOfRelease(this.talosVersion));
   }
 
   get answersPlatform(): boolean {
@@ -197,14 +222,20 @@ export class Machine {
   /** Records whether it has a fault and whether it serves, for the invariants. */
   sample(etcd: Etcd | undefined): void {
     const { now } = this.clock;
-    const works = this.isReachable && now >= this.awayUntil + WARM_UP_MS && this.kubernetes.areReady(now);
+    const runs = this.isReachable && now >= this.awayUntil + WARM_UP_MS && !this.isStalled;
+    const works = runs && this.kubernetes.areReady(now);
     const isVoter = etcd?.members.some(({ id, isLearner }) => id === this.memberId && !isLearner) === true;
-    const serves = works && isVoter && etcd.seenFrom(this.id).leaderId !== undefined;
+    const hasEtcd = isVoter && etcd.seenFrom(this.id).leaderId !== undefined;
+    const serves = works && hasEtcd;
     this.wasReachableWhileDenied ||= now < this.deniedUntil && this.isReachable;
     this.hasRegistered ||= this.isUp && etcd?.isAvailable === true;
     const runsPods = this.config?.role === 'worker' && this.isUp && this.hasRegistered && !this.lacksNode;
     this.readySince = runsPods && this.kubernetes.areReady(now) ? Math.min(this.readySince, now) : Infinity;
     this.servingSince = serves ? Math.min(this.servingSince, now) : Infinity;
+    const hasApiServer = runs && hasEtcd && this.kubernetes.isReady('apiServer', now);
+    this.service.sample(now, (component) =>
+      component === 'node' ? this.readySince <= now : hasApiServer && this.kubernetes.isReady(component, now),
+    );
     const isSound = this.config?.role === 'worker' ? works : serves && now >= this.hasAlarmUntil;
     if (!isSound || !this.answersPlatform) {
       this.troubledSince = now - this.lastTroubleAt > SERIES_GAP_MS ? now : this.troubledSince;
@@ -226,6 +257,7 @@ export class Machine {
   }
 
   wipe(): void {
+    this.wipedAt = this.clock.now;
     this.config = undefined;
     this.apiRestart = undefined;
     this.hasRegistered = false;
@@ -234,7 +266,7 @@ export class Machine {
     this.hasShownChain = false;
     this.readySince = Infinity;
     this.drain = undefined;
-    this.kubernetes = new KubernetesParts();
+    this.kubernetes = this.newKubernetes();
     this.memberId = undefined;
     this.snapshot = undefined;
     this.etcdEnded = undefined;
@@ -294,7 +326,7 @@ export class Machine {
       kubelet,
     };
     const discovery = this.lostPeersAt === undefined ? {} : { seesOnlyItself: true as const };
-    if (etcd === undefined || own === undefined) {
+    if (etcd === undefined || own === undefined || this.isStalled) {
       const waits = { ...base, ready: false, unmetConditions: ['services'] };
       return {
         ...waits,

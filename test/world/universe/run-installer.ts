@@ -1,6 +1,7 @@
 /** The simulated Talos installer, which writes a machine's boot slots. */
 import { DomainError } from '../../../src/domain/shared/errors';
 import type { ConfiguredTarget, InstallerGuard } from '../../../src/reconcile/ports/talos-machines';
+import { breakageOfRelease } from './breakages';
 import { NATURE, type Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { Machine } from './machine';
@@ -22,7 +23,8 @@ export function writeSlot(world: Surroundings, machine: Machine, version: string
       `keepsFallback: a second installer run overwrote Talos ${machine.talosVersion}, which ${name} runs`,
     );
   }
-  machine.slots.install(version, !world.random.chance(world.faultRates.rollbacks));
+  const isUnlucky = world.random.chance(world.faultRates.rollbacks);
+  machine.slots.install(version, !isUnlucky && breakageOfRelease(version) !== 'boot');
 }
 
 /** Makes the calls of Talos 1.13 and later. The installer finishes without its caller, unless the machine goes down. */

@@ -173,7 +173,8 @@ export class FakeTalosApi extends TalosMachines {
           machine.awaitsTrustd = true;
           this.world.center.askTrustd(machine);
         }
-        if (isNew) {
+        // A reset keeps Talos on the disk, and the installer then does not run.
+        if (isNew && !machine.isInstalled) {
           machine.isInstalled = true;
           machine.talosVersion = INSTALLER.exec(text)?.[1] ?? machine.talosVersion;
         }

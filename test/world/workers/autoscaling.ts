@@ -97,6 +97,7 @@ function noted(world: World, scaling: Scaling): Scaling {
 function checked(world: World, scaling: Scaling, named: readonly NamedNode[]): Scaling {
   const removed = scaling.changes.flatMap(({ remove = [] }) => remove);
   for (const machine of world.center.machines.filter((m) => m.exists && removed.includes(m.requestId))) {
+    machine.isNamedForScaleDown = true;
     const why = whyMustStay(machine, named);
     if (why !== undefined) {
       world.break(

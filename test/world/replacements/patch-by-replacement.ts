@@ -3,45 +3,21 @@ import { HOLDS } from '../holds';
 import { again, lasting, type IncidentTarget, type LivingCluster } from '../incident-target';
 import type { Machine } from '../universe/machine';
 import { sized } from '../universe/orders';
-import type { World } from '../universe/world';
+import { failMachine, type MachineFault } from './machine-faults';
+import { inPhase, machinesOf, type Pair } from './phases';
+import { nextPatch } from './ways';
 
 const MINUTE = 60_000;
-/** Longer than the wait for a backup, and the whole replacement. */
-const WATCH_MS = 12 * MINUTE;
-/** A cluster counts as Ready until a probe has seen its fault. */
-const FAULT_NOTICE_MS = 2 * MINUTE;
 
-/** In order. In `released`, the old machine is still a voter, and its removal has been requested. */
 export const PHASES = ['requested', 'booted', 'installing', 'learner', 'voter', 'released', 'left'] as const;
 export type Phase = (typeof PHASES)[number];
 
-interface Pair {
-  readonly old: Machine;
-  readonly successor: Machine | undefined;
-}
-
 type Event = (simulation: IncidentTarget, cluster: LivingCluster, pair: Pair) => void | Promise<void>;
 
-const nextPatch = (version: string): string => version.replace(/\d+$/, (patch) => String(Number(patch) + 1));
-
-const FAULTS = {
-  destroyed: (machine) => (machine.exists = false),
-  hangs: (machine) => (machine.isHung = true),
-  stops: (machine) => (machine.isOff = true),
-  breaks: (machine) => Object.assign(machine, { isOff: true, isBroken: true }),
-  reboots: (machine) => machine.reboot('fate', MINUTE),
-} satisfies Readonly<Record<string, (machine: Machine) => unknown>>;
-
 const fail =
-  (victim: 'old' | 'successor', fault: keyof typeof FAULTS): Event =>
-  ({ world }, _cluster, pair) => {
-    const machine = pair[victim];
-    if (machine !== undefined) {
-      world.note('fate', machine.ref, fault);
-      FAULTS[fault](machine);
-      Object.assign(machine, { awayBecause: 'fate', lastFaultAt: world.clock.now });
-    }
-  };
+  (victim: keyof Pair, fault: MachineFault): Event =>
+  ({ world }, _cluster, pair) =>
+    failMachine(world, pair[victim], fault);
 
 const EVENTS = {
   'the old machine is destroyed': fail('old', 'destroyed'),
@@ -106,32 +82,13 @@ function expectNoReboot(
   const { talosVersion } = old;
   atDeletion.push(() => {
     // The cluster is Ready while its provider still has the wiped old machine.
-    const machine = controlPlaneOf(world, name).find(({ memberId }) => memberId !== undefined);
+    const machine = machinesOf(world, name, 'control-plane').find(({ memberId }) => memberId !== undefined);
     const hasRebooted =
       world.exemptions.applied.includes('singleMemberRestart') || old.talosVersion !== talosVersion;
     if (isUndisturbed && (hasRebooted || machine === old || machine?.talosVersion === talosVersion)) {
       world.break(`upgradesByReplacement: ${old.ref} was rebooted, or not replaced`);
     }
   });
-}
-
-const controlPlaneOf = (world: World, name: string): Machine[] =>
-  world.center.machines.filter(
-    (m) => m.exists && m.clusterId === world.clusterNamed(name)?.['id'] && m.ownerId === world.platformId,
-  );
-
-function phaseOf(world: World, { old, successor }: Pair): Phase | undefined {
-  const where = { clusterId: old.clusterId, tenantId: world.platformId };
-  const requests = world.database.table('machineRequest').find({ where });
-  if (successor?.config === undefined) {
-    return successor === undefined ? (requests.length > 1 ? 'requested' : undefined) : 'booted';
-  }
-  const member = world.center.etcdOf(old)?.memberOf(successor.id);
-  if (member?.isLearner === true || (member === undefined && old.memberId !== undefined)) {
-    return member === undefined ? 'installing' : 'learner';
-  }
-  const isReleased = requests.some((r) => r['id'] === old.requestId && r['deprovisionRequestedAt'] !== null);
-  return old.memberId === undefined ? 'left' : isReleased ? 'released' : 'voter';
 }
 
 /** The luck with which `patchByReplacement` chooses this phase and event. */
@@ -143,45 +100,26 @@ export function luckOf(phase: Phase, event: EventName): number {
 /** Acts on the last cluster that has one control-plane machine. Half of the upgrades are the platform's. */
 export async function patchByReplacement(simulation: IncidentTarget, luck: number): Promise<void> {
   const { world, orders, clusters } = simulation;
-  const { clock } = world;
-  const cluster = clusters.findLast(({ name }) => controlPlaneOf(world, name).length === 1);
-  const [old] = controlPlaneOf(world, cluster?.name ?? '');
+  const cluster = clusters.findLast(({ name }) => machinesOf(world, name, 'control-plane').length === 1);
+  const [old] = machinesOf(world, cluster?.name ?? '', 'control-plane');
   if (cluster === undefined || old === undefined) {
     return;
   }
   const index = Math.floor(luck * PHASES.length * EVENT_NAMES.length);
-  const wanted = Math.floor(index / EVENT_NAMES.length);
+  const phase = PHASES[Math.floor(index / EVENT_NAMES.length)] ?? 'requested';
   const event = EVENT_NAMES[index % EVENT_NAMES.length] ?? 'nothing fails';
-  const end = clock.now + WATCH_MS;
-  let isWatching = true;
-  const look = (): void => {
-    const successor = isWatching ? controlPlaneOf(world, cluster.name).find((m) => m !== old) : undefined;
-    const pair = { old, successor };
-    const phase = isWatching ? phaseOf(world, pair) : undefined;
-    if (phase !== undefined && PHASES.indexOf(phase) >= wanted) {
-      isWatching = false;
-      world.note('--', phase, event);
-      lasting(simulation, FAULT_NOTICE_MS);
-      if (HARMLESS.includes(event)) {
-        expectNoReboot(simulation, cluster.name, old);
-      }
-      clock.after(0, () => void EVENTS[event](simulation, cluster, pair));
+  inPhase(simulation, [old], phase, (pair, isReached) => {
+    if (!isReached) {
+      return simulation.isUndisturbed
+        ? world.break(`upgradesByReplacement: the upgrade of ${old.ref} never reached the phase ${phase}`)
+        : undefined;
     }
-  };
-  const poll = (): void => {
-    look();
-    isWatching &&= clock.now < end;
-    if (isWatching) {
-      clock.after(1_000, poll);
-      lasting(simulation, 2_000);
-    } else if (clock.now >= end && simulation.isUndisturbed) {
-      world.break(
-        `upgradesByReplacement: the upgrade of ${old.ref} never reached the phase ${PHASES[wanted]}`,
-      );
+    world.note('--', phase, event);
+    if (HARMLESS.includes(event)) {
+      expectNoReboot(simulation, cluster.name, old);
     }
-  };
-  world.onCommit.push(look);
-  poll();
+    return EVENTS[event](simulation, cluster, pair);
+  });
   const talosVersion = nextPatch(old.talosVersion);
   const platform = again(luck) < 0.5 ? { isPatch: true, isImmediate: false } : undefined;
   await orders.change(cluster.tenant, cluster.name, (spec) => ({ ...spec, talosVersion }), platform);

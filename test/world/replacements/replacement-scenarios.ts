@@ -1,6 +1,7 @@
-/** Each event in each phase of an upgrade by replacement. */
+/** The enumerated replacements, and each single event in each phase of an upgrade by replacement. */
 import type { NamedScenario } from '../scenario';
 import { EVENT_NAMES, luckOf, PHASES, type EventName, type Phase } from './patch-by-replacement';
+import { enumerateCases } from './enumerate-cases';
 
 /** All other clusters must recover by themselves. docs/how-to/upgrade-by-replacement.md lists these cases. */
 const NEEDS_A_PERSON: Partial<Record<Phase, readonly EventName[]>> = {
@@ -27,11 +28,18 @@ function scenarioOf(phase: Phase, event: EventName): NamedScenario {
   };
 }
 
-export const ALL_REPLACEMENT_SCENARIOS: readonly NamedScenario[] = PHASES.flatMap((phase) =>
+const CASES = enumerateCases();
+
+const SINGLE_EVENTS = PHASES.flatMap((phase) =>
   EVENT_NAMES.filter((event) => phase !== 'requested' || !event.startsWith('the new machine')).map((event) =>
     scenarioOf(phase, event),
   ),
 );
+
+export const ALL_REPLACEMENT_SCENARIOS: readonly NamedScenario[] = [...CASES, ...SINGLE_EVENTS];
+
+/** A prime, so that the sample has every command and every way. */
+const SAMPLE_STEP = 173;
 
 /** The sample that runs with the regression scenarios. */
 export const REPLACEMENT_SCENARIOS: readonly NamedScenario[] = [
@@ -39,4 +47,5 @@ export const REPLACEMENT_SCENARIOS: readonly NamedScenario[] = [
   scenarioOf('voter', 'the new machine is destroyed'),
   scenarioOf('voter', 'the new machine hangs'),
   scenarioOf('installing', 'the version is raised again'),
+  ...CASES.filter((_, index) => index % SAMPLE_STEP === 0),
 ];

@@ -1,0 +1,65 @@
+/** Syncs with a release or a patch that breaks control-plane machines, and their correction. */
+import type { ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
+import type { StuckObject } from '../../../src/domain/planner/model/cluster-plan';
+import type { IncidentTarget, LivingCluster } from '../incident-target';
+import {
+  badPatch,
+  badRelease,
+  breakageOfConfig,
+  breakageOfRelease,
+  BREAKAGES,
+  fixedRelease,
+  type Breakage,
+} from '../universe/breakages';
+import type { World } from '../universe/world';
+
+export const withBadRelease = (spec: ClusterSpec, breakage: Breakage): ClusterSpec => ({
+  ...spec,
+  talosVersion: badRelease(spec.talosVersion, breakage),
+});
+
+export const withBadPatch = (spec: ClusterSpec, breakage: Breakage): ClusterSpec => ({
+  ...spec,
+  controlPlane: { ...spec.controlPlane, patches: [badPatch(breakage)] },
+});
+
+/** A cluster that has never worked has nothing to keep, so it gets no bad change. */
+const syncing =
+  (spoil: typeof withBadPatch) =>
+  async ({ world, orders }: IncidentTarget, { tenant, name }: LivingCluster, luck: number): Promise<void> => {
+    const breakage = BREAKAGES[Math.floor(luck * BREAKAGES.length)] ?? 'boot';
+    const where = { clusterName: name, kind: 'create', state: 'Succeeded' };
+    if (world.database.table('operation').find({ where }).length > 0) {
+      await orders.change(tenant, name, (spec) => spoil(spec, breakage));
+    }
+  };
+
+export const syncBadRelease = syncing(withBadRelease);
+export const syncBadPatch = syncing(withBadPatch);
+
+const isBad = ({ talosVersion, controlPlane }: ClusterSpec): boolean =>
+  breakageOfRelease(talosVersion) !== undefined ||
+  controlPlane.patches.some(({ content }) => breakageOfConfig(content) !== undefined);
+
+export function hasBadChange(world: World, { name }: LivingCluster): boolean {
+  const cluster = world.clusterNamed(name);
+  return cluster?.['deleteRequestedAt'] === null && isBad(cluster['spec'] as ClusterSpec);
+}
+
+/** Whether the cluster's status asks the tenant or an operator to act. */
+export const asksForPerson = (world: World, { name }: LivingCluster): boolean =>
+  ((world.clusterNamed(name)?.['stuck'] ?? []) as readonly StuckObject[]).some(
+    ({ actor }) => actor === 'tenant' || actor === 'platform',
+  );
+
+export function correctBadChange(
+  { world, orders }: IncidentTarget,
+  { tenant, name }: LivingCluster,
+): Promise<void> {
+  world.note('--', 'corrected sync', name);
+  return orders.change(tenant, name, (spec) => ({
+    ...spec,
+    talosVersion: breakageOfRelease(spec.talosVersion) ? fixedRelease(spec.talosVersion) : spec.talosVersion,
+    controlPlane: { ...spec.controlPlane, patches: [] },
+  }));
+}

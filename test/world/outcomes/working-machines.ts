@@ -1,0 +1,132 @@
+/** The invariant that Quorate gives up no working machine that its set needs. It knows nothing of the reason for a removal. */
+import type { Departure } from '../../../src/domain/machines/departure';
+import { livingCluster, specOf } from '../universe/cluster-status';
+import type { Machine } from '../universe/machine';
+import { SERVICE_COMPONENTS, type ServiceComponent } from '../universe/service';
+import type { Action } from '../universe/talos-api';
+import type { World } from '../universe/world';
+
+/** Longer than a probe and Talos's statuses take to show a change. */
+const KNOWN_MS = 30_000;
+/** Longer than a slow or suspended server can take from its probes to a step. */
+const KNOWN_LATE_MS = 2 * 60_000;
+const REMOVALS: readonly Action['kind'][] = ['LeaveEtcd', 'Reset', 'ShutDown', 'Destroy'];
+
+type Role = 'control-plane' | 'worker';
+
+export class WorkingMachines {
+  /** By cluster and role, the smallest size that was wanted since the wanted machines last worked, and no others. */
+  private readonly floors = new Map<string, number>();
+  private readonly givenUp = new Set<Machine>();
+  /** When servers could last be slow or suspended. */
+  private lateAt = 0;
+
+  constructor(private readonly world: World) {}
+
+  /** Call it before each action. */
+  checkAction({ kind, machine, memberId }: Action): void {
+    const { center } = this.world;
+    const member = center.etcdOf(machine)?.members.find(({ id }) => id === memberId);
+    const removed = REMOVALS.includes(kind)
+      ? machine
+      : center.machines.find(({ id }) => id === member?.machineId);
+    if (removed !== undefined) {
+      this.check(kind, removed);
+    }
+  }
+
+  /** Call it after every change to the database. A worker is given up when its wipe is ordered. */
+  checkOrders(): void {
+    for (const { id, departure } of this.world.database.table('machineRequest').rows) {
+      const isOrdered = (departure as Departure | null)?.state === 'Wiping';
+      const machine = isOrdered ? this.world.center.machines.find((m) => m.requestId === id) : undefined;
+      if (machine !== undefined) {
+        this.check('the order to wipe', machine);
+      }
+    }
+  }
+
+  /** Call it regularly. */
+  updateFloors(clusterId: string): void {
+    const { database, clock, crashRates, faultRates } = this.world;
+    this.lateAt = crashRates.freezes > 0 || faultRates.slowCalls ? clock.now : this.lateAt;
+    for (const role of ['control-plane', 'worker'] as const) {
+      const sets = database.table('machineSet').find({ where: { clusterId, role } });
+      const wanted = sets.reduce((sum, { replicas }) => sum + (replicas as number), 0);
+      const machines = this.machinesOf(clusterId, role);
+      const component = role === 'worker' ? 'node' : 'apiServer';
+      const isReached =
+        machines.length === wanted &&
+        machines.every(({ service }) => service.worksSince(component, clock.now));
+      const key = `${clusterId} ${role}`;
+      this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
+    }
+  }
+
+  /** Quorate can be expected to know what happened before this time. */
+  private get knownSince(): number {
+    const { now } = this.world.clock;
+    return now - (now - this.lateAt < 2 * KNOWN_LATE_MS ? KNOWN_LATE_MS : KNOWN_MS);
+  }
+
+  private check(what: string, machine: Machine): void {
+    const { clusterId, config, ref } = machine;
+    if (config === undefined || this.givenUp.has(machine)) {
+      return;
+    }
+    this.updateFloors(clusterId);
+    const floor = this.floors.get(`${clusterId} ${config.role}`) ?? 0;
+    const lost = SERVICE_COMPONENTS.find(
+      (component) => this.isKnownToWork(machine, component) && this.countOthers(machine, component) < floor,
+    );
+    if (config.role === 'worker') {
+      this.givenUp.add(machine);
+    }
+    if (lost !== undefined && !this.isException(machine)) {
+      this.world.break(
+        `keepsWorkingMachines: ${what} takes ${ref} away, whose ${lost} works, and leaves ${this.countOthers(machine, lost)} of ${floor}`,
+      );
+    }
+  }
+
+  /** A member that Quorate cannot manage is repaired like a dead one, unless it is the last that serves. */
+  private isKnownToWork(machine: Machine, component: ServiceComponent): boolean {
+    const since = this.knownSince;
+    const isManageable = machine.answersPlatform && machine.silentUntil <= since;
+    const isLast = component !== 'node' && this.countOthers(machine, component) === 0;
+    return machine.isUp && machine.service.worksSince(component, since) && (isManageable || isLast);
+  }
+
+  private countOthers(machine: Machine, component: ServiceComponent): number {
+    const since = this.knownSince;
+    return this.world.center.machines.filter(
+      (other) =>
+        other !== machine &&
+        other.clusterId === machine.clusterId &&
+        !this.givenUp.has(other) &&
+        other.service.workedSince(component, since),
+    ).length;
+  }
+
+  private machinesOf(clusterId: string, role: Role): Machine[] {
+    return this.world.center.machines.filter(
+      (m) => m.exists && m.clusterId === clusterId && m.config?.role === role,
+    );
+  }
+
+  private isException(machine: Machine): boolean {
+    const { world } = this;
+    const { clusterId, providerId, isControlPlane, config } = machine;
+    const cluster = livingCluster(world, clusterId);
+    if (cluster === undefined || machine.isForced) {
+      return true;
+    }
+    return isControlPlane
+      ? cluster['restore'] !== null ||
+          machine.isAbandoned ||
+          world.lostSites.has(providerId) ||
+          world.replacedOnRequest.has(config?.hostname ?? '')
+      : machine.isNamedForScaleDown ||
+          specOf(world, clusterId)?.workers.some(({ maxSurge }) => maxSurge === 0) === true;
+  }
+}
