@@ -42,8 +42,9 @@ export function requestsOf(
     const placement = isManaged ? placementOf(records, r) : UNMOVED;
     const mustMove = isMoving && placement.moveSide === 'source' && !isProtectedBy(marks, r.id);
     const isReshaped = isOutdated(set, supplies, r) && !(keepsSize && isManaged);
-    const { shape } = r.spec as { shape?: MachineShape };
+    const { shape, talosVersion } = r.spec as { shape?: MachineShape; talosVersion?: string };
     return {
+      talosVersion,
       ...requestOf(r, setId, mustMove || isReshaped),
       ...(isReshaped && isManaged && { formerShape: shape }),
       ...placement,

@@ -36,7 +36,7 @@ export const CONFIG_REJECTION = {
   timedOut: VALUE,
   curedNothing: VALUE,
   onlyNewMachines: VALUE,
-  haltedOn: { machineId: VALUE, generation: VALUE },
+  haltedOn: VALUE,
   rollbacks: VALUE,
   failedInstalls: VALUE,
 };

@@ -267,6 +267,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     lacksCapacity: VALUE,
     givenUp: VALUE,
     outdated: VALUE,
+    talosVersion: VALUE,
     formerShape: SHAPE,
     moveSide: WORD,
     placement: WORD,

@@ -15,6 +15,8 @@ export const OPERATOR_EVENTS: readonly string[] = [
   'OperatorRestore',
   'UpgradeStarted',
   'UpgradingInPlace',
+  'SuccessorFailed',
+  'ResizeHalted',
   'MachineIsBack',
   'ComponentUpgraded',
   'TalosUpToDate',

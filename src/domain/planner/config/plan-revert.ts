@@ -54,10 +54,9 @@ function revertAfterFailure(
   // The halted rollout protects running machines only. New machines need the good patches, because
   // a first config cannot be rolled back.
   const hasNewPatches = goodConfigHash !== desiredConfigHash;
-  const haltedOn = { machineId: machine.id, generation: snapshot.cluster.generation };
   const hasReverted = sparesNewMachines === true || revert !== undefined;
   return hasNewPatches && !hasReverted
-    ? step('RevertPatches', hostname, because, { setId, machines: 'new', haltedOn })
+    ? step('RevertPatches', hostname, because, { setId, machines: 'new', haltedOn: machine.id })
     : undefined;
 }
 

@@ -1,5 +1,5 @@
 import { later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { FORCED, pool, stepsOf, stored } from '../../../../test/support/a-pool';
+import { down, FORCED, pool, stepsOf, stored } from '../../../../test/support/a-pool';
 import { decideProtection } from './decide-protection';
 
 /** Only z was requested after this. */
@@ -16,6 +16,11 @@ function protect(given: SnapshotBuilder, name = 'x'): string {
 test.each([
   ['is in service', 'nobody leaves', pool(3)],
   ['stays in a scale-down', 'nobody leaves', pool(2)],
+  [
+    'stands in for a protected worker that is down',
+    'is leaving',
+    down(pool(2, { turnover: { first: ['x'], standIns: ['x'] } }), 'y').marked('y', { kept: HOLD }),
+  ],
   ['has no successor yet', 'nobody leaves', pool(3).marked('x', ASKED)],
   ['is about to return', 'nobody leaves', pool(3).leaving('x')],
   ['waits for its successor', 'z leaves', pool(2).marked('x', ASKED).seen('y', { ready: false })],

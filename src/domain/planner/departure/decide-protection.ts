@@ -12,7 +12,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { isToLeave, poolRequests } from '../observe/supply/observe-turnover';
+import { isToLeave, neededStandIns, poolRequests } from '../observe/supply/observe-turnover';
 import { scaleDownOrder } from '../observe/supply/scale-down-order';
 import { countVacancies, mayFillVacancy, workersWantedAgain } from '../observe/supply/wanted-again';
 
@@ -74,7 +74,8 @@ function decideForStaying(snapshot: ClusterSnapshot, set: MachineSetView, machin
   if (!isChosen(set, machine.hostname)) {
     return {};
   }
-  return countVacancies(snapshot, set) < 0 ? refuseInScaleDown(snapshot, set, machine) : { chosenBy: set.id };
+  const hasSurplus = countVacancies(snapshot, set) < neededStandIns(snapshot, set).length;
+  return hasSurplus ? refuseInScaleDown(snapshot, set, machine) : { chosenBy: set.id };
 }
 
 const isChosen = ({ turnover }: MachineSetView, name: string): boolean =>

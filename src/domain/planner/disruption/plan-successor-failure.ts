@@ -14,7 +14,7 @@ import { hasConfig } from '../observe/health/machine-health';
 import { whyNeeded } from '../observe/health/needed-machines';
 import { hasWorkingComponents } from '../observe/health/observe-components';
 import {
-  findFailedStart,
+  findInterruptedTrial,
   findSuccessorFailure,
   type SuccessorFailure,
 } from '../observe/supply/successor-failure';
@@ -37,8 +37,8 @@ export function planSuccessorFailure(snapshot: ClusterSnapshot): Decision {
 
 function handleFailure(snapshot: ClusterSnapshot, failure: SuccessorFailure): readonly ClusterStep[] {
   const { failed, bringsRelease, change, message, successors } = failure;
-  // Only its owner wipes a listed machine. One that has the only working API server stays too.
-  if (failed.request === undefined || (failed.machine && whyNeeded(snapshot, failed.machine)) !== undefined) {
+  // Only its owner wipes a listed machine.
+  if (failed.request === undefined || (failed.machine && mustStay(snapshot, failed.machine))) {
     const isRecorded =
       change !== 'upgrade' && (!bringsRelease || haltedRelease(snapshot.cluster) !== undefined);
     return isRecorded ? [] : [step('RecordFailedChanges', failed.name, message, recordOf(snapshot, failure))];
@@ -54,6 +54,14 @@ function handleFailure(snapshot: ClusterSnapshot, failure: SuccessorFailure): re
       request ? step('RequestDeprovision', name, 'the resize has halted', { requestId: request.id }) : [],
     ),
   ];
+}
+
+/** Whether the control plane needs one of its components, or it is etcd's only member. */
+function mustStay(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const membership = observeMembership(snapshot);
+  const voters = membership.known ? membership.members.filter(({ isLearner }) => !isLearner) : [];
+  const isOnlyVoter = voters.length === 1 && voters[0]?.machineId === machine.id;
+  return isOnlyVoter || whyNeeded(snapshot, machine) !== undefined;
 }
 
 export function giveUpSuccessor(snapshot: ClusterSnapshot, failure: SuccessorFailure): ClusterStep {
@@ -166,7 +174,7 @@ function sizeToKeep(
 /** Keeps a member's failed upgrade in place on the cluster, because a repair would remove it with the machine. */
 function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const { cluster, machines } = snapshot;
-  const start = findFailedStart(snapshot);
+  const start = findInterruptedTrial(snapshot);
   if (start !== undefined) {
     return [step('RecordFailedChanges', start.failed.name, start.message, recordOf(snapshot, start))];
   }

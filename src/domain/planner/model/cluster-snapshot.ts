@@ -153,6 +153,8 @@ export interface MachineRequestView {
   readonly givenUp: boolean;
   /** The machine was requested with another size, class or settings than its set now asks for. */
   readonly outdated: boolean;
+  /** The Talos release that it was requested with. */
+  readonly talosVersion?: string | undefined;
   /** The size that an outdated machine has. */
   readonly formerShape?: MachineShape | undefined;
   readonly moveSide: MoveSide;

@@ -107,8 +107,8 @@ export interface ConfigRejection {
   readonly curedNothing?: true;
   /** In the record of a set that reverted: it did so only for new and restored machines. */
   readonly onlyNewMachines?: true;
-  /** In such a record: the machine whose halt protects the running ones, and the cluster's generation then. */
-  readonly haltedOn?: { readonly machineId: string; readonly generation: number };
+  /** In such a record: the ID of the machine whose halt protects the running ones. */
+  readonly haltedOn?: string;
   /** How often this config has been rolled back on the machine. */
   readonly rollbacks?: number;
   /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */

@@ -14,7 +14,13 @@ import {
 } from '../model/cluster-snapshot';
 import { whyKeepData } from '../observe/etcd/last-copy';
 import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
-import { hasLeftEtcd, removalUnderWay, memberOf, stayingMachines } from '../observe/etcd/leaving-machines';
+import {
+  hasLeftEtcd,
+  isVoter,
+  removalUnderWay,
+  memberOf,
+  stayingMachines,
+} from '../observe/etcd/leaving-machines';
 import type { Refusal } from '../model/plan';
 import {
   BOOT_BLOCKED,
@@ -31,7 +37,8 @@ import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
 import { dataDiskDepartures, mayServeData } from '../observe/supply/observe-data-disks';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
-import { whyNotServing } from '../observe/supply/observe-successor';
+import { observeSuccession } from '../observe/supply/observe-succession';
+import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
 import { waitsToJoin } from '../observe/etcd/quorum-loss';
 
@@ -110,7 +117,8 @@ export function refuseReplacement(
     refuseQueueing(snapshot, machine, no) ??
     refuseRetry(snapshot, request, no) ??
     refuseLoss(snapshot, set, membership, machine, no) ??
-    refuseLastServer(snapshot, machine, no)
+    refuseLastServer(snapshot, machine, no) ??
+    refuseBesideTrial(snapshot, membership, machine, no)
   );
 }
 
@@ -131,6 +139,27 @@ function refuseBlameless(
   // Without a control plane no worker is healthy, which `refuseLoss` reports.
   return role === 'control-plane' || isAvailable(snapshot)
     ? no(NOT_MACHINE_FAULT, 'the machine itself is healthy, so the cause is probably inside the cluster')
+    : undefined;
+}
+
+/** An old machine is not left to successors that do not work. They fail and leave first, and it can then be repaired. */
+function refuseBesideTrial(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  machine: MachineView,
+  no: Say,
+): No | undefined {
+  const { olds = [], successors = [] } = observeSuccession(snapshot) ?? {};
+  if (!olds.includes(machine) || !isVoter(membership, machine.id) || machine.replacementAsked !== undefined) {
+    return undefined;
+  }
+  const others = stayingMachines(snapshot).filter(
+    (other) => other !== machine && isVoter(membership, other.id),
+  );
+  const isFailing = (other: MachineView): boolean =>
+    successors.some((one) => one.machine === other) && findDefect(other, machine) !== undefined;
+  return others.length > 0 && others.every(isFailing)
+    ? no('MachineJoining', 'its successor does not work')
     : undefined;
 }
 

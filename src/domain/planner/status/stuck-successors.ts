@@ -1,13 +1,18 @@
 /** Finds the new control-plane machines that have failed and stay, and the upgrade that waits for another one. */
 import type { StuckObject } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { Remedy } from '../model/remedy';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
-import { whyNotReplace } from '../observe/changes/replacement-terms';
 import { failedRelease } from '../observe/changes/standing-failures';
 import { lacksRoom } from '../observe/changes/upgrade-obstacles';
 import { findSuccessorFailure } from '../observe/supply/successor-failure';
-import { mustNotReboot } from '../upgrades/plan-upgrade-replacement';
+import {
+  MAY_HOLD_VOLUME,
+  mayHoldVolume,
+  mustNotReboot,
+  whyNotBegin,
+} from '../upgrades/plan-upgrade-replacement';
 import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
 import { platformActs, tenantActs } from './remedies';
 
@@ -63,14 +68,10 @@ function awaitedMachine(snapshot: ClusterSnapshot): Draft[] {
   if (machine === undefined || failure === undefined || isHalted || !mustNotReboot(snapshot)) {
     return [];
   }
-  const running = runningReplacement(snapshot);
-  const isChanging = cluster.restore !== undefined || snapshot.requests.some(({ outdated }) => outdated);
-  const lack = running !== undefined && lacksRoom(snapshot, running) ? 'there is no room for one' : undefined;
-  const obstacle = running === undefined && !isChanging ? whyNotReplace(snapshot, machine) : lack;
+  const obstacle = findObstacle(snapshot, machine);
   if (obstacle === undefined) {
     return [];
   }
-  const isTenants = !cluster.managed || cluster.spec.features.backupIntervalSeconds === 0;
   return [
     {
       kind: 'Machine',
@@ -78,12 +79,33 @@ function awaitedMachine(snapshot: ClusterSnapshot): Draft[] {
       waitsFor: 'NewMachine',
       since: cluster.upgradeRetriedAt ?? failure.at,
       message: `Talos ${failure.talosVersion} has failed on a new machine, so only another one may bring it, but ${obstacle}`,
-      ...(isTenants
-        ? tenantActs(
-            `${cluster.managed ? 'Turn backups on' : 'Replace the machine'}, or choose another release:`,
-            TENANT_COMMANDS.sync(),
-          )
-        : platformActs('Remove that obstacle. To find it:', OPERATOR_COMMANDS.inspect(cluster.name))),
+      ...adviseOnObstacle(snapshot, machine),
     },
   ];
+}
+
+function findObstacle(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  const running = runningReplacement(snapshot);
+  if (running !== undefined) {
+    return lacksRoom(snapshot, running) ? 'there is no room for one' : undefined;
+  }
+  if (snapshot.cluster.restore !== undefined || snapshot.requests.some(({ outdated }) => outdated)) {
+    return undefined;
+  }
+  return whyNotBegin(snapshot, machine) ?? (mayHoldVolume(snapshot, machine) ? MAY_HOLD_VOLUME : undefined);
+}
+
+function adviseOnObstacle(snapshot: ClusterSnapshot, machine: MachineView): Remedy {
+  const { managed, spec, name } = snapshot.cluster;
+  const askTenant = (action: string): Remedy =>
+    tenantActs(`${action}, or choose another release:`, TENANT_COMMANDS.sync());
+  if (!managed) {
+    return askTenant('Replace the machine');
+  }
+  if (spec.features.backupIntervalSeconds === 0) {
+    return askTenant('Turn backups on');
+  }
+  return mayHoldVolume(snapshot, machine)
+    ? askTenant("Move the local volumes off the control plane's Node")
+    : platformActs('Remove that obstacle. To find it:', OPERATOR_COMMANDS.inspect(name));
 }

@@ -66,7 +66,7 @@ export function beginReplacement(
     const wait = `Talos ${target} has failed on a new machine, so only another one may bring it, but`;
     return (
       (obstacle === undefined ? begin(snapshot, machine, from, target) : undefined) ??
-      waitingFor(hostname, `${wait} ${obstacle ?? 'its Node may have a claimed local volume'}`)
+      waitingFor(hostname, `${wait} ${obstacle ?? MAY_HOLD_VOLUME}`)
     );
   }
   const isPatch = minorsUp(from, target) === 0 && compareVersions(from, target) < 0;
@@ -83,9 +83,18 @@ function whyNoSuccessor(snapshot: ClusterSnapshot, machine: MachineView): string
   if (!isMachineReady(machine) || machine.awaitsImage === true) {
     return 'the machine or its image is not ready';
   }
-  return (
-    whyNotReplace(snapshot, machine) ?? (hasFreshBackup(snapshot) ? undefined : 'there is no recent backup')
-  );
+  return whyNotBegin(snapshot, machine);
+}
+
+export const whyNotBegin = (snapshot: ClusterSnapshot, machine: MachineView): string | undefined =>
+  whyNotReplace(snapshot, machine) ?? (hasFreshBackup(snapshot) ? undefined : 'there is no recent backup');
+
+export const MAY_HOLD_VOLUME = 'its Node may have a claimed local volume';
+
+/** Whether the latest listing found such a volume, or failed. */
+export function mayHoldVolume(snapshot: ClusterSnapshot, { hostname }: MachineView): boolean {
+  const { holders = [], failures } = controlPlaneSet(snapshot)?.turnover?.claims ?? {};
+  return !snapshot.cluster.hiddenNodes && (failures !== undefined || holders.includes(hostname));
 }
 
 function begin(
@@ -107,15 +116,16 @@ function begin(
 /** A tenant's pods can run on a registered Node, and only a reboot keeps their local volumes. */
 function unlessHoldingVolumes(
   snapshot: ClusterSnapshot,
-  { id: viaMachineId, setId, hostname }: MachineView,
+  machine: MachineView,
   beginning: Decision,
 ): Decision | undefined {
-  const { holders = [], triedAt = 0, failures } = controlPlaneSet(snapshot)?.turnover?.claims ?? {};
+  const { id: viaMachineId, setId, hostname } = machine;
+  const { triedAt = 0 } = controlPlaneSet(snapshot)?.turnover?.claims ?? {};
   if (Math.abs(snapshot.now.getTime() - triedAt) >= CLAIMS_FRESH_MS) {
     const because = 'a machine with claimed local volumes is not replaced';
     return { steps: [step('ListClaims', hostname, because, { setId, viaMachineId })], waiting: [] };
   }
-  return failures !== undefined || holders.includes(hostname) ? undefined : beginning;
+  return mayHoldVolume(snapshot, machine) ? undefined : beginning;
 }
 
 /** Ends a replacement that is no longer wanted, or can have no new machine. `planSuccessorFailure` ends one that fails. */

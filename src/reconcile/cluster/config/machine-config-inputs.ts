@@ -11,6 +11,7 @@ import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import { mayRequestServingCertificate } from '../../../domain/machine-config/render/kubelet-certificate';
 import { maySetNodeMask } from '../../../domain/machine-config/render/node-mask';
 import { talosHas } from '../../../domain/version/talos-capabilities';
+import { hasOutage } from '../../../domain/machines/machine-outages';
 import { hasStagedFix, type StagedFix } from '../../../domain/patch/platform-config';
 import { inPatchOrder, platformPatches } from '../../../domain/patch/platform-patches';
 import type { MachineSetView, MachineView } from '../../../domain/planner/model/cluster-snapshot';
@@ -162,16 +163,20 @@ function chooseForNewPatches(
 }
 
 /**
- * A machine that joins running members leaves the new patches to the rollout. A restore uses them, because they may be the
- * tenant's cure, unless they came with a release that has failed.
+ * A machine that joins or restores a control plane leaves the new patches to the rollout, unless it does not start without
+ * them: they may be the tenant's cure.
  */
-const maySkipNewPatches = (rows: ClusterRows, machine: MachineRow, input: SecretlessInput): boolean =>
-  input.talosVersion !== rows.cluster.spec.talosVersion ||
-  (rows.cluster.restore === undefined &&
-    rows.machines.some(
-      ({ id, setId, history }) => id !== machine.id && setId === machine.setId && history.healthyAt,
-    ) &&
-    !needsNewPatches(rows, machine));
+function maySkipNewPatches(rows: ClusterRows, machine: MachineRow, input: SecretlessInput): boolean {
+  const { cluster, machines } = rows;
+  const hasPeer = machines.some(
+    ({ id, setId, history }) => id !== machine.id && setId === machine.setId && history.healthyAt,
+  );
+  const startsWithout = !needsNewPatches(rows, machine) && !hasOutage(machine, 'pods');
+  return (
+    input.talosVersion !== cluster.spec.talosVersion ||
+    ((hasPeer || cluster.restore !== undefined) && startsWithout)
+  );
+}
 
 /** Whether the machine gets its first config, or does not serve with that one yet. No rollback protects it until then. */
 function isStarting({ cluster }: ClusterRows, machine: MachineRow, good: SecretlessInput): boolean {

@@ -44,14 +44,11 @@ export function sparesNewMachines(rows: ClusterRows, setId: string): boolean {
 }
 
 /** The halt ends when the machine that failed leaves. The whole set then reverts, so that no other machine tries the config. */
-function hasLostItsHalt(
-  { cluster, machines, requests }: ClusterRows,
-  { haltedOn }: ConfigRejection,
-): boolean {
-  if (haltedOn?.generation !== cluster.generation) {
+function hasLostItsHalt({ machines, requests }: ClusterRows, { haltedOn }: ConfigRejection): boolean {
+  if (haltedOn === undefined) {
     return false;
   }
-  const machine = machines.find(({ id }) => id === haltedOn.machineId);
+  const machine = machines.find(({ id }) => id === haltedOn);
   const request = requests.find(({ id }) => id === machine?.requestId);
   return (
     machine === undefined ||

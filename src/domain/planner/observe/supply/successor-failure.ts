@@ -71,22 +71,28 @@ export function findReleaseTester(snapshot: ClusterSnapshot): MachineView | unde
   return succession?.successors.find(isTester)?.machine;
 }
 
-/** A restore has no succession, and repairs replace its machines. One that never starts with a new release is evidence all the same. */
-export function findFailedStart(snapshot: ClusterSnapshot): SuccessorFailure | undefined {
-  const set = controlPlaneSet(snapshot);
-  const { cluster, requests } = snapshot;
-  if (set === undefined || cluster.restore === undefined || haltedRelease(cluster) !== undefined) {
+/**
+ * Finds a machine that has failed with a new release, although it is in no succession: it belongs to a restore, or is
+ * being removed for another reason. It is evidence against the release all the same.
+ */
+export function findInterruptedTrial(snapshot: ClusterSnapshot): SuccessorFailure | undefined {
+  const { cluster, machines, requests } = snapshot;
+  if (haltedRelease(cluster) !== undefined) {
     return undefined;
   }
   const succession = { change: 'join', olds: [], successors: [] } as const;
-  const failed = healthProblems(snapshot, set)
-    .filter(({ machine, overdue }) => overdue && hasConfig(machine) && machine.replacementAsked === undefined)
-    .map(({ machine }) => ({
+  const failed = machines
+    .filter((machine) => machine.role === 'control-plane' && hasNeverWorked(snapshot, machine))
+    .map((machine) => ({
       name: machine.hostname,
       machine,
       request: requests.find(({ id }) => id === machine.requestId),
     }))
-    .filter(({ request }) => request?.isAtLostSite !== true)
+    .filter(({ request }) => request !== undefined && request.isAtLostSite !== true)
+    .filter(
+      ({ request }) =>
+        request?.deprovisionRequestedAt !== undefined || observeSuccession(snapshot) === undefined,
+    )
     .find(
       (one) => hasUnprovenRelease(snapshot, succession, one) && isOnTrial(snapshot, succession, one, true),
     );
@@ -94,10 +100,21 @@ export function findFailedStart(snapshot: ClusterSnapshot): SuccessorFailure | u
   return failed && { ...succession, failed, symptom: 'NotStarted', message, bringsRelease: true };
 }
 
+function hasNeverWorked(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { history, facts, configAppliedAt, removal } = machine;
+  if (history.healthyAt !== undefined || configAppliedAt === undefined || removal?.failedAt !== undefined) {
+    return false;
+  }
+  const podsDownSince = history.outages?.pods?.since;
+  return facts?.contact === 'unreachable'
+    ? hasTimedOut(snapshot, configAppliedAt, SECOND_VOTER_LIMIT_MS)
+    : podsDownSince !== undefined && hasTimedOut(snapshot, podsDownSince, SECOND_VOTER_LIMIT_MS / 2);
+}
+
 function hasUnprovenRelease(
   snapshot: ClusterSnapshot,
   { change }: Succession,
-  { machine }: Successor,
+  { machine, request }: Successor,
 ): boolean {
   if (change === 'join' && machine?.history.healthyAt !== undefined) {
     return false;
@@ -110,8 +127,9 @@ function hasUnprovenRelease(
   }
   // A machine that does not answer has the release of its config, which a sync may have changed since.
   const { configHash = machine.desiredConfigHash, desiredConfigHash, hasWorkingRelease } = machine;
-  const isInstalledWithTarget =
-    change === 'upgrade' || (configHash === desiredConfigHash && !hasWorkingRelease);
+  const hasTarget =
+    configHash === desiredConfigHash || request?.talosVersion === snapshot.cluster.spec.talosVersion;
+  const isInstalledWithTarget = change === 'upgrade' || (hasTarget && !hasWorkingRelease);
   return runningVersionOf(machine) === undefined ? isInstalledWithTarget : runsTarget(snapshot, machine);
 }
 
