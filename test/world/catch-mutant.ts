@@ -2,10 +2,11 @@
 import { inspect } from 'node:util';
 import { drawScenarios } from './draw-scenarios';
 import type { IncidentKind } from './incidents';
-import { withMutant, type Mutant } from './mutants';
+import { withGuardedMutant, withMutant, type Mutant } from './mutants';
+import { FAILING_RESIZE } from './outcomes/outcome-scenarios';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import type { Result } from './report';
-import { Simulation, type NamedScenario } from './scenario';
+import { Simulation, type NamedScenario, type Scenario } from './scenario';
 
 /** Mutants that show that a particular invariant can fail. Any invariant may catch the others. */
 export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
@@ -22,6 +23,7 @@ export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
   repairInterruptsBackup: 'waitsForRunningBackup',
   successorNeedNotServe: 'keepsLastApiServer',
   voterLeavesFirst: 'keepsVoterUntilReplaced',
+  oldMachineLeavesAtOnce: 'keepsWorkingMachines',
   windowIgnored: 'keepsToWindow',
   staffRestoreNeverWithdrawn: 'staffRestoresOnlyWhatIsDown',
   rollAwaitsNothing: 'rollKeepsWorkers',
@@ -42,8 +44,9 @@ export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
 /** How many random scenarios are tried, besides the regression scenarios. */
 const MAX_MUTANT_RUNS = 60;
 
-/** The incident or seed that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
-const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
+/** The incident, seed or scenario that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
+const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
+  oldMachineLeavesAtOnce: FAILING_RESIZE.scenario,
   requestedRebootUnchecked: 'repairAfterFault',
   requestedPowerCycleUnchecked: 'repairAfterFault',
   powerCycleNeverWithdrawn: 'faultAfterPowerCycleOrder',
@@ -85,8 +88,8 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number>> = {
 
 function scenariosFor(mutant: Mutant): readonly NamedScenario[] {
   const hint = TRY_FIRST[mutant];
-  const isLikely = ({ scenario: { seed, incidents } }: NamedScenario): boolean =>
-    seed === hint || incidents.some(({ kind }) => kind === hint);
+  const isLikely = ({ scenario }: NamedScenario): boolean =>
+    scenario === hint || scenario.seed === hint || scenario.incidents.some(({ kind }) => kind === hint);
   const all = [...REGRESSION_SCENARIOS, ...drawScenarios(1, MAX_MUTANT_RUNS)];
   return [...all.filter(isLikely), ...all.filter((one) => !isLikely(one))];
 }
@@ -106,4 +109,12 @@ export async function catchMutant(mutant: Mutant): Promise<Result> {
     return { name, failure: inspect(error) };
   }
   return { name, failure: `survived ${scenarios.length} runs: ${invariant ?? 'every invariant'} held` };
+}
+
+export const GUARDED_MUTANT = 'the faulty planner behind the guard';
+
+/** Runs the scenario that catches `oldMachineLeavesAtOnce`, with the guard in place. */
+export async function runGuardedMutant(): Promise<Result> {
+  const { broken } = await withGuardedMutant(() => Simulation.run(FAILING_RESIZE.scenario));
+  return { name: GUARDED_MUTANT, ...(broken !== undefined && { failure: broken }) };
 }

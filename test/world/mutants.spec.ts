@@ -1,4 +1,4 @@
-import { CAUGHT_BY } from './catch-mutant';
+import { CAUGHT_BY, GUARDED_MUTANT } from './catch-mutant';
 import { MUTANT_NAMES } from './mutants';
 import { LIMIT_MS, useSimulation } from './support/simulation-process';
 
@@ -14,3 +14,7 @@ test.each(MUTANT_NAMES.map((mutant) => [mutant, CAUGHT_BY[mutant] ?? 'any invari
     expect(caught).toContain(`: ${CAUGHT_BY[mutant] ?? ''}`);
   },
 );
+
+test('a planner that removes the old machine beside a failing successor breaks no invariant while the guard is on', async () => {
+  expect((await resultOf(GUARDED_MUTANT)).failure).toBeUndefined();
+});

@@ -50,6 +50,7 @@ import * as platformWork from '../../src/domain/planner/observe/changes/platform
 import * as protectionRequest from '../../src/domain/planner/departure/decide-protection';
 import * as heldData from '../../src/domain/planner/observe/supply/held-data';
 import * as wantedAgain from '../../src/domain/planner/observe/supply/wanted-again';
+import * as serviceGuard from '../../src/domain/planner/disruption/without-service-loss';
 import * as successor from '../../src/domain/planner/observe/supply/observe-successor';
 
 interface Change {
@@ -74,7 +75,13 @@ const takenFor = (known: Membership, health: EtcdMember['health']): Membership =
 function planDowngrade(snapshot: ClusterSnapshot): Decision {
   const { ahead, target: to } = observeRollout(snapshot);
   const steps = ahead.map(({ id: machineId, hostname, facts }): ClusterStep => {
-    const fields = { machineId, from: facts?.talosVersion ?? '', to, bootId: '', forfeitLeadership: false };
+    const fields = {
+      machineId,
+      from: facts?.talosVersion ?? '',
+      to,
+      bootId: facts?.bootId ?? '',
+      forfeitLeadership: false,
+    };
     return { ...step('UpgradeTalos', hostname, 'mutant', fields), disruptive: true };
   });
   return { steps: steps.slice(0, 1), waiting: [] };
@@ -91,6 +98,34 @@ function planOlderKubernetes(snapshot: ClusterSnapshot): Decision {
   );
   return { steps: steps.slice(0, 1), waiting: [] };
 }
+
+/** Takes each outdated member out of etcd as soon as a new one votes. */
+function planHastyLeave(snapshot: ClusterSnapshot): Decision {
+  const known = observeMembership(snapshot);
+  const voters = snapshot.machines.filter(({ id }) => departures.isVoter(known, id));
+  const isOld = ({ requestId }: MachineView): boolean =>
+    snapshot.requests.some((r) => r.id === requestId && r.outdated);
+  const old = voters.every(isOld) ? undefined : voters.find(isOld);
+  const steps = (old ? [old] : []).map(({ id: machineId, hostname }): ClusterStep => {
+    const fields = {
+      machineId,
+      memberId: departures.memberOf(known, machineId)?.id ?? '',
+      forfeitLeadership: true,
+    };
+    return { ...step('LeaveEtcd', hostname, 'mutant', fields), disruptive: true };
+  });
+  return { steps, waiting: [] };
+}
+
+const HASTY_PLANNER: Change = {
+  module: table,
+  by: { DISRUPTIONS: [...DISRUPTIONS, { name: 'Mutant', decide: planHastyLeave }] },
+};
+
+const NO_SERVICE_GUARD: Change = {
+  module: serviceGuard,
+  by: { withoutServiceLoss: (_: ClusterSnapshot, decision: Decision) => decision },
+};
 
 type RemoveMember = Parameters<typeof removeMember>;
 
@@ -204,6 +239,7 @@ export const MUTANTS = {
       },
     },
     { module: departures, by: { awaitsReplacement: () => false } },
+    NO_SERVICE_GUARD,
   ],
   voterLeavesFirst: [
     {
@@ -211,7 +247,9 @@ export const MUTANTS = {
       by: { DISRUPTIONS: DISRUPTIONS.filter(({ name }) => name !== 'Replacement') },
     },
     { module: departures, by: { awaitsReplacement: () => false } },
+    NO_SERVICE_GUARD,
   ],
+  oldMachineLeavesAtOnce: [HASTY_PLANNER, NO_SERVICE_GUARD],
   anyEtcdIsRestored: [{ module: restore, by: { isRestoredEtcd: () => true } }, TRUSTS_PROVIDER],
   restoreAlwaysAdvised: [{ module: availability, by: { mayServe: () => false } }],
   hungApiIsLoss: rebuildsWhen(({ facts }) => facts?.contact === 'unreachable'),
@@ -289,7 +327,7 @@ export const MUTANTS = {
   restoreWithoutBackup: [{ module: undoBackup, by: { awaitUndoBackup: () => undefined } }],
   restoreKeepsHistory: [{ module: backupStatus, by: { abandonHistory: async () => undefined } }],
   staffRestoreNeverWithdrawn: [{ module: operatorRestore, by: { withdrawOperatorRestore: () => undefined } }],
-  rollAwaitsNothing: [{ module: turnover, by: { countReady: () => 1000 } }],
+  rollAwaitsNothing: [{ module: turnover, by: { countReady: () => 1000 } }, NO_SERVICE_GUARD],
   rollOverridesBudgets: [{ module: turnover, by: { isBeingReplaced: () => false } }],
   dataDisksLeaveTogether: [
     { module: dataDisks, by: { hasDataDisks: () => false, dataDiskDepartures: () => [] } },
@@ -340,8 +378,14 @@ export type Mutant = keyof typeof MUTANTS;
 export const MUTANT_NAMES = Object.keys(MUTANTS) as Mutant[];
 export const isMutant = (name: string): name is Mutant => name in MUTANTS;
 
-export async function withMutant<T>(name: Mutant, work: () => Promise<T>): Promise<T> {
-  const changes: readonly Change[] = MUTANTS[name];
+export const withMutant = <T>(name: Mutant, work: () => Promise<T>): Promise<T> =>
+  withChanges(MUTANTS[name], work);
+
+/** Runs with the faulty planner of `oldMachineLeavesAtOnce`, and with the guard that this mutant turns off. */
+export const withGuardedMutant = <T>(work: () => Promise<T>): Promise<T> =>
+  withChanges([HASTY_PLANNER], work);
+
+async function withChanges<T>(changes: readonly Change[], work: () => Promise<T>): Promise<T> {
   const before = changes.map(({ module }) => ({ ...module }));
   changes.forEach(({ module, by }) => Object.assign(module, by));
   try {

@@ -18,6 +18,22 @@ interface Regression {
 
 const REGRESSIONS: readonly Regression[] = [
   {
+    name: 'A rebuild restored an old backup, although etcd had a member that its provider had wrongly reported destroyed',
+    scenarios: [
+      {
+        seed: 2011997,
+        lagMs: 60000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 260933, kind: 'isolateMachine', luck: 0.13598415302112699 },
+          { at: 528143, kind: 'providerDeniesMachine', luck: 0.34978763991966844 },
+          { at: 634960, kind: 'hostOutage', luck: 0.84892638027668 },
+        ],
+        dataDisks: true,
+      },
+    ],
+  },
+  {
     name: 'An autoscaled pool got no surge worker, so its change of class never ended',
     scenarios: [
       {
@@ -367,6 +383,20 @@ const REGRESSIONS: readonly Regression[] = [
         incidents: [
           { at: 34_469, kind: 'deaths', luck: 0.842 },
           { at: 122_624, kind: 'changeKubernetes', luck: 0.733 },
+        ],
+      },
+    ],
+  },
+  {
+    name: 'Never failed: covers a Talos version that is lowered during its upgrade, which random runs rarely draw',
+    scenarios: [
+      {
+        seed: 5,
+        lagMs: 60000,
+        clusters: [{ size: 'xl', workers: 0 }],
+        incidents: [
+          { at: 145189, kind: 'changeTalos', luck: 0.3094136731233448 },
+          { at: 185732, kind: 'changeTalos', luck: 0.0652580102905631 },
         ],
       },
     ],

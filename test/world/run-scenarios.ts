@@ -1,6 +1,6 @@
 /** `npm run test:world`: runs many simulations, reports their speed and every failure, and prints the first step by step. */
 import { inspect, parseArgs } from 'node:util';
-import { catchMutant } from './catch-mutant';
+import { catchMutant, runGuardedMutant } from './catch-mutant';
 import { drawScenarios } from './draw-scenarios';
 import { Exemptions } from './exemptions';
 import { runFleetOutage } from './fleet-outage';
@@ -90,6 +90,7 @@ export async function main(words: readonly string[]): Promise<number> {
     for (const name of MUTANT_NAMES) {
       report.add(await catchMutant(name));
     }
+    report.add(await runGuardedMutant());
   }
   report.say(`${report.passed} passed, ${report.failed} failed`);
   return report.failed === 0 ? 0 : 1;

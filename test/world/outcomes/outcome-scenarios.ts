@@ -19,6 +19,11 @@ const badUpgrade = (kind: 'apiServer' | 'scheduler'): ReplacementCase => ({
 /** With this luck, `resize` chooses the size m. */
 const TO_M = { kind: 'resize', luck: 0.5 / 997 } as const;
 
+export const FAILING_RESIZE = replacing('A resize to a failing release never halted', {
+  ...badUpgrade('apiServer'),
+  way: 'a resize to s',
+});
+
 export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
   replacing(
     'A patch release came with a flag that crashed the controller manager, and the old machine was wiped',
@@ -60,8 +65,5 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
     ...badUpgrade('apiServer'),
     command: { kind: 'protectMachine', luck: 0.9008 / 997 },
   }),
-  replacing('A resize to a failing release never halted', {
-    ...badUpgrade('apiServer'),
-    way: 'a resize to s',
-  }),
+  FAILING_RESIZE,
 ];

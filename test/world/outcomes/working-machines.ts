@@ -74,6 +74,8 @@ export class WorkingMachines {
     if (config === undefined || this.givenUp.has(machine)) {
       return;
     }
+    // A machine may have come up since the last regular sample.
+    this.machinesOf(clusterId, config.role).forEach((one) => one.sample(this.world.center.etcdOf(one)));
     this.updateFloors(clusterId);
     const floor = this.floors.get(`${clusterId} ${config.role}`) ?? 0;
     const lost = SERVICE_COMPONENTS.find(
