@@ -156,6 +156,18 @@ describe('a worker, after the clock was set back', () => {
     );
   });
 
+  test('rewinds the failure of a release, so that a retry comes after it', async () => {
+    const id = await addCluster();
+    await world.sql.query(
+      `WITH failed AS (UPDATE clusters SET failed_changes = $2 WHERE id = $1 RETURNING id, tenant_id)
+       INSERT INTO reconcile_keys (key, tenant_id, due_at, started_at)
+       SELECT 'cluster:' || id, tenant_id, ${FUTURE}, ${FUTURE} FROM failed`,
+      [id, { release: { at: new Date(Date.now() + 61 * DAY_MS) } }],
+    );
+    const rewound = `clusters WHERE id = $1 AND (failed_changes #>> '{release,at}')::timestamptz <= now()`;
+    await expect(eventually('the failure is in the past', () => has(rewound, id))).resolves.toBe(true);
+  });
+
   const request = `machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, phase, lease_holder, lease_expires_at, next_attempt_at)`;
   const webhook = `WITH w AS (INSERT INTO webhooks (id, tenant_id, name, format, host, secret_id, enabled, created_by)
     VALUES ($1, $2, 'w', 'slack', 'h', $1, false, 't') RETURNING id)`;

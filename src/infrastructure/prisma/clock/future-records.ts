@@ -10,7 +10,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
     gateway_port_tried_at, bootstrap_pinned_at, bootstrap_sent_at, bootstrapped_at, pause, upgrade_hold, maintenance,
     blocked_drain, conditions, stuck, verdict, membership_change, stray_members, discovery, schematics, manifests,
     bootstrap_manifests, health_checks, node_cleanup, pool_nodes, reverted_sets, etcd_upkeep, defragment_request, backup,
-    restore, recovery, ca_rotation, credentials, serving_approval, bootstrap_refused_at`,
+    restore, recovery, ca_rotation, credentials, serving_approval, bootstrap_refused_at, failed_changes`,
   machine_requests: `created_at, deprovision_requested_at, gate_opened_at, power_asked_at, power_state_at, lost_join_at,
     rejoin_asked_at`,
   machines: `missing_since, gone_at, event_at, config_applied_at, config_rejection, config_change, reset_sent_at,
