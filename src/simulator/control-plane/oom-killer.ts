@@ -22,5 +22,7 @@ export async function untilOutOfMemory(
   }
 }
 
-export const describeKill = (name: string, { pid, memoryBytes }: ProcessUsage): string =>
-  `Memory cgroup out of memory: Killed process ${pid} (${name}) anon-rss:${memoryBytes / 1024}kB`;
+export const describeKill = (
+  name: string,
+  { pid, memoryBytes }: Pick<ProcessUsage, 'pid' | 'memoryBytes'>,
+): string => `Memory cgroup out of memory: Killed process ${pid} (${name}) anon-rss:${memoryBytes / 1024}kB`;

@@ -27,4 +27,7 @@ export interface Fault {
   readonly delayMs?: number;
 }
 
+/** How the simulated API server fails at each start on a broken Talos release. */
+export type ReleaseFault = 'crash' | 'out-of-memory';
+
 export const NO_FAULT: Fault = { kind: 'none' };

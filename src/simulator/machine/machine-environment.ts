@@ -10,7 +10,7 @@ import type { MachineFiles, MachineRecord } from './machine-record';
 import type { Notifier } from './notifier';
 import type { MachineEtcd, MachineKubernetes } from './services/machine-services';
 import type { KernelLog } from './kernel-log';
-import type { Fault } from './faults';
+import type { Fault, ReleaseFault } from './faults';
 import type { BootBlocker } from './lifecycle/boot-blocker';
 import type { KubeBackend } from './backends/kube-backend';
 import type { Apid } from './api/apid';
@@ -42,6 +42,8 @@ export interface MachineEnvironment {
   readonly memory: MemoryBudget;
   /** A real API server is killed when it outgrows its machine. */
   readonly oomKills: boolean;
+  /** The broken Talos releases, by their versions without `v`. */
+  readonly brokenReleases: ReadonlyMap<string, ReleaseFault>;
   readonly ports: PortChooser;
   /** Shows a warning to the user who runs the installation. Repeats are dropped. */
   warn(text: string): void;

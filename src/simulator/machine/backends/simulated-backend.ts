@@ -2,6 +2,7 @@
 import type { NodeConfig } from '../../config/node-config';
 import { builtInManifests } from '../../control-plane/cluster-manifests';
 import { extraArgs, type Flags } from '../../control-plane/extra-args';
+import { describeKill } from '../../control-plane/oom-killer';
 import { flaggedChain } from '../../control-plane/serving-chain';
 import { refuseDeniedFlags, talosFlags } from '../../control-plane/talos-flags';
 import { StoreOfMembers } from '../../etcd/store-of-members';
@@ -50,6 +51,17 @@ function exitWithoutAuthentication(name: string, { documents }: ContainerRequest
     !kinds.includes('KubeAuthenticationConfig')
   ) {
     throw new Error('failed to load the authentication configuration');
+  }
+}
+
+function exitOnBrokenRelease({ world, talosVersion, kernelLog, record }: Machine): void {
+  const fault = world.brokenReleases.get(talosVersion.replace(/^v/, ''));
+  if (fault === 'out-of-memory') {
+    const victim = { pid: String(1000 + kernelLog.records.length), memoryBytes: record.memoryBytes };
+    kernelLog.write(describeKill('kube-apiserver', victim));
+  }
+  if (fault !== undefined) {
+    throw new Error(fault === 'crash' ? 'segmentation fault' : 'killed');
   }
 }
 
@@ -114,6 +126,7 @@ export class SimulatedBackend implements KubeBackend {
   }
 
   private startApi(config: NodeConfig): Promise<KubernetesApi> {
+    exitOnBrokenRelease(this.machine);
     const { etcd, record, hostname, world } = this.machine;
     if (etcd?.member === undefined || config.kubernetesCa === undefined) {
       throw new Error('etcd is not running');
