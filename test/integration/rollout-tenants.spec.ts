@@ -33,7 +33,8 @@ beforeEach(async () => {
   await api.sql.query(`
     DELETE FROM fleet_upgrade_clusters; DELETE FROM fleet_upgrades; DELETE FROM machines; DELETE FROM cluster_machines;
     UPDATE clusters SET spec = jsonb_set(spec - 'maintenanceWindow', '{talosVersion}', '"1.8.2"'), bootstrapped_at = now(),
-      observed_generation = generation, state = 'Ready', conditions = '[]', stuck = '[]', explain = '{}', health_checks = NULL`);
+      observed_generation = generation, state = 'Ready', conditions = '[]', stuck = '[]', explain = '{}', health_checks = NULL,
+      failed_changes = NULL`);
 });
 
 async function start(more: object = {}): Promise<void> {
@@ -105,6 +106,20 @@ test("a rollback on one tenant's machine lets the next cluster go, and one at a 
   await rollBack('spare', 'platform');
   expect([(await read()).state, await begun()]).toEqual(['Halted', ['bad', 'good', 'spare']]);
 });
+
+test.each([
+  ['tenant', '1.8.3', 'Running', ['bad', 'good']],
+  ['platform', '1.8.3', 'Halted', ['bad']],
+  ['tenant', '1.8.1', 'Halted', ['bad']],
+])(
+  "a halt on a managed machine, with the %s's failure of Talos %s on record, leaves the upgrade to 1.8.3 %s",
+  async (cause, talosVersion, state, clusters) => {
+    await start();
+    await change('bad', 'failed_changes = $2', { release: { cause, talosVersion, at: now } });
+    await rollBack('bad', 'platform');
+    expect([(await read()).state, await begun()]).toEqual([state, clusters]);
+  },
+);
 
 test.each<[string, () => Promise<unknown>]>([
   ['is short of machines', () => change('bad', `state = 'Scaling'`)],

@@ -69,6 +69,8 @@ export class ClusterFixture {
     Parameters<SimulatedDataCenter['put']>[1],
     'platform' | 'secureBoot' | 'schematic' | 'network'
   > = {};
+  /** The tenant of new clusters. */
+  tenantId = TENANT;
   /** The provider reports every machine as absent. */
   reportsAbsent = false;
   /** The provider destroys the machines that it is asked to. */
@@ -201,12 +203,12 @@ export class ClusterFixture {
     await this.sql.query(
       `INSERT INTO clusters (id, tenant_id, name, spec, template_text, managed, created_with_talos, endpoint_host, gateway_port_on_demand)
        VALUES ($1, $2, $3, $4, '', true, $5, $6, $7)`,
-      [id, TENANT, name, spec, spec.talosVersion, `${name}.clusters.test`, this.gatewayPortOnDemand],
+      [id, this.tenantId, name, spec, spec.talosVersion, `${name}.clusters.test`, this.gatewayPortOnDemand],
     );
     await this.sql.query(
       `INSERT INTO machine_sets (id, tenant_id, cluster_id, name, role, source_kind, source, replicas)
        VALUES ($1, $2, $3, 'control-planes', 'control-plane', 'managed', $4, $5)`,
-      [newId(), TENANT, id, { kind: 'managed', provider: 'default', size }, replicas],
+      [newId(), this.tenantId, id, { kind: 'managed', provider: 'default', size }, replicas],
     );
     if (from !== undefined) {
       await this.restore(id, from);
@@ -235,11 +237,35 @@ export class ClusterFixture {
   /** Replaces the tenant's patch of the cluster, or of one of its sets. */
   async patch(clusterId: string, content: string, setId?: string): Promise<void> {
     await this.sql.query(
-      `WITH removed AS (DELETE FROM config_patches WHERE cluster_id = $3 AND origin = 'tenant')
+      `WITH removed AS (DELETE FROM config_patches WHERE cluster_id = $2 AND origin = 'tenant')
        INSERT INTO config_patches (id, tenant_id, cluster_id, machine_set_id, name, weight, origin, content)
-       VALUES ($1::uuid, $2, $3, $4, $1::text, 100, 'tenant', $5)`,
-      [newId(), TENANT, clusterId, setId, content],
+       SELECT $1::uuid, tenant_id, id, $3, $1::text, 100, 'tenant', $4 FROM clusters WHERE id = $2`,
+      [newId(), clusterId, setId, content],
     );
+  }
+
+  /** Moves the times of the cluster's machines and requests into the past, so that their time limits end sooner. No worker may run. */
+  async backdate(clusterId: string, minutes: number): Promise<void> {
+    const earlier = (json: string | null): string | undefined =>
+      json?.replace(/\d{4}-[\d-]+T[\d:.]+Z/g, (at) =>
+        new Date(Date.parse(at) - minutes * 60_000).toISOString(),
+      );
+    const { rows } = await this.sql.query<{ id: string; history: string; replacement: string | null }>(
+      'SELECT id, history::text, upgrade_replacement::text AS replacement FROM machines WHERE cluster_id = $1',
+      [clusterId],
+    );
+    for (const { id, history, replacement } of rows) {
+      await this.sql.query(
+        `UPDATE machines SET history = $2, upgrade_replacement = $3, first_seen_at = first_seen_at - $4::interval,
+             config_applied_at = config_applied_at - $4::interval WHERE id = $1`,
+        [id, earlier(history), earlier(replacement), `${minutes} minutes`],
+      );
+    }
+    await this.sql.query(
+      'UPDATE machine_requests SET created_at = created_at - $2::interval WHERE cluster_id = $1',
+      [clusterId, `${minutes} minutes`],
+    );
+    await this.hint(clusterId);
   }
 
   async delete(clusterId: string): Promise<void> {
@@ -459,8 +485,9 @@ export class ClusterFixture {
 
   async operate(clusterId: string, kind: string): Promise<void> {
     await this.sql.query(
-      `INSERT INTO operations (id, tenant_id, cluster_id, kind, requested_by) VALUES ($1, $2, $3, $4, 'test')`,
-      [newId(), TENANT, clusterId, kind],
+      `INSERT INTO operations (id, tenant_id, cluster_id, kind, requested_by)
+       SELECT $1, tenant_id, id, $3, 'test' FROM clusters WHERE id = $2`,
+      [newId(), clusterId, kind],
     );
     await this.hint(clusterId);
   }
