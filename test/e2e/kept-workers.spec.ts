@@ -48,6 +48,7 @@ const machine = (verb: string, name: string): Promise<string> =>
   sh(`quorate cluster machine ${verb} shop ${name} ${verb === 'unprotect' ? '' : '--reason test'}`);
 const workers = async (): Promise<string[]> =>
   (await installation.cloudMachines('workers')).map(({ hostname }) => hostname).sort();
+const listMachines = (): Promise<string> => sh('quorate cluster machine list shop');
 const isCordoned = async (node: string): Promise<boolean> =>
   (await sh(`kubectl get node ${node} -o jsonpath={.spec.unschedulable}`)) === 'true';
 
@@ -55,7 +56,7 @@ const untilWaiting = (): Promise<string> =>
   until(
     'a worker waits to leave',
     READY_MS,
-    async () => /^(\S+).*waiting to leave/m.exec(await sh('quorate cluster machine list shop'))?.[1],
+    async () => /^(\S+).*waiting to leave/m.exec(await listMachines())?.[1],
   );
 
 beforeAll(async () => {
@@ -96,6 +97,30 @@ test('protecting a worker whose replacement a budget holds uncordons it, and rem
   await until('one worker has left', READY_MS, async () => (await workers()).length === 2 || undefined);
   expect([await workers(), await isCordoned(node)]).toEqual([first, false]);
   await machine('unprotect', node);
+});
+
+test('protecting a dead worker keeps its Ready successor until the worker is Ready again, and says so first', async () => {
+  const { hostname: dead, ref } = (await installation.cloudMachines('workers'))[0]!;
+  await installation.simulator('PUT', '/faults', { machine: ref, kind: 'die' });
+  await machine('replace', dead);
+  const successor = await until('its successor is Ready', READY_MS, async () => {
+    const name = (await workers()).find((one) => !first.includes(one));
+    return new RegExp(`^${name} .* Running +yes`, 'm').test(await listMachines()) && name;
+  });
+  const protect = `quorate cluster machine protect shop ${dead} --reason test`;
+  const warning = `its successor ${successor} is drained and wiped when ${dead} is Ready again`;
+
+  expect(await sh(`${protect} --dry-run 2>&1`)).toContain(warning);
+  expect(await sh(`${protect} 2>&1 >/dev/null`)).toContain(warning);
+  await until('the successor stands in', READY_MS, async () =>
+    (await sh('quorate cluster explain shop')).includes(`${successor}: it stands in for a protected worker`),
+  );
+  expect([await workers(), await isCordoned(successor)]).toEqual([[...first, successor].sort(), false]);
+
+  await installation.simulator('PUT', '/faults', { machine: ref, kind: 'none' });
+  await until('one worker has left', READY_MS, async () => (await workers()).length === 2);
+  expect([await workers(), await isCordoned(dead)]).toEqual([first, false]);
+  await machine('unprotect', dead);
 });
 
 test('a scale-down keeps the newest worker if only it has a claimed volume', async () => {

@@ -1,4 +1,4 @@
-/** A control plane of real API servers and etcd moves under constant writes: alone as `xs`, then as `m` in a drain. */
+/** A control plane of real API servers and etcd changes machines under constant writes: in an upgrade, a move and a drain. */
 import { join } from 'node:path';
 import { until } from './support/installation';
 import { startRealInstallation, STEP_MS } from './support/real-installation';
@@ -7,6 +7,7 @@ import {
   installation,
   lostWrites,
   machinesAt,
+  refsAt,
   sh,
   startSites,
   startWriter,
@@ -15,6 +16,10 @@ import {
 import type { Writer } from './support/writer';
 
 jest.setTimeout(STEP_MS);
+
+const BAD_GATE = `patches:
+  - name: gate
+    inline: { cluster: { controllerManager: { extraArgs: { feature-gates: NoSuchGate=true } } } }`;
 
 let writer: Writer;
 
@@ -25,8 +30,26 @@ async function killServerOnceAt(site: string): Promise<void> {
 
 startSites(() => startRealInstallation());
 beforeAll(async () => {
-  await Promise.all([addProvider('rack-2'), addProvider('rack-3'), sync('shop', 'xs')]);
+  await Promise.all([addProvider('rack-2'), addProvider('rack-3'), sync('shop', 'xs', { talos: 'v1.13.8' })]);
   writer = await startWriter();
+});
+
+test('a sync with a patch release and a flag that crashes the controller manager fails, and leaves working controllers', async () => {
+  const [old] = await refsAt('platform');
+  await expect(sync('shop', 'xs', { patches: BAD_GATE })).rejects.toThrow(/failed.*rolled back.*NoSuchGate/s);
+
+  // Only the controller manager gives a new namespace its service account.
+  await until('a namespace is created', STEP_MS, () => sh('kubectl create namespace later'));
+  await until('the controllers work', STEP_MS, () => sh('kubectl get serviceaccount default -n later'));
+  const operations = await installation.sql(`SELECT kind FROM operations WHERE state = 'Succeeded'`);
+  expect(operations).toEqual([{ kind: 'create' }]);
+
+  await sync('shop', 'xs');
+  await until('the old machine is gone', STEP_MS, async () => !(await refsAt('platform')).includes(old!));
+  expect(await installation.sql('SELECT talos_version FROM cluster_machines')).toEqual([
+    { talos_version: expect.stringContaining('1.13.9') },
+  ]);
+  expect(await lostWrites(writer)).toEqual([]);
 });
 
 test('a control plane of one machine moves across a server kill, and keeps every acknowledged write', async () => {

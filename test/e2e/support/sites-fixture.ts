@@ -29,11 +29,12 @@ export async function addProvider(name: string): Promise<SiteAgent> {
 }
 
 /** Creates or resizes a cluster without workers. Its template is the file `name` in the user's home directory. */
-export function sync(name: string, size: string): Promise<string> {
+export function sync(name: string, size: string, { talos = 'v1.13.9', patches = '' } = {}): Promise<string> {
   const template = `kind: Cluster
 name: ${name}
 kubernetes: { version: v1.34.3 }
-talos: { version: v1.13.9 }
+talos: { version: ${talos} }
+${patches}
 ---
 kind: ControlPlane
 managed: { enabled: true, size: ${size} }`;
