@@ -156,16 +156,19 @@ describe('a worker, after the clock was set back', () => {
     );
   });
 
-  test('rewinds the failure of a release, so that a retry comes after it', async () => {
+  test.each([
+    ['the failure of a release', 'failed_changes', '{release,at}', (at: Date) => ({ release: { at } })],
+    ['the end of a move', 'move', '{at}', (at: Date) => ({ state: 'done', at })],
+  ])('rewinds %s, which was dated in the future', async (_, column, path, recordAt) => {
     const id = await addCluster();
     await world.sql.query(
-      `WITH failed AS (UPDATE clusters SET failed_changes = $2 WHERE id = $1 RETURNING id, tenant_id)
+      `WITH changed AS (UPDATE clusters SET ${column} = $2 WHERE id = $1 RETURNING id, tenant_id)
        INSERT INTO reconcile_keys (key, tenant_id, due_at, started_at)
-       SELECT 'cluster:' || id, tenant_id, ${FUTURE}, ${FUTURE} FROM failed`,
-      [id, { release: { at: new Date(Date.now() + 61 * DAY_MS) } }],
+       SELECT 'cluster:' || id, tenant_id, ${FUTURE}, ${FUTURE} FROM changed`,
+      [id, recordAt(new Date(Date.now() + 61 * DAY_MS))],
     );
-    const rewound = `clusters WHERE id = $1 AND (failed_changes #>> '{release,at}')::timestamptz <= now()`;
-    await expect(eventually('the failure is in the past', () => has(rewound, id))).resolves.toBe(true);
+    const rewound = `clusters WHERE id = $1 AND (${column} #>> '${path}')::timestamptz <= now()`;
+    await expect(eventually('the time is in the past', () => has(rewound, id))).resolves.toBe(true);
   });
 
   const request = `machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, phase, lease_holder, lease_expires_at, next_attempt_at)`;
