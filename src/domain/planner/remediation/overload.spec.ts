@@ -192,7 +192,7 @@ test('a user may still replace an overloaded member', () => {
 
 test.each([
   [4, 'is overloaded', 'GiveUpSuccessor b'],
-  [2, 'is well', 'GiveUpSuccessor b'],
+  [2, 'is healthy', 'GiveUpSuccessor b'],
   [2, 'is overloaded', 'RequestDeprovision a'],
 ])(
   'an overloaded successor of 2 GiB beside an old machine of %i GiB that %s leads to %s',
