@@ -24,6 +24,8 @@ export interface DatabaseCheckParts {
 export class DatabaseCheck {
   /** True at the start and after a lost connection. A snapshot of a running host keeps the database's incarnation. */
   private isSuspect = true;
+  /** A former primary that returns has passed its own last check, so only a worker that saw its successor can tell. */
+  private checkedIncarnation: string | undefined;
   private checking: Promise<void> | undefined;
   private readonly reads = new SharedReads<DatabaseStanding>();
 
@@ -78,8 +80,9 @@ export class DatabaseCheck {
     return (await this.read()).loss === undefined;
   }
 
-  private read(): Promise<DatabaseStanding> {
-    return this.reads.run('', () => this.parts.database.standing());
+  private async read(): Promise<DatabaseStanding> {
+    const standing = await this.reads.run('', () => this.parts.database.standing());
+    return standing.incarnation === this.checkedIncarnation ? standing : { ...standing, awaitsCheck: true };
   }
 
   private check(): Promise<void> {
@@ -98,8 +101,13 @@ export class DatabaseCheck {
   }
 
   private async attempt(): Promise<void> {
+    const standing = await this.parts.database.standing();
+    await this.compareOrPostpone(standing);
+    this.checkedIncarnation = standing.incarnation;
+  }
+
+  private async compareOrPostpone({ incarnation, failingSince }: DatabaseStanding): Promise<void> {
     const { database, archive, now, log } = this.parts;
-    const { incarnation, failingSince } = await database.standing();
     if (archive === undefined) {
       return database.pass(undefined, 0);
     }
