@@ -296,8 +296,9 @@ test('a shrinking set removes locked and excluded machines last', () => {
   const order = ['unclaimed', 'failed', 'joining', 'ill', 'newest', 'oldest', 'kept', 'locked'];
   order.forEach((_, count) => {
     const snapshot = given(order.length - count).build();
-    const surplus = snapshot.sets.flatMap((set) => poolRequests(snapshot, set).surplus);
-    expect(surplus.map(({ name }) => name)).toEqual(order.slice(0, count));
+    const pools = snapshot.sets.map((set) => poolRequests(snapshot, set));
+    const beyondSize = pools.flatMap(({ surplus, standIns }) => [...surplus, ...standIns]);
+    expect(beyondSize.map(({ name }) => name)).toEqual(order.slice(0, count));
   });
 });
 

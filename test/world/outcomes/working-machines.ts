@@ -128,7 +128,16 @@ export class WorkingMachines {
           machine.isAbandoned ||
           world.lostSites.has(providerId) ||
           world.replacedOnRequest.has(config?.hostname ?? '')
-      : machine.isNamedForScaleDown ||
-          specOf(world, clusterId)?.workers.some(({ maxSurge }) => maxSurge === 0) === true;
+      : machine.isNamedForScaleDown || this.hasNoSurge(machine);
+  }
+
+  /** A pool that the template has dropped gives way to the others. */
+  private hasNoSurge({ clusterId, id }: Machine): boolean {
+    const { database } = this.world;
+    const [row] = database.table('machine').find({ where: { id } });
+    const [set] = database.table('machineSet').find({ where: { id: row?.['machineSetId'] } });
+    const pools = specOf(this.world, clusterId)?.workers ?? [];
+    const own = pools.filter(({ name }) => name === set?.['name']);
+    return (own.length > 0 ? own : pools).some(({ maxSurge }) => maxSurge === 0);
   }
 }

@@ -228,7 +228,7 @@ export class Machine {
     const hasEtcd = isVoter && etcd.seenFrom(this.id).leaderId !== undefined;
     const serves = works && hasEtcd;
     this.wasReachableWhileDenied ||= now < this.deniedUntil && this.isReachable;
-    this.hasRegistered ||= this.isUp && etcd?.isAvailable === true;
+    this.register(etcd);
     const runsPods = this.config?.role === 'worker' && this.isUp && this.hasRegistered && !this.lacksNode;
     this.readySince = runsPods && this.kubernetes.areReady(now) ? Math.min(this.readySince, now) : Infinity;
     this.servingSince = serves ? Math.min(this.servingSince, now) : Infinity;
@@ -283,8 +283,13 @@ export class Machine {
     );
   }
 
+  /** A kubelet creates its Node through the Kubernetes API. */
+  private register(etcd: Etcd | undefined): void {
+    this.hasRegistered ||= this.isUp && etcd?.isAvailable === true;
+  }
+
   private readiness(isReady: boolean): Pick<MachineFacts, 'ready' | 'nodeReady' | 'unmetConditions'> {
-    return this.lacksNode
+    return this.lacksNode || (this.config?.role === 'worker' && !this.hasRegistered)
       ? { ready: false, unmetConditions: isReady ? ['nodeReady'] : ['nodeReady', 'staticPods'] }
       : { ready: isReady, nodeReady: isReady };
   }
@@ -305,6 +310,7 @@ export class Machine {
       return { contact: 'foreign' };
     }
     const { now } = this.clock;
+    this.register(etcd);
     const isWarm = now >= this.awayUntil + WARM_UP_MS;
     const hasKubernetes = isWarm && this.kubernetes.seemReady(now);
     const kubelet = this.kubernetes.kubelet(now);

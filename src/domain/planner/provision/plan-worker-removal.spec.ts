@@ -183,6 +183,21 @@ describe('with a quota of three machines of the class small', () => {
   });
 
   test.each([
+    [3, ['WithdrawRemoval']],
+    [2, ['CreateRequests']],
+  ])(
+    'a draining old worker has lost its successor: when the tenant has %i, the steps are %j',
+    (held, steps) => {
+      const given = small(pool(3, 'orr', { supply })).leaving('w0', {
+        ...stored('Draining', { reason: 'Roll' }),
+        outdated: true,
+      });
+      const types = planWith(given, held).steps.map(({ type }) => type);
+      expect(types.filter((type) => /Withdraw|Request/.test(type))).toEqual(steps);
+    },
+  );
+
+  test.each([
     [4, 'DrainNode'],
     [5, 'GiveUpDrain'],
   ])(

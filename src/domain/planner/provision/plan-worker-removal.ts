@@ -37,7 +37,7 @@ const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
 
 /** How many requests a pool should have now, with the old ones. */
 export function wantedWorkers(snapshot: ClusterSnapshot, set: MachineSetView): number {
-  const { old } = poolRequests(snapshot, set);
+  const { old, standIns } = poolRequests(snapshot, set);
   if (shrinksToo(snapshot, set)) {
     return old.length + set.replicas;
   }
@@ -47,7 +47,8 @@ export function wantedWorkers(snapshot: ClusterSnapshot, set: MachineSetView): n
     .filter((r) => r.setId === set.id && r.deprovisionRequestedAt !== undefined && r.undecided === undefined)
     .filter((r) => machines.get(r.id)?.departure.state !== 'Stranded')
     .filter((r) => r.outdated || machines.get(r.id)?.replacementAsked !== undefined);
-  return set.replicas + Math.min(old.length, maxSurgeOf(set) - leaving.length);
+  const size = set.replicas + standIns.filter((request) => old.includes(request)).length;
+  return size + Math.min(old.length, maxSurgeOf(set) - leaving.length);
 }
 
 /** Fewer and larger workers replace the old ones. All new ones then join first, because none stands for just one old one. */

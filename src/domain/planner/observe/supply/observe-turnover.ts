@@ -47,19 +47,28 @@ const hasSpareWorker = (snapshot: ClusterSnapshot, { setId }: MachineView): bool
 export const awaitsSuccessor = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
   machine?.replacementAsked !== undefined && mayAwaitSuccessor(snapshot, machine);
 
-/** Lists the successors that a pool keeps beyond its size, one for each protected or locked worker that is not Ready. */
-export function neededStandIns(
+/** Lists the workers that a pool keeps beyond its size, one for each protected or locked worker that is not Ready. */
+export const neededStandIns = (
   snapshot: ClusterSnapshot,
-  { id, turnover }: MachineSetView,
-): MachineRequestView[] {
-  const { standIns = [] } = turnover ?? {};
+  set: MachineSetView,
+): readonly MachineRequestView[] => poolRequests(snapshot, set).standIns;
+
+const countProtectedDown = ({ machines }: ClusterSnapshot, { id, turnover }: MachineSetView): number =>
+  machines.filter(
+    (m) =>
+      m.setId === id &&
+      isProtected(m) &&
+      !isReadyWorker(m) &&
+      turnover?.standIns?.includes(m.hostname) !== true,
+  ).length;
+
+/** Lists the successors that the workers which are down had when they were protected. */
+function recordedStandIns(snapshot: ClusterSnapshot, set: MachineSetView): MachineRequestView[] {
+  const { standIns = [] } = set.turnover ?? {};
   if (standIns.length === 0) {
     return [];
   }
   const machines = machinesByRequest(snapshot);
-  const down = snapshot.machines.filter(
-    (m) => m.setId === id && isProtected(m) && !isReadyWorker(m) && !standIns.includes(m.hostname),
-  );
   const mayStay = (request: MachineRequestView): boolean => {
     const machine = machines.get(request.id);
     return (
@@ -67,7 +76,27 @@ export function neededStandIns(
       (machine !== undefined && isRevocable(machine.departure))
     );
   };
-  return snapshot.requests.filter((r) => standIns.includes(r.name) && mayStay(r)).slice(0, down.length);
+  return snapshot.requests
+    .filter((r) => standIns.includes(r.name) && mayStay(r))
+    .slice(0, countProtectedDown(snapshot, set));
+}
+
+/** A surplus worker stands in too, if it works or succeeds a stand-in. One that a person or the autoscaler chose leaves. */
+function sparedSurplus(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  { old, surplus, standIns }: Omit<PoolRequests, 'current'>,
+): MachineRequestView[] {
+  const machines = machinesByRequest(snapshot);
+  const staying = standIns.filter((request) => !old.includes(request));
+  const maySpare = ({ id, name }: MachineRequestView): boolean => {
+    const machine = machines.get(id);
+    const isUseful = staying.length < standIns.length || (machine !== undefined && isReadyWorker(machine));
+    return isUseful && set.turnover?.first?.includes(name) !== true && machine?.drainSkipAsked === undefined;
+  };
+  const dropsProtected = surplus.flatMap(({ id }) => machines.get(id) ?? []).some(isProtected);
+  const uncovered = dropsProtected ? 0 : countProtectedDown(snapshot, set) - staying.length;
+  return surplus.filter(maySpare).reverse().slice(0, uncovered);
 }
 
 /** Its Node may be Ready although its Talos API does not answer. */
@@ -81,6 +110,8 @@ export interface PoolRequests {
   readonly current: readonly MachineRequestView[];
   /** Those of them that exceed the pool's size, in the order of their removal. */
   readonly surplus: readonly MachineRequestView[];
+  /** See `neededStandIns`. They may be old, or leaving. */
+  readonly standIns: readonly MachineRequestView[];
 }
 
 const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
@@ -95,22 +126,25 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
       awaitsSuccessor(snapshot, machines.get(request.id));
     const old = alive.filter(isOld);
     const current = alive.filter((request) => !isOld(request));
+    const recorded = recordedStandIns(snapshot, set);
     if (old.length === 0 && current.length <= replicas) {
-      return { old, current, surplus: [] };
+      return { old, current, surplus: [], standIns: recorded };
     }
     const order = scaleDownOrder(snapshot);
-    const standIns = neededStandIns(snapshot, set);
-    const counted = current.filter((request) => !standIns.includes(request));
+    const counted = current.filter((request) => !recorded.includes(request));
+    const surplus = counted.sort(order).slice(0, Math.max(0, counted.length - replicas));
+    const spared = sparedSurplus(snapshot, set, { old, surplus, standIns: recorded });
     return {
       old: old.sort(order),
       current,
-      surplus: counted.sort(order).slice(0, Math.max(0, counted.length - replicas)),
+      surplus: surplus.filter((request) => !spared.includes(request)),
+      standIns: [...recorded, ...spared],
     };
   };
   return new Map(snapshot.sets.filter(({ role }) => role === 'worker').map((set) => [set.id, ofPool(set)]));
 });
 
-const NO_REQUESTS: PoolRequests = { old: [], current: [], surplus: [] };
+const NO_REQUESTS: PoolRequests = { old: [], current: [], surplus: [], standIns: [] };
 
 export const poolRequests = (snapshot: ClusterSnapshot, { id }: MachineSetView): PoolRequests =>
   requestsByPool(snapshot).get(id) ?? NO_REQUESTS;
@@ -189,13 +223,20 @@ export interface SwapProgress {
   readonly credit: number;
 }
 
+/** These leave only as new ones become ready. */
+function countReadyOld(snapshot: ClusterSnapshot, set: MachineSetView): number {
+  const machines = machinesByRequest(snapshot);
+  const old = poolRequests(snapshot, set).old.flatMap(({ id }) => machines.get(id) ?? []);
+  return maxSurgeOf(set) === 0 ? 0 : old.filter(isMachineReady).length;
+}
+
 /** All pools that give way to others share the new workers. */
 export const observeSwap = oncePer((snapshot: ClusterSnapshot): SwapProgress => {
   const swaps = snapshot.sets.flatMap((set) => (set.turnover?.swap ? [{ set, ...set.turnover.swap }] : []));
   const baselines = new Map(swaps.flatMap(({ successors }) => Object.entries(successors)));
   const successors = snapshot.sets
     .filter(({ name }) => baselines.has(name))
-    .map((set) => ({ set, ready: countReady(snapshot, set) }));
+    .map((set) => ({ set, ready: countReady(snapshot, set) + countReadyOld(snapshot, set) }));
   const awaited = successors.filter(({ set, ready }) => ready < set.replicas).map(({ set }) => set);
   const gained = successors.reduce((sum, { set, ready }) => sum + ready - (baselines.get(set.name) ?? 0), 0);
   const removed = swaps.reduce(

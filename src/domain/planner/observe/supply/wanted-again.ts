@@ -11,6 +11,8 @@ import {
 } from '../../model/cluster-snapshot';
 import { isDispensable, neededStandIns, poolRequests } from './observe-turnover';
 import { scaleDownOrder } from './scale-down-order';
+import { whyNeeded } from '../health/needed-machines';
+import { findFullQuota } from './observe-quota';
 
 /** A worker that was replaced for its own sake does not return when its pool grows. */
 const FILLS_VACANCY: Readonly<Record<DepartureReason, boolean>> = {
@@ -75,7 +77,9 @@ function fillVacancies(snapshot: ClusterSnapshot, set: MachineSetView): MachineV
   const fitting = candidates.filter(fitsPool).slice(0, vacancies);
   // A surplus worker of an earlier class returns too, and then waits for a successor like the other old workers.
   const rest = Math.max(0, vacancies - fitting.length - poolRequests(snapshot, set).old.length);
-  const outdated = candidates.filter((one) => !fitsPool(one) && !isRolled(one.machine)).slice(0, rest);
+  const outdated = candidates
+    .filter((one) => !fitsPool(one) && (!isRolled(one.machine) || lacksSuccessor(snapshot, set, one.machine)))
+    .slice(0, rest);
   return [...fitting, ...outdated].map(({ machine }) => machine);
 }
 
@@ -97,3 +101,7 @@ const fitsPool = ({ request, machine }: { request: MachineRequestView; machine: 
   !request.outdated || isProtected(machine);
 
 const isRolled = ({ departure }: MachineView): boolean => isLeaving(departure) && departure.reason === 'Roll';
+
+/** Its successor was lost, and the quota has room for another only beside an old worker that is in service. */
+const lacksSuccessor = (snapshot: ClusterSnapshot, set: MachineSetView, machine: MachineView): boolean =>
+  findFullQuota(snapshot, set) !== undefined && whyNeeded(snapshot, machine) !== undefined;

@@ -1,0 +1,32 @@
+/** The workers that a pool keeps beyond its size while a protected one is down. */
+import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { down, pool, stepsOf } from '../../../../test/support/a-pool';
+import { word } from '../../../../test/support/a-running-control-plane';
+import type { Turnover } from '../../clusters/turnover';
+import { planCluster } from '../plan-cluster';
+
+/** The pool wants two of x, y and z. The protected worker y is down. */
+const given = (turnover: Turnover = {}): SnapshotBuilder =>
+  down(pool(2, { turnover }, false), 'y').marked('y', { kept: word });
+const STANDS_IN = { first: ['x'], standIns: ['x'] };
+
+test('a scale-down keeps the last working surplus worker, says why, and lists no volumes', () => {
+  expect(stepsOf(given())).toEqual([]);
+  expect(planCluster(given().build()).explain.waiting).toContainEqual({
+    on: 'z',
+    message: expect.stringContaining('stands in for a protected worker'),
+  });
+});
+
+test('a worker that a person named for the scale-down leaves', () => {
+  expect(stepsOf(given({ first: ['z'] }))).toEqual(['RequestDeprovision z']);
+});
+
+test('a stand-in of an earlier class gets a successor', () => {
+  expect(stepsOf(given(STANDS_IN).requested('x', { outdated: true }))).toEqual(['CreateRequests w']);
+});
+
+test('that successor stays while it starts', () => {
+  const starting = given(STANDS_IN).requested('x', { outdated: true }).request('new', { setId: 'w' });
+  expect(stepsOf(starting)).toEqual([]);
+});
