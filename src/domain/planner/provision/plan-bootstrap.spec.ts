@@ -1,5 +1,6 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { BOOTSTRAP_SETTLE_MS, planBootstrap } from './plan-bootstrap';
+import { planCluster } from '../plan-cluster';
 
 test.each([
   {
@@ -35,4 +36,17 @@ test('etcd is not bootstrapped while a replaced machine could still join it', ()
   expect(planBootstrap(given.build()).steps).toEqual([]);
   given.marked('old', { resetSentAt: T0 });
   expect(planBootstrap(given.build()).steps).toMatchObject([{ type: 'Bootstrap', target: 'new' }]);
+});
+
+test.each([
+  ['Preparing', true],
+  ['Running', false],
+])('an hour after the call, a leaving first machine whose etcd is %s is wiped: %s', (state, isWiped) => {
+  const given = aCluster(1)
+    .at(later(3_600_000))
+    .with({ bootstrapMachineId: 'a', bootstrapSentAt: T0 })
+    .machine('a', 'waiting', { removal: { leftAt: T0 } })
+    .seen('a', { services: { etcd: { state, healthy: 'unknown' } } })
+    .leaving('a');
+  expect(planCluster(given.build()).steps.some(({ type }) => type === 'ResetMachine')).toBe(isWiped);
 });
