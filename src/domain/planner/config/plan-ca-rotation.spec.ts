@@ -214,3 +214,13 @@ describe('once the new CA signs, a worker behind konnectivity', () => {
     expect(JSON.stringify(explain)).toContain(`because ${POLICY} intercepts certificate requests`);
   });
 });
+
+it('waits for a failed machine that is shut down and protected, and names it', () => {
+  const setAside = [{ requestId: 'request-d', hostname: 'd', since: T0 }];
+  const { steps, explain } = planCluster({ ...rotating().build(), setAside });
+  expect(steps).toEqual([]);
+  expect(explain.waiting).toContainEqual({
+    on: 'demo',
+    message: expect.stringMatching(/unprotected and removed: d/),
+  });
+});

@@ -105,6 +105,11 @@ function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): string | 
   if (awaited.length > 0) {
     return `CA rotation is waiting for machines to be healthy with their config, or removed: ${firstFew(awaited)}`;
   }
+  // Without the new CAs it could not be wiped, and could still join etcd.
+  const kept = snapshot.setAside?.map(({ hostname }) => hostname) ?? [];
+  if (kept.length > 0) {
+    return `CA rotation is waiting for failed machines to be unprotected and removed: ${firstFew(kept)}`;
+  }
   if (snapshot.cluster.restore?.begunAt !== undefined) {
     return 'CA rotation is waiting for the restore';
   }
