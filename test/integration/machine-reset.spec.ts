@@ -62,6 +62,6 @@ test('failed and accepted reset calls are stored until the machine gets a new co
   await resetAt(third, () => Promise.resolve());
   expect(await stored()).toEqual({ resetSentAt: third, resetAttempts: { firstAt: first, lastAt: third } });
 
-  await store.recordConfig(acquired.lease, machineId, 'hash', later(4000));
+  await store.recordConfig(acquired.lease, machineId, { configHash: 'hash', configAppliedAt: later(4000) });
   expect(await stored()).toEqual({});
 });

@@ -115,4 +115,5 @@ export const UNSET_MACHINE_ROW = {
   ...UNSET_MACHINE,
   kubernetes: undefined,
   eventAt: undefined,
+  awaitedTalos: undefined,
 };

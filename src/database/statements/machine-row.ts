@@ -75,9 +75,13 @@ function requestedOf(
 
 const configOf = (
   m: MachineRecord,
-): Pick<MachineRow, 'configHash' | 'configAppliedAt' | 'configRejection' | 'configChange'> => ({
+): Pick<
+  MachineRow,
+  'configHash' | 'configAppliedAt' | 'awaitedTalos' | 'configRejection' | 'configChange'
+> => ({
   configHash: m.configHash ?? undefined,
   configAppliedAt: m.configAppliedAt ?? undefined,
+  awaitedTalos: m.awaitedTalos ?? undefined,
   configRejection: m.configRejection === null ? undefined : (withAt(m.configRejection) as ConfigRejection),
   configChange: m.configChange === null ? undefined : (withSentAt(m.configChange) as ConfigChange),
 });

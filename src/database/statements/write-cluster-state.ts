@@ -97,6 +97,7 @@ export async function releaseMachineRow(tx: Tx, clusterId: string, machineId: st
     hostname: null,
     configHash: null,
     configAppliedAt: null,
+    awaitedTalos: null,
     configRejection: Prisma.DbNull,
     configChange: Prisma.DbNull,
     upgrade: Prisma.DbNull,

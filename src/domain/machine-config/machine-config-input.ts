@@ -25,6 +25,8 @@ export interface MachineConfigBase extends InstallerVariant {
   readonly endpoint: string;
   /** The Talos version that the machine runs or installs, without the `v` prefix. */
   readonly talosVersion: string;
+  /** A node mask flag is renamed for Talos 1.14, also on a machine that awaits it. Configs of 0.5.0 and earlier kept its name. */
+  readonly renamesNodeMask?: true;
   /** The Talos version at cluster creation. It fixes the config layout, which every later Talos can read. */
   readonly contractVersion: string;
   readonly kubernetesVersion: string;

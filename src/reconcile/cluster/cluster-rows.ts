@@ -177,6 +177,8 @@ export interface MachineRow extends Presence {
   readonly configRejection: ConfigRejection | undefined;
   readonly configChange: ConfigChange | undefined;
   readonly configAppliedAt: Date | undefined;
+  /** The template's Talos version, if the machine's config is for an earlier one. */
+  readonly awaitedTalos: string | undefined;
   readonly resetSentAt: Date | undefined;
   readonly resetAttempts: ResetAttempts | undefined;
   readonly upgrade: SentUpgrade | undefined;

@@ -151,6 +151,13 @@ export type KubernetesChange = Partial<
   readonly sent?: SentComponent | null;
 };
 
+export interface AppliedConfig {
+  readonly configHash: string;
+  readonly configAppliedAt: Date;
+  /** See `MachineRow`. It stays as it is if left out. */
+  readonly awaitedTalos?: string | null;
+}
+
 /** A partial update of a machine's config state. */
 export interface ConfigState {
   /** The hash of the machine's applied config. Null means unknown, so the desired config is sent again. */
@@ -225,7 +232,7 @@ export abstract class ClusterStateRepository {
     setId: string,
     hostname: string,
   ): Promise<void>;
-  abstract recordConfig(lease: Lease, machineId: string, configHash: string, at: Date): Promise<void>;
+  abstract recordConfig(lease: Lease, machineId: string, config: AppliedConfig): Promise<void>;
   abstract recordConfigState(lease: Lease, machineId: string, state: ConfigState): Promise<void>;
   abstract recordRevertedSets(lease: Lease, sets: ClusterRow['revertedSets']): Promise<void>;
   /** A requested round also clears the request. */

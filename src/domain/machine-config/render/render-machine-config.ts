@@ -83,11 +83,12 @@ export const WITHOUT_DISK_SELECTOR: WeightedPatch = {
 /** Resolves the patches' conflicts with the base config (installer tag, KubeSpan, hostname) and with Talos's flags. */
 export function settleDocuments(
   documents: ConfigMap[],
-  input: Pick<MachineConfigInput, 'talosVersion' | 'hostname' | 'keepsHostname'>,
+  input: Pick<MachineConfigInput, 'talosVersion' | 'renamesNodeMask' | 'hostname' | 'keepsHostname'>,
 ): ConfigMap[] {
-  const masked = talosHas('setsNodeMaskFlags', input.talosVersion)
-    ? withFamilyNodeMask(documents)
-    : documents;
+  const masked =
+    input.renamesNodeMask === true || talosHas('setsNodeMaskFlags', input.talosVersion)
+      ? withFamilyNodeMask(documents)
+      : documents;
   const tagged = withOneKubeSpan(withInstallerTag(masked, input.talosVersion));
   return withOneHostname(tagged, input.hostname).map((document) => {
     const { hostname, ...automatic } = document;

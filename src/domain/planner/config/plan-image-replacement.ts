@@ -22,7 +22,7 @@ export function planImageReplacement(
   machine: MachineView,
 ): Contribution | undefined {
   const { id: machineId, hostname, facts, wantedSchematic: schematicId, imageReplacement: last } = machine;
-  const target = releaseForNewMachines(snapshot.cluster);
+  const target = releaseForNewMachines(snapshot.cluster, machine.role);
   if (schematicId === undefined || whyWrongImage(machine) === undefined || whyNotJoin(facts, target)) {
     return undefined;
   }

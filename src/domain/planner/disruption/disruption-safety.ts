@@ -13,6 +13,7 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { awaitsResize } from '../observe/health/observe-overload';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasFreshBackup } from '../observe/etcd/observe-backups';
+import { runsTarget, runsUnprovenRelease } from '../observe/changes/observe-release';
 
 /**
  * Explains why a control-plane machine must not go down now; undefined if it may. `action` is a step name such as
@@ -69,15 +70,21 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   if (learnersOf(membership.members).length > 0) {
     return 'a member is still joining';
   }
-  if (n !== set.replicas || healthy !== n) {
+  // Machines that share a fault of their image would otherwise keep the corrected one from each other.
+  const isBothOf = (m: MachineView, has: (one: MachineView) => boolean): boolean =>
+    but !== undefined && has(but) && has(m);
+  const awaitsCorrection = (m: MachineView): boolean =>
+    isRemediable(snapshot, m) && runsUnprovenRelease(snapshot, m) && !runsTarget(snapshot, m);
+  // A surplus member waits for that correction too.
+  const hasSize = n === set.replicas || (n > set.replicas && but !== undefined && awaitsCorrection(but));
+  if (!hasSize || healthy !== n) {
     return `${healthy} of ${n} etcd members are healthy, ${set.replicas} desired`;
   }
-  // Machines that all wait for an extension service would otherwise keep the corrected image from each other.
-  const isInSameState = (m: MachineView): boolean =>
-    but !== undefined && lacksOnlyExtension(but) && lacksOnlyExtension(m);
   const unready = activeMachines(snapshot)
-    .filter((m) => m.setId === set.id && m !== but)
-    .filter((m) => m.facts?.kubernetesReady !== true || !(isMachineReady(m) || isInSameState(m)))
+    .filter((m) => m.setId === set.id && m !== but && !isBothOf(m, awaitsCorrection))
+    .filter(
+      (m) => m.facts?.kubernetesReady !== true || !(isMachineReady(m) || isBothOf(m, lacksOnlyExtension)),
+    )
     .map((m) => m.hostname);
   return unready.length > 0 ? `${unready.join(', ')} is not ready` : undefined;
 }

@@ -95,7 +95,11 @@ function evidenceOf(
   { cluster, now }: ClusterSnapshot,
   { symptom, message, failed }: SuccessorFailure,
 ): Failure {
-  const isTenants = !cluster.managed || symptom === 'Overloaded' || failed.machine?.newPatches === 'needed';
+  const isTenants =
+    !cluster.managed ||
+    symptom === 'Overloaded' ||
+    symptom === 'NotReady' ||
+    failed.machine?.newPatches === 'needed';
   return {
     at: now,
     generation: cluster.generation,

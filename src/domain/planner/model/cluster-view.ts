@@ -140,7 +140,7 @@ export interface ClusterRolloutView {
   readonly upgradeRetriedAt: Date | undefined;
   readonly upgradeHold: UpgradeHold | undefined;
   readonly failedChanges: FailedChanges | undefined;
-  /** The Talos version that new machines get instead of the template's, because that one has failed. */
+  /** The Talos version that new machines get instead of the template's, while no member works with that one. */
   readonly workingRelease: string | undefined;
   readonly maintenance: MaintenanceView | undefined;
   readonly healthChecks: HealthCheckRound | undefined;

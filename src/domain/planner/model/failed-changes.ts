@@ -7,6 +7,7 @@ export type Symptom =
   | 'ConfigRejected'
   | 'BootBlocked'
   | 'ComponentDown'
+  | 'NotReady'
   | 'Overloaded'
   | 'Lost'
   /** These two are the outcomes of an upgrade in place. */

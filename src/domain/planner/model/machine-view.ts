@@ -76,10 +76,10 @@ export interface MachineConfigView {
   /** The desired config renames a flag with which the controller manager exits on Talos 1.14. */
   readonly renamesNodeMask: true | undefined;
   /**
-   * Set on a new control-plane machine while the template has patches that no machine has verified. They are `deferred`
-   * until the machine that it replaces has left, unless they are `needed` for its boot.
+   * Set on a control-plane machine while the template has patches that are not verified. A new machine's are `deferred`
+   * until the machine that it replaces has left, unless they are `needed` for its boot. Any other's are `due`.
    */
-  readonly newPatches: 'deferred' | 'needed' | undefined;
+  readonly newPatches: 'deferred' | 'needed' | 'due' | undefined;
   /** The desired config is for the cluster's last working release, instead of the template's. */
   readonly hasWorkingRelease: true | undefined;
   readonly configRejection: ConfigRejection | undefined;

@@ -20,7 +20,7 @@ import {
   type RemediationView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { memberOf } from '../observe/etcd/leaving-machines';
+import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
 import { lacksDiscovery } from '../observe/health/observe-discovery';
 import { OUT_OF_MEMORY, overloadedMachines } from '../observe/health/observe-overload';
 import { observeMembership } from '../observe/etcd/observe-membership';
@@ -44,6 +44,7 @@ import {
 import { awaitsSuccessor, mayAwaitSuccessor } from '../observe/supply/observe-turnover';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { findBrokenPair } from '../observe/etcd/broken-pair';
+import { runsUnprovenRelease } from '../observe/changes/observe-release';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);
@@ -82,7 +83,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
       (a.machine.id < b.machine.id ? -1 : 1),
   );
   const overdue = problems.filter((a) => a.overdue);
-  const unhealthy = countUnhealthy(set, membership, problems);
+  const unhealthy = countUnhealthy(snapshot, set, problems);
   const willBeReplaced = (a: HealthProblem): boolean =>
     isReplaceable(set, a) &&
     !lacksDiscovery(snapshot, a.machine) &&
@@ -137,21 +138,26 @@ function objectToRepair(snapshot: ClusterSnapshot, machine: MachineView): string
     return needsRestartForWipe(snapshot, machine) ? undefined : 'the machine no longer needs it';
   }
   const membership = observeMembership(snapshot);
-  const no = refuseReplacement(snapshot, set, membership, problem, countUnhealthy(set, membership, problems));
+  const no = refuseReplacement(snapshot, set, membership, problem, countUnhealthy(snapshot, set, problems));
   return mayPowerCycle(snapshot, machine, no?.refusal.reason)
     ? undefined
     : (no?.words ?? 'it is no longer safe');
 }
 
-/** A control-plane machine that is not an etcd voter does not count as unhealthy here: it does not affect quorum. */
-const countUnhealthy = (
+function countUnhealthy(
+  snapshot: ClusterSnapshot,
   set: MachineSetView,
-  membership: Membership,
   problems: readonly HealthProblem[],
-): number =>
-  problems.filter(
-    (a) => a.overdue && !a.isTenantControlled && (set.role === 'worker' || hasVote(membership, a)),
+): number {
+  const membership = observeMembership(snapshot);
+  // A healthy voter whose new release explains its fault must not keep a dead member from being replaced.
+  const affectsQuorum = (a: HealthProblem): boolean =>
+    hasVote(membership, a) &&
+    !(isVoter(membership, a.machine.id) && runsUnprovenRelease(snapshot, a.machine));
+  return problems.filter(
+    (a) => a.overdue && !a.isTenantControlled && (set.role === 'worker' || affectsQuorum(a)),
   ).length;
+}
 
 const QUORUM_REASONS: readonly string[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
 
@@ -171,7 +177,7 @@ export function objectToReplacement(observed: ClusterSnapshot, asked: MachineVie
     return { reason: 'MachineChanging', message: 'the machine is being removed or upgraded' };
   }
   const membership = observeMembership(snapshot);
-  const no = refuseReplacement(snapshot, set, membership, problem, countUnhealthy(set, membership, problems));
+  const no = refuseReplacement(snapshot, set, membership, problem, countUnhealthy(snapshot, set, problems));
   if (no === undefined) {
     return undefined;
   }

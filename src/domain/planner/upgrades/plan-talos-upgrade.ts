@@ -178,9 +178,18 @@ function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }
     awaitSuccessor(snapshot, next) ??
     awaitFreshBackup(snapshot) ??
     whyNotInterrupt(snapshot, next, { action: 'UpgradeTalos', what: 'the upgrade' }) ??
-    beginReplacement(snapshot, next, target) ??
+    planReplacement(snapshot, next, target) ??
     upgradeOf(snapshot, next, target, 'upgrading the control plane, one machine at a time')
   );
+}
+
+function planReplacement(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  target: string,
+): Decision | undefined {
+  const replacement = beginReplacement(snapshot, machine, target);
+  return replacement && (refuseSkippedMinor(machine, target) ?? replacement);
 }
 
 function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Rollout): Contribution {
@@ -224,17 +233,9 @@ function upgradeOf(
   if (obstacle !== undefined) {
     return waitingFor(hostname, `the upgrade is blocked: ${obstacle}`);
   }
-  const minors = minorsUp(from, to);
-  if (minors === undefined || minors > 1) {
-    const message = `upgrading Talos ${from} to ${to} would skip a minor version`;
-    return {
-      ...waitingFor(hostname, message),
-      refused: [{ action: 'UpgradeTalos', target: hostname, reason: 'MinorSkipped' }],
-    };
-  }
-  const drain = drainFirst(snapshot, machine, snapshot.now, 'upgrade');
-  if (drain !== undefined) {
-    return drain;
+  const waits = refuseSkippedMinor(machine, to) ?? drainFirst(snapshot, machine, snapshot.now, 'upgrade');
+  if (waits !== undefined) {
+    return waits;
   }
   const forfeitLeadership = isLeader(machine) && (controlPlaneSet(snapshot)?.replicas ?? 0) > 1;
   const fields = {
@@ -249,6 +250,16 @@ function upgradeOf(
     installed === undefined ? because : `rebooting into Talos ${to}, whose installer has already run`;
   const upgrade = step('UpgradeTalos', hostname, why, fields);
   return { steps: [{ ...upgrade, disruptive: role === 'control-plane' }], waiting: [] };
+}
+
+function refuseSkippedMinor({ hostname, facts }: MachineView, to: string): Decision | undefined {
+  const from = facts?.talosVersion ?? to;
+  return (minorsUp(from, to) ?? Infinity) > 1
+    ? {
+        ...waitingFor(hostname, `upgrading Talos ${from} to ${to} would skip a minor version`),
+        refused: [{ action: 'UpgradeTalos', target: hostname, reason: 'MinorSkipped' }],
+      }
+    : undefined;
 }
 
 function findImageObstacle({ awaitsImage }: MachineView, to: string, target: string): string | undefined {

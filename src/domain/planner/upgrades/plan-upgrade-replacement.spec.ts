@@ -312,3 +312,22 @@ describe('one of two voters is lost:', () => {
     });
   });
 });
+
+describe('a successor that serves the API, but is not ready', () => {
+  const unready = (minutes: number): SnapshotBuilder =>
+    withVoter()
+      .marked('b', { configAppliedAt: ago(minutes * 60_000), history: { memberId: 'b' } })
+      .seen('b', { ready: false, nodeReady: false });
+
+  test('keeps the old machine', () => {
+    const { steps, explain } = planCluster(unready(7).build());
+    expect(steps).toEqual([]);
+    expect(JSON.stringify(explain.waiting)).toContain('Talos or its Node is not ready');
+  });
+
+  test("leaves after ten minutes, and halts only its tenant's upgrade", () => {
+    expect(planCluster(unready(11).build()).steps).toMatchObject([
+      { type: 'GiveUpSuccessor', failedChanges: { release: { symptom: 'NotReady', cause: 'tenant' } } },
+    ]);
+  });
+});

@@ -10,6 +10,7 @@ import {
   controlPlaneSet,
   isProtected,
   type ClusterSnapshot,
+  type MachineRequestView,
   type MachineView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type StepOf } from '../model/cluster-step';
@@ -29,12 +30,12 @@ import { controlPlaneRequests } from '../observe/supply/observe-move';
 /** How long a listing of the Node's volumes counts. */
 const CLAIMS_FRESH_MS = MINUTE_MS;
 
-/** Makes the machine's upgrade wait for a successor that brings the new version. Undefined if none is on its way. */
+/** Makes the machine's upgrade wait for its successor. Undefined if none is on its way. */
 export function awaitSuccessor(snapshot: ClusterSnapshot, machine: MachineView): Decision | undefined {
   const running = runningReplacement(snapshot);
   if (running === undefined) {
     return isResizing(snapshot, machine)
-      ? waitingFor(machine.hostname, 'the machine that replaces it brings the new Talos version')
+      ? waitingFor(machine.hostname, 'the upgrade follows once the new machines have taken over')
       : undefined;
   }
   const awaited = running.request === undefined ? 'waiting for room for' : 'being replaced by';
@@ -42,14 +43,15 @@ export function awaitSuccessor(snapshot: ClusterSnapshot, machine: MachineView):
   return { ...waitingFor(running.old.hostname, holds), holds: `${running.old.hostname} is ${holds}` };
 }
 
-/** Whether a resize or a move replaces the only machine anyway, and has not been waiting too long for its provider. */
+/** Whether a resize or a move is under way, and has not been waiting too long for its provider. */
 function isResizing(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const requests = controlPlaneRequests(snapshot);
+  const isComing = ({ outdated, createdAt }: MachineRequestView): boolean =>
+    !outdated && !hasTimedOut(snapshot, createdAt, ROOM_LIMIT_MS);
   return (
-    controlPlaneSet(snapshot)?.replicas === 1 &&
     isMachineReady(machine) &&
-    requests.some(({ id, outdated }) => id === machine.requestId && outdated) &&
-    requests.every((r) => r.outdated || !hasTimedOut(snapshot, r.createdAt, ROOM_LIMIT_MS))
+    requests.some(({ outdated }) => outdated) &&
+    (requests.every(({ outdated }) => outdated) || requests.some(isComing))
   );
 }
 

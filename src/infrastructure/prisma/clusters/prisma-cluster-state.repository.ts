@@ -34,6 +34,7 @@ import type {
   Rebuild,
   ClusterEvent,
   ClusterStateRepository,
+  AppliedConfig,
   ConfigState,
   EndedRestore,
   GatewayPortRequest,
@@ -170,9 +171,8 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
   }
 
   /** Records a machine's applied config, and clears any earlier reset: the machine must now be wiped again. */
-  recordConfig(lease: Lease, machineId: string, configHash: string, configAppliedAt: Date): Promise<void> {
-    const noReset = { resetSentAt: null, resetAttempts: null };
-    return this.changeMachine(lease, machineId, { configHash, configAppliedAt, ...noReset });
+  recordConfig(lease: Lease, machineId: string, config: AppliedConfig): Promise<void> {
+    return this.changeMachine(lease, machineId, { ...config, resetSentAt: null, resetAttempts: null });
   }
 
   pinBootstrap(

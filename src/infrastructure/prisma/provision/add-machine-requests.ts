@@ -7,6 +7,7 @@ import { newId } from '../../../platform/ids';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import { json } from '../../../database/statements/json-columns';
 import { isDeepStrictEqual } from 'node:util';
+import { releaseForNewMachines } from '../../../domain/planner/observe/changes/standing-failures';
 
 type Tx = Prisma.TransactionClient;
 
@@ -41,7 +42,7 @@ export async function addRequests(
   const { schematicId } = set;
   const spec = {
     shape,
-    talosVersion: cluster.workingRelease ?? cluster.spec.talosVersion,
+    talosVersion: releaseForNewMachines(cluster, set.role),
     schematicId,
     className: set.supply?.className,
   };

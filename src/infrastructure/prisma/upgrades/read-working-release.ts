@@ -1,7 +1,6 @@
-/** Decides whether new machines get a cluster's last working Talos release. Only a cluster with a failed one pays for the queries. */
-import { etcdMinorOf } from '../../../domain/backups/check-restore';
-import { isReplacedForUpgrade } from '../../../domain/planner/observe/changes/observe-upgrade-replacement';
-import { failedRelease, haltedRelease } from '../../../domain/planner/observe/changes/standing-failures';
+/** Decides whether new machines get a cluster's last working Talos release. Only a cluster that awaits another pays for the queries. */
+import { restartingVersion } from '../../../domain/kubernetes/components';
+import { canTakeOver, lastWorkingRelease } from '../../../domain/planner/observe/changes/working-release';
 import { findRelease } from '../../../domain/releases/release';
 import { SHIPPED_RELEASES } from '../../../domain/releases/shipped-releases';
 import { compareVersions } from '../../../domain/version/parse-version';
@@ -11,27 +10,19 @@ import type { ClusterRows } from '../../../reconcile/cluster/cluster-rows';
 type Tx = Prisma.TransactionClient;
 
 export async function withWorkingRelease(tx: Tx, rows: ClusterRows): Promise<ClusterRows> {
-  const { cluster } = rows;
-  const version = failedRelease(cluster)?.workingVersion;
-  if (version === undefined || triesReleaseAgain(rows) || (await isWithdrawn(tx, version))) {
+  const { cluster, sets, machines, requests } = rows;
+  const set = sets.find(({ role }) => role === 'control-plane');
+  const members = machines.filter(({ setId }) => setId === set?.id);
+  const version = lastWorkingRelease({ cluster, members, requests });
+  if (version === undefined || (await isWithdrawn(tx, version))) {
     return rows;
   }
-  const writer = await releaseThatWroteEtcd(tx, rows);
-  const canRead = writer === undefined || compareVersions(etcdMinorOf(version), etcdMinorOf(writer)) >= 0;
-  return canRead ? { ...rows, cluster: { ...cluster, workingRelease: version } } : rows;
-}
-
-/** After a retry, only the successor of a machine that still serves gets the release again. */
-function triesReleaseAgain({ cluster, sets, machines, requests }: ClusterRows): boolean {
-  const set = sets.find(({ role }) => role === 'control-plane');
-  const isReplacing =
-    machines.some((machine) => isReplacedForUpgrade(machine, requests)) ||
-    requests.some(({ setId, outdated }) => setId === set?.id && outdated) ||
-    machines.some(
-      ({ id, setId }) =>
-        setId === set?.id && set.sourceKind === 'machines' && !set.wantedMachineIds.includes(id),
-    );
-  return isReplacing && cluster.restore === undefined && haltedRelease(cluster) === undefined;
+  const configured = machines.flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
+  const data = {
+    writtenBy: await releaseThatWroteEtcd(tx, rows),
+    kubernetesVersion: restartingVersion(configured, cluster.spec.kubernetesVersion),
+  };
+  return canTakeOver(version, data) ? { ...rows, cluster: { ...cluster, workingRelease: version } } : rows;
 }
 
 async function isWithdrawn(tx: Tx, version: string): Promise<boolean> {

@@ -85,7 +85,7 @@ class Rollout {
       store: {
         recordKubernetes: async () => undefined,
         recordUpgradeSent: async () => undefined,
-        recordConfig: async (_lease, _id, configHash) => this.change({ configHash }),
+        recordConfig: async (_lease, _id, { configHash }) => this.change({ configHash }),
         recordConfigState: async (_lease, _id, { hash, change, rejection }) =>
           this.change({ configHash: hash, configChange: change, configRejection: rejection }),
         recordRevertedSets: async (_lease, revertedSets = {}) => {

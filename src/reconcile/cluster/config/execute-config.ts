@@ -13,6 +13,7 @@ import { kubernetesOf } from '../upgrades/machine-kubernetes';
 import { renderForMachine, type RenderedConfig } from './render-for-machine';
 import { openConfig, sealConfig } from './seal-config';
 import { sendConfig } from './send-config';
+import { awaitedTalosOf } from './successor-inputs';
 import { findMachine, findSet } from '../step-target';
 import { normal, oneLine } from '../step-events';
 import { DomainError } from '../../../domain/shared/errors';
@@ -29,7 +30,8 @@ export async function applyConfig(
 ): Promise<void> {
   const { store, talos, now } = tools;
   const machine = findMachine(rows, machineId);
-  const { versions } = kubernetesOf(rows, findSet(rows, machine.setId).role, machine);
+  const { role } = findSet(rows, machine.setId);
+  const { versions } = kubernetesOf(rows, role, machine);
   if (mode === 'maintenance') {
     await registerOwnSchematic(tools, rows, machine, mode, lease);
     if ((rows.cluster.restore ?? machine.resetSentAt ?? machine.configAppliedAt) !== undefined) {
@@ -63,7 +65,11 @@ export async function applyConfig(
     mode === 'maintenance' ? `config applied; installing Talos to ${config.installDisk}` : 'config updated';
   await store
     .withEvent(normal('ConfigApplied', `${machine.hostname}: ${message}`))
-    .recordConfig(lease, machineId, config.hash, now());
+    .recordConfig(lease, machineId, {
+      configHash: config.hash,
+      configAppliedAt: now(),
+      awaitedTalos: awaitedTalosOf(rows.cluster, role, machine),
+    });
 }
 
 /** Reboots a machine into a new config. It is recorded first, so that no other control-plane machine is disrupted. */
@@ -88,7 +94,9 @@ export async function rebootIntoConfig(
   }
   await leaveDiscoveryId(tools, rows, machine, config.leavesDiscoveryId);
   const message = `${machine.hostname}: rebooting to apply the config`;
-  return store.withEvent(normal('ConfigApplied', message)).recordConfig(lease, machineId, config.hash, now());
+  return store
+    .withEvent(normal('ConfigApplied', message))
+    .recordConfig(lease, machineId, { configHash: config.hash, configAppliedAt: now() });
 }
 
 /**

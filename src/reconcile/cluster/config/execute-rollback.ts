@@ -60,7 +60,7 @@ export async function rollBackConfig(
     verdict = await sendConfig(talos, config, 'reboot');
   }
   if (verdict.outcome === 'applied') {
-    return store.recordConfig(lease, id, previous.hash, now());
+    return store.recordConfig(lease, id, { configHash: previous.hash, configAppliedAt: now() });
   }
   const message = `${hostname} rejected its previous config: ${oneLine(verdict.message)}`;
   return store

@@ -31,6 +31,7 @@ import {
   type AutoscalerPlacement,
 } from '../../../domain/autoscaling/autoscaler-patch';
 import { hasNewPatches, needsNewPatches, predecessorsOf, talosVersionFor } from './successor-inputs';
+import { failedRelease } from '../../../domain/planner/observe/changes/standing-failures';
 
 export interface ConfigSettings {
   readonly publicUrl: string;
@@ -67,8 +68,6 @@ export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {
   readonly secretsRevision?: number;
   /** The secrets of which the config has the old value, although a rotation has replaced them. */
   readonly keepsRetiring?: readonly RetiringSecret[];
-  /** The config may have a node mask flag that is renamed for Talos 1.14. Configs of 0.5.0 and earlier kept its name. */
-  readonly renamesNodeMask?: true;
 }
 
 const endpointUrl = ({ endpointHost }: ClusterRow, port: number): string => `https://${endpointHost}:${port}`;
@@ -145,12 +144,12 @@ function chooseForNewPatches(
     other.configHash === inputHash(inputFrom(rows, set, other, settings));
   const members = rows.machines.filter((other) => other.setId === set.id && other !== machine);
   if (olds.includes(machine) || (olds.length > 0 ? olds : members).some(hasVerified)) {
-    return { input };
+    return { input, newPatches: 'due' };
   }
   const good = goodInput(rows, set, machine, settings);
   if (olds.length === 0) {
     const isDeferred = isStarting(rows, machine, good) && maySkipNewPatches(rows, machine, input);
-    return isDeferred ? { input: good, newPatches: 'deferred' } : { input };
+    return isDeferred ? { input: good, newPatches: 'deferred' } : { input, newPatches: 'due' };
   }
   // Its serving chain arrives as a second config.
   const { chainNames: _chainNames, ...history } = machine.history;
@@ -173,7 +172,7 @@ function maySkipNewPatches(rows: ClusterRows, machine: MachineRow, input: Secret
   );
   const startsWithout = !needsNewPatches(rows, machine) && !hasOutage(machine, 'pods');
   return (
-    input.talosVersion !== cluster.spec.talosVersion ||
+    (input.talosVersion !== cluster.spec.talosVersion && failedRelease(cluster) !== undefined) ||
     ((hasPeer || cluster.restore !== undefined) && startsWithout)
   );
 }
@@ -209,7 +208,7 @@ function inputFrom(
   const { cluster } = rows;
   const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
   const { kubernetesVersion } = cluster.spec;
-  const talosVersion = talosVersionFor(cluster, machine);
+  const talosVersion = talosVersionFor(cluster, set.role, machine);
   const endpoint = endpointUrl(cluster, settings.gatewayPort);
   const kubePrismEndpoint = kubePrismEndpointOf(cluster, { ...machine, role: set.role });
   const patches = patchesFor(rows, set, machine, settings);
@@ -244,7 +243,7 @@ function inputFrom(
       hasFix('bypassesDownPeers', cluster) && {
         allowDownPeerBypass: true,
       }),
-    ...(renamesNodeMask(set, talosVersion, patches) && { renamesNodeMask: true }),
+    ...(renamesNodeMask(set, cluster.spec.talosVersion, patches) && { renamesNodeMask: true }),
     patches,
     ...secretsInput(rows, set, machine),
   };

@@ -1,7 +1,10 @@
 /** The release and the patches with which a new machine starts, while those of the template are in doubt. */
 import { hasOutage } from '../../../domain/machines/machine-outages';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
-import { failedRelease } from '../../../domain/planner/observe/changes/standing-failures';
+import {
+  failedRelease,
+  releaseForNewMachines,
+} from '../../../domain/planner/observe/changes/standing-failures';
 import { MINUTE_MS } from '../../../domain/shared/units';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { hasProvenPatches } from './reverted-patches';
@@ -9,17 +12,19 @@ import { hasProvenPatches } from './reverted-patches';
 /** How long a boot may go without progress before the new patches are tried. It is well below the startup limit. */
 const STALLED_BOOT_MS = 5 * MINUTE_MS;
 
-/** The machines that were configured since a release has failed get the last working one. */
-export function talosVersionFor(cluster: ClusterRow, { facts, configAppliedAt }: MachineRow): string {
-  const { workingRelease, spec } = cluster;
-  const failedAt = failedRelease(cluster)?.at;
-  if (workingRelease === undefined || failedAt === undefined) {
-    return spec.talosVersion;
-  }
-  const isNew = facts?.contact === 'maintenance' || (configAppliedAt ?? failedAt) >= failedAt;
-  const runsTarget = facts?.contact === 'configured' && facts.talosVersion === spec.talosVersion;
-  return isNew && !runsTarget ? workingRelease : spec.talosVersion;
+type Role = MachineSetView['role'];
+
+/** A machine that has joined with an earlier release than the template's keeps configs for it until it is upgraded. */
+export function talosVersionFor(cluster: ClusterRow, role: Role, machine: MachineRow): string {
+  const { facts, configAppliedAt, awaitedTalos } = machine;
+  const target = cluster.spec.talosVersion;
+  const isNew = facts?.contact === 'maintenance' || configAppliedAt === undefined || awaitedTalos === target;
+  const runsTarget = facts?.contact === 'configured' && facts.talosVersion === target;
+  return isNew && !runsTarget ? releaseForNewMachines(cluster, role) : target;
 }
+
+export const awaitedTalosOf = (cluster: ClusterRow, role: Role, machine: MachineRow): string | null =>
+  talosVersionFor(cluster, role, machine) === cluster.spec.talosVersion ? null : cluster.spec.talosVersion;
 
 /** Whether a running control plane's patches or features differ from the last good ones. */
 export const hasNewPatches = (rows: ClusterRows, { id, role }: MachineSetView): boolean =>

@@ -117,7 +117,7 @@ export async function upgradeComponent(
   const next = await renderForMachine(tools, rows, withVersions(machine, versions), 'live');
   const { outcome, message } = await sendConfig(talos, next, 'live');
   if (outcome === 'applied') {
-    return store.recordConfig(lease, machineId, next.hash, now());
+    return store.recordConfig(lease, machineId, { configHash: next.hash, configAppliedAt: now() });
   }
   const failure = 'ComponentRefused';
   const detail = `${machine.hostname}: rejected ${name} ${to}: ${oneLine(message)}`;

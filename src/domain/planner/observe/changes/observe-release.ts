@@ -5,7 +5,7 @@ import { stayingMachines } from '../etcd/leaving-machines';
 import { hasWorkingComponents } from '../health/observe-components';
 import { isOverloaded } from '../health/observe-overload';
 
-export const runningVersionOf = ({ facts }: MachineView): string | undefined =>
+export const runningVersionOf = ({ facts }: Pick<MachineView, 'facts'>): string | undefined =>
   facts?.contact === 'configured' && readVersion(facts.talosVersion ?? '') ? facts.talosVersion : undefined;
 
 export function runsTarget({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
@@ -33,4 +33,16 @@ export function formerRelease(
     .filter((version) => compareVersions(version, cluster.spec.talosVersion) < 0)
     .sort(compareVersions)
     .at(-1);
+}
+
+/** Whether a member runs a release with which the control plane has never worked, which may be why it is unhealthy. */
+export function runsUnprovenRelease(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const version = runningVersionOf(machine);
+  const reached = snapshot.cluster.maintenance?.reachedTalos;
+  return (
+    version !== undefined &&
+    reached !== undefined &&
+    compareVersions(version, reached) > 0 &&
+    !stayingMachines(snapshot).some((m) => runningVersionOf(m) === version && hasWorkingComponents(m))
+  );
 }

@@ -1,27 +1,36 @@
 /** Which recorded failures still apply, and which of them halt their change. */
-import type { ClusterView } from '../../model/cluster-snapshot';
+import type { ClusterView, MachineView } from '../../model/cluster-snapshot';
 import type { FailedAttempts, FailedRelease, Failure } from '../../model/failed-changes';
 
-type Cluster = Pick<ClusterView, 'failedChanges' | 'upgradeRetriedAt' | 'generation' | 'spec' | 'move'>;
+export type FailingCluster = Pick<
+  ClusterView,
+  'failedChanges' | 'upgradeRetriedAt' | 'generation' | 'spec' | 'move'
+>;
 
-const isRetried = ({ at }: Failure, { upgradeRetriedAt }: Cluster): boolean =>
+const isRetried = ({ at }: Failure, { upgradeRetriedAt }: FailingCluster): boolean =>
   upgradeRetriedAt !== undefined && upgradeRetriedAt > at;
 
 /** The failure of the template's release. It stands through a retry, until a machine works with that release. */
-export function failedRelease({ failedChanges, spec }: Cluster): FailedRelease | undefined {
+export function failedRelease({ failedChanges, spec }: FailingCluster): FailedRelease | undefined {
   const failure = failedChanges?.release;
   return failure?.talosVersion === spec.talosVersion ? failure : undefined;
 }
 
 /** A retry ends the halt. So does a sync, if the tenant can remove the cause. */
-export function haltedRelease(cluster: Cluster): FailedRelease | undefined {
+export function haltedRelease(cluster: FailingCluster): FailedRelease | undefined {
   const failure = failedRelease(cluster);
   const isCorrected = failure?.cause === 'tenant' && failure.generation !== cluster.generation;
   return failure === undefined || isCorrected || isRetried(failure, cluster) ? undefined : failure;
 }
 
-export const releaseForNewMachines = ({ workingRelease, spec }: ClusterView): string =>
-  workingRelease ?? spec.talosVersion;
+/** New workers get the template's release until it has failed, because their pools replace them without losing service. */
+export function releaseForNewMachines(
+  cluster: FailingCluster & Pick<ClusterView, 'workingRelease'>,
+  role: MachineView['role'],
+): string {
+  const isHeldBack = role === 'control-plane' || failedRelease(cluster) !== undefined;
+  return (isHeldBack ? cluster.workingRelease : undefined) ?? cluster.spec.talosVersion;
+}
 
 /** The reason of the condition TalosUpToDate. */
 export const haltReasonOf = ({ symptom }: FailedRelease): 'RolledBack' | 'UpgradeTimedOut' =>
@@ -30,17 +39,17 @@ export const haltReasonOf = ({ symptom }: FailedRelease): 'RolledBack' | 'Upgrad
 export const RESIZE_HALTED = 'ResizeHalted';
 
 /** A sync or a retry gives a resize all its attempts again. */
-export function failedResize(cluster: Cluster): FailedAttempts | undefined {
+export function failedResize(cluster: FailingCluster): FailedAttempts | undefined {
   const failure = cluster.failedChanges?.resize;
   return failure?.generation === cluster.generation && !isRetried(failure, cluster) ? failure : undefined;
 }
 
-export function haltedResize(cluster: Cluster): FailedAttempts | undefined {
+export function haltedResize(cluster: FailingCluster): FailedAttempts | undefined {
   const failure = failedResize(cluster);
   return failure?.halt === undefined ? undefined : failure;
 }
 
-export function failedMove({ failedChanges, move }: Cluster): FailedAttempts | undefined {
+export function failedMove({ failedChanges, move }: FailingCluster): FailedAttempts | undefined {
   const failure = failedChanges?.move;
   return failure !== undefined && move !== undefined && failure.at >= move.at ? failure : undefined;
 }

@@ -2,15 +2,17 @@
 import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
 import type { MachineView } from '../../model/cluster-snapshot';
 
+type Probed = Pick<MachineView, 'gone' | 'facts'>;
+
 export const API_SERVER = 'kube-apiserver';
 
 /** The API server, and every other static pod that Talos has specified. */
-export const componentsOf = ({ facts }: MachineView): readonly string[] => [
+export const componentsOf = ({ facts }: Probed): readonly string[] => [
   ...new Set([API_SERVER, ...Object.keys(facts?.staticPodSpecs ?? {})]),
 ];
 
 /** Whether the latest probe saw it work. A component that the machine's config turns off is not missed. */
-export function isComponentWorking({ gone, facts }: MachineView, name: string): boolean {
+export function isComponentWorking({ gone, facts }: Probed, name: string): boolean {
   if (gone || facts === undefined || !servesKubernetes(facts)) {
     return false;
   }
@@ -25,5 +27,5 @@ export const isComponentBroken = (machine: MachineView, name: string): boolean =
   hasOutage(machine, 'serving') ||
   (hasOutage(machine, 'pods') && !isComponentWorking(machine, name));
 
-export const hasWorkingComponents = (machine: MachineView): boolean =>
+export const hasWorkingComponents = (machine: Probed): boolean =>
   componentsOf(machine).every((name) => isComponentWorking(machine, name));

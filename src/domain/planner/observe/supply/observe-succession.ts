@@ -62,7 +62,14 @@ function ofRequested(snapshot: ClusterSnapshot): Succession {
     const machine = machines.get(request.id);
     return machine?.role === 'control-plane' && mayStay(snapshot, request, machine) ? machine : [];
   });
+  // A resize that is taken back outdates the new machines, and the established members are not on trial.
+  const isEstablished = ({ id }: MachineRequestView): boolean => {
+    const { firstSeenAt, history } = machines.get(id) ?? {};
+    const isOlder = (old: MachineView): boolean => firstSeenAt !== undefined && firstSeenAt < old.firstSeenAt;
+    return history?.healthyAt !== undefined && olds.length > 0 && olds.every(isOlder);
+  };
   const successors = controlPlaneRequests(snapshot)
+    .filter((request) => !isEstablished(request))
     .filter(({ id }) => !isUpgraded(machines.get(id)))
     .filter(({ outdated }) => !outdated || olds.some(isUpgraded))
     .reverse()

@@ -49,7 +49,7 @@ export function whyNotServing(
 }
 
 export interface Defect {
-  readonly symptom: Extract<Symptom, 'Overloaded' | 'ComponentDown' | 'BootBlocked'>;
+  readonly symptom: Extract<Symptom, 'Overloaded' | 'ComponentDown' | 'BootBlocked' | 'NotReady'>;
   readonly message: string;
 }
 
@@ -73,9 +73,25 @@ export function findDefect(successor: MachineView, old: MachineView | undefined)
     };
   }
   // Talos reboots such a machine every 70 minutes.
-  return isWaiting(successor) && !(alike && (isWaiting(alike) || isOverloaded(alike)))
-    ? { symptom: 'BootBlocked', message: 'its boot waits for a service' }
-    : undefined;
+  if (isWaiting(successor)) {
+    return alike && (isWaiting(alike) || isOverloaded(alike))
+      ? undefined
+      : { symptom: 'BootBlocked', message: 'its boot waits for a service' };
+  }
+  return old && findUnreadiness(successor, old);
+}
+
+/** A tenant can block a new Node, so only a machine with another release or other patches must have a ready one. */
+function findUnreadiness(successor: MachineView, old: MachineView): Defect | undefined {
+  if (isMachineReady(successor) || !isMachineReady(old)) {
+    return undefined;
+  }
+  if (successor.facts?.services?.['kubelet']?.healthy === false) {
+    return { symptom: 'ComponentDown', message: 'its kubelet is not healthy' };
+  }
+  return isAlike(successor, old)
+    ? undefined
+    : { symptom: 'NotReady', message: 'Talos or its Node is not ready' };
 }
 
 const isAlike = (successor: MachineView, old: MachineView): boolean =>

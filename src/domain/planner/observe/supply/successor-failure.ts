@@ -61,7 +61,8 @@ export const findSuccessorFailure = oncePer((snapshot: ClusterSnapshot): Success
 
 /** The new member that is the first to run a release, until it works or fails. No other joins meanwhile. */
 export function findReleaseTester(snapshot: ClusterSnapshot): MachineView | undefined {
-  const succession = haltedRelease(snapshot.cluster) === undefined ? observeSuccession(snapshot) : undefined;
+  const isOpen = haltedRelease(snapshot.cluster) === undefined && !isReleaseProven(snapshot);
+  const succession = isOpen ? observeSuccession(snapshot) : undefined;
   const isTester = (one: Successor): boolean =>
     one.machine !== undefined &&
     hasConfig(one.machine) &&
@@ -236,10 +237,13 @@ const isStartOver = (snapshot: ClusterSnapshot, { configAppliedAt, firstSeenAt }
 
 function hasLasted(snapshot: ClusterSnapshot, machine: MachineView, { symptom }: Defect): boolean {
   const { configAppliedAt, history } = machine;
-  const { serving, pods, extension } = history.outages ?? {};
-  const outages = { ComponentDown: [pods, serving], BootBlocked: [extension], Overloaded: undefined }[
-    symptom
-  ];
+  const { serving, pods, extension, machine: fault } = history.outages ?? {};
+  const outages = {
+    ComponentDown: [pods, serving, fault],
+    BootBlocked: [extension],
+    Overloaded: undefined,
+    NotReady: undefined,
+  }[symptom];
   const isOld = (since: Date | undefined): boolean =>
     since === undefined || hasTimedOut(snapshot, since, SECOND_VOTER_LIMIT_MS);
   return (

@@ -1,0 +1,65 @@
+import { A_SPEC, T0, type SnapshotBuilder } from '../../../../../test/support/a-cluster';
+import { withFailedRelease } from '../../../../../test/support/a-failed-change';
+import { living } from '../../../../../test/support/a-running-control-plane';
+import { canTakeOver, lastWorkingRelease } from './working-release';
+
+const RUNNING = A_SPEC.talosVersion;
+const TARGET = '1.13.10';
+const CRASHING = { staticPodSpecs: { 'kube-scheduler': 'spec' }, staticPods: { 'kube-scheduler': false } };
+const REPLACING = { upgradeReplacement: { state: 'running', target: TARGET, at: T0 } } as const;
+const FAILED = withFailedRelease({ talosVersion: TARGET, workingVersion: RUNNING });
+
+const awaiting = (replicas: number, reachedTalos?: string): SnapshotBuilder =>
+  living(replicas).with({
+    spec: { ...A_SPEC, talosVersion: TARGET },
+    maintenance: { requested: 0, settled: 0, ...(reachedTalos && { reachedTalos }) },
+  });
+const lost = (reachedTalos?: string): SnapshotBuilder =>
+  awaiting(1, reachedTalos).marked('a', { facts: { contact: 'unreachable' } });
+
+const CASES: [string, SnapshotBuilder, string | undefined][] = [
+  ["the members run the template's release", living(3), undefined],
+  ['no member has been upgraded', awaiting(3), RUNNING],
+  ['one member works with the new release', awaiting(3).seen('b', { talosVersion: TARGET }), undefined],
+  [
+    'the upgraded member has no scheduler',
+    awaiting(3).seen('b', { talosVersion: TARGET, ...CRASHING }),
+    RUNNING,
+  ],
+  ['an upgrade replaces the only machine', awaiting(1).marked('a', REPLACING), undefined],
+  ['that upgrade has halted', awaiting(1).marked('a', REPLACING).with(FAILED), RUNNING],
+  [
+    'that upgrade is a retry',
+    awaiting(1)
+      .marked('a', REPLACING)
+      .with({ ...FAILED, upgradeRetriedAt: new Date(T0.getTime() + 1) }),
+    undefined,
+  ],
+  ['no member answers', lost(RUNNING), RUNNING],
+  ['the cluster has never worked', lost(), undefined],
+  ['the last release that all machines ran is two minor versions old', lost('1.11.6'), undefined],
+];
+
+test.each(
+  CASES.map(([when, given, version]) => ({
+    when,
+    given,
+    version,
+    gets: version ?? "the template's release",
+  })),
+)('if $when, new machines get $gets', ({ given, version }) => {
+  const { cluster, machines, requests } = given.build();
+  expect(lastWorkingRelease({ cluster, members: machines, requests })).toBe(version);
+});
+
+test.each([
+  ['1.12.6', '1.12.7', '1.34.3', true],
+  ['1.12.6', undefined, '1.34.3', true],
+  ['1.10.9', '1.11.6', '1.33.4', false],
+  ['1.12.6', '1.12.6', '1.36.0', false],
+])(
+  'Talos %s, with data of %s and Kubernetes %s, can take over: %s',
+  (version, writtenBy, kubernetesVersion, can) => {
+    expect(canTakeOver(version, { writtenBy, kubernetesVersion })).toBe(can);
+  },
+);
