@@ -353,6 +353,7 @@ const SUITES = [
       'autoscaling',
       'cluster-export',
       'data-disks',
+      'failed-release',
       'incidents',
       'keeps-every-key',
       'kept-workers',
