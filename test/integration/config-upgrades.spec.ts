@@ -9,6 +9,8 @@ import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-u
 import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { keepGoodPatches } from '../../src/database/statements/write-cluster-parts';
 
 const MINUTE = 60_000;
 const HOLD = JSON.stringify({ by: 'ann', at: new Date(), reason: 'sale' });
@@ -164,6 +166,29 @@ test("a cluster's applied patches become its last good ones before it gets a cha
   const { rows } = await api.sql.query(`SELECT name FROM clusters WHERE good_patches = '[]'`);
   expect(rows).toEqual([{ name: a }]);
 });
+
+test.each([
+  ['RolledBack', 1],
+  ['Upgrading', 0],
+])(
+  'while the Talos upgrade is %s, the applied patches of %i cluster become the last good ones',
+  async (reason, count) => {
+    const condition = {
+      type: 'TalosUpToDate',
+      status: 'False',
+      reason,
+      message: reason,
+      lastTransitionTime: now,
+    };
+    await api.sql.query(
+      `UPDATE clusters SET good_patches = '[{"name": "removed long ago"}]', conditions = conditions || $1`,
+      [JSON.stringify([condition])],
+    );
+    const { rows } = await api.sql.query('SELECT id FROM clusters WHERE name = $1', [a]);
+    await keepGoodPatches(api.app.get(SystemPrisma), rows[0].id);
+    expect((await api.sql.query(`SELECT FROM clusters WHERE good_patches = '[]'`)).rowCount).toBe(count);
+  },
+);
 
 test('a changed patch goes to one cluster, and to the others after the soak time', async () => {
   await startWorker('new');

@@ -191,7 +191,13 @@ export class Simulation {
 
   /** The lasting budgets and health checks refuse until all work that must not wait for them has ended. */
   private async releaseHolds(): Promise<void> {
-    await this.waitFor(() => findDelay(this.world) === undefined);
+    const hasEnded = (): boolean => findDelay(this.world) === undefined;
+    await this.waitFor(hasEnded);
+    // A halted change holds such work up too, until it is corrected.
+    if (!hasEnded()) {
+      await this.correctBadChanges();
+      await this.waitFor(hasEnded);
+    }
     const delay = findDelay(this.world);
     if (delay !== undefined) {
       this.world.break(delay);

@@ -1,9 +1,13 @@
 /** Decides whether new machines get a cluster's last working Talos release. Only a cluster that awaits another pays for the queries. */
 import { restartingVersion } from '../../../domain/kubernetes/components';
-import { canTakeOver, lastWorkingRelease } from '../../../domain/planner/observe/changes/working-release';
+import {
+  canTakeOver,
+  lastWorkingRelease,
+  type ClusterData,
+} from '../../../domain/planner/observe/changes/working-release';
 import { findRelease } from '../../../domain/releases/release';
 import { SHIPPED_RELEASES } from '../../../domain/releases/shipped-releases';
-import { compareVersions } from '../../../domain/version/parse-version';
+import { compareVersions, minorOf } from '../../../domain/version/parse-version';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRows } from '../../../reconcile/cluster/cluster-rows';
 
@@ -17,12 +21,18 @@ export async function withWorkingRelease(tx: Tx, rows: ClusterRows): Promise<Clu
   if (version === undefined || (await isWithdrawn(tx, version))) {
     return rows;
   }
-  const configured = machines.flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
-  const data = {
+  const isPatch = minorOf(version) === minorOf(cluster.spec.talosVersion);
+  return isPatch || canTakeOver(version, await readClusterData(tx, rows))
+    ? { ...rows, cluster: { ...cluster, workingRelease: version } }
+    : rows;
+}
+
+async function readClusterData(tx: Tx, rows: ClusterRows): Promise<ClusterData> {
+  const configured = rows.machines.flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
+  return {
     writtenBy: await releaseThatWroteEtcd(tx, rows),
-    kubernetesVersion: restartingVersion(configured, cluster.spec.kubernetesVersion),
+    kubernetesVersion: restartingVersion(configured, rows.cluster.spec.kubernetesVersion),
   };
-  return canTakeOver(version, data) ? { ...rows, cluster: { ...cluster, workingRelease: version } } : rows;
 }
 
 async function isWithdrawn(tx: Tx, version: string): Promise<boolean> {

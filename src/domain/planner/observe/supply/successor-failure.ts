@@ -142,6 +142,10 @@ function isOnTrial(
   bringsRelease: boolean,
 ): boolean {
   const { machine, request } = successor;
+  // An upgrade in place has its own limit and its own halt.
+  if (machine?.upgrade?.kind === 'upgrade') {
+    return false;
+  }
   if (change === 'join') {
     const failedAt = failedRelease(cluster)?.at;
     return bringsRelease && (failedAt === undefined || (request?.createdAt ?? failedAt) <= failedAt);
