@@ -51,6 +51,12 @@ test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
     { leaving: 3, successors: { v2: 1 } },
   ],
   [
+    'changes something else after two old workers have left and a new one was lost',
+    [stored('web', 0, 'c', SWAPPED.turnover), stored('v2', 3, 'xYZ')],
+    [pool('v2', 3)],
+    { leaving: 1, successors: { v2: 2 } },
+  ],
+  [
     'replaces a new pool that never got machines',
     [SWAPPED, stored('v2', 3, 'XYZ')],
     [pool('v3', 3)],

@@ -31,7 +31,7 @@ export interface Claims {
 export interface Swap {
   /** How many of this pool's workers had to leave at the latest sync. */
   readonly leaving: number;
-  /** The pools that get the new workers, each with the number of ready ones that it had then. */
+  /** The pools that get the new workers, each with the number of ready ones that it had then, or had lost since the swap began. */
   readonly successors: Readonly<Record<string, number>>;
 }
 
@@ -109,7 +109,9 @@ export function turnoverAfterSync(
       const { name, was, is, leaving } = change;
       const earlier = was?.turnover ?? {};
       const awaited = staying.filter((pool) => Object.hasOwn(earlier.swap?.successors ?? {}, pool.name));
-      const successors = Object.fromEntries([...growing, ...awaited].map((pool) => [pool.name, pool.ready]));
+      const successors = Object.fromEntries(
+        [...growing, ...awaited].map((pool) => [pool.name, baselineOf(pool, changes)]),
+      );
       const isSwap = leaving > 0 && (growing.length > 0 || earlier.swap !== undefined);
       const chosen = chosenAfterSync(change, first);
       const standIns = earlier.standIns?.filter((one) => chosen.includes(one) && !first.includes(one)) ?? [];
@@ -125,6 +127,21 @@ export function turnoverAfterSync(
       return [name, turnover];
     }),
   );
+}
+
+/** A sync during a swap does not forget the new workers that were lost since. With several successors, nobody knows whose they were. */
+function baselineOf({ name, ready }: PoolChange, changes: readonly PoolChange[]): number {
+  const swaps = changes.flatMap(({ was, leaving }) => {
+    const swap = was?.turnover.swap;
+    return swap === undefined || leaving === 0
+      ? []
+      : { ...swap, removed: Math.max(0, swap.leaving - leaving) };
+  });
+  const [[only, earlier = 0] = [], ...others] = new Map(
+    swaps.flatMap(({ successors }) => Object.entries(successors)),
+  );
+  const removed = swaps.reduce((sum, swap) => sum + swap.removed, 0);
+  return only === name && others.length === 0 ? Math.max(ready, earlier + removed) : ready;
 }
 
 function keepsPatches({ was, leaving }: PoolChange): boolean {
