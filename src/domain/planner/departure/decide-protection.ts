@@ -71,8 +71,10 @@ function decideForWorker(
 
 /** A chosen successor becomes surplus only once its predecessor has returned, and the choice would override a protection. */
 function decideForStaying(snapshot: ClusterSnapshot, set: MachineSetView, machine: MachineView): Protection {
+  // With one more protected worker, the one that is down would have to leave.
   if (!isChosen(set, machine.hostname)) {
-    return {};
+    const standsIn = neededStandIns(snapshot, set).some(({ id }) => id === machine.requestId);
+    return standsIn ? refuseInScaleDown(snapshot, set, machine) : {};
   }
   const hasSurplus = countVacancies(snapshot, set) < neededStandIns(snapshot, set).length;
   return hasSurplus ? refuseInScaleDown(snapshot, set, machine) : { chosenBy: set.id };

@@ -183,8 +183,8 @@ describe('with a quota of three machines of the class small', () => {
   });
 
   test.each([
-    [3, ['WithdrawRemoval']],
-    [2, ['CreateRequests']],
+    [3, ['CreateRequests']],
+    [4, ['WithdrawRemoval']],
   ])(
     'a draining old worker has lost its successor: when the tenant has %i, the steps are %j',
     (held, steps) => {

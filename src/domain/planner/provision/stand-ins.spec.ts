@@ -4,6 +4,7 @@ import { down, pool, stepsOf } from '../../../../test/support/a-pool';
 import { word } from '../../../../test/support/a-running-control-plane';
 import type { Turnover } from '../../clusters/turnover';
 import { planCluster } from '../plan-cluster';
+import { decideProtection } from '../departure/decide-protection';
 
 /** The pool wants two of x, y and z. The protected worker y is down. */
 const given = (turnover: Turnover = {}): SnapshotBuilder =>
@@ -29,4 +30,12 @@ test('a stand-in of an earlier class gets a successor', () => {
 test('that successor stays while it starts', () => {
   const starting = given(STANDS_IN).requested('x', { outdated: true }).request('new', { setId: 'w' });
   expect(stepsOf(starting)).toEqual([]);
+});
+
+test('a worker that a scale-down has kept gets a successor too', () => {
+  expect(stepsOf(given().requested('z', { outdated: true }))).toEqual(['CreateRequests w']);
+});
+
+test('protecting such a worker is refused, because the one that is down would have to leave', () => {
+  expect(decideProtection(given().build(), 'request-z').refusal?.code).toBe('MACHINE_LEAVING');
 });

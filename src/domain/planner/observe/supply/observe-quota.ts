@@ -8,15 +8,30 @@ import {
   type MachineQuota,
   type Predecessors,
 } from '../../../quota/machine-quotas';
-import type { ClusterSnapshot, MachineSetView, MachineView } from '../../model/cluster-snapshot';
-import { countReady, maxSurgeOf, poolRequests, poolsGivingWayTo } from './observe-turnover';
+import type {
+  ClusterSnapshot,
+  MachineRequestView,
+  MachineSetView,
+  MachineView,
+} from '../../model/cluster-snapshot';
+import { countReady, isBeingReplaced, maxSurgeOf, poolRequests, poolsGivingWayTo } from './observe-turnover';
+import { isLeaving } from '../../../machines/departure';
+import { whyNeeded } from '../health/needed-machines';
 
 const poolQuotas = ({ quotas = [] }: ClusterSnapshot, { role, supply }: MachineSetView): MachineQuota[] =>
   role === 'worker' ? quotasOf(quotas, supply?.offeredClass) : [];
 
+/** A worker that is being replaced waits again if its successor is lost. */
+function awaitingSuccessor(snapshot: ClusterSnapshot, set: MachineSetView): MachineRequestView[] {
+  return snapshot.machines
+    .filter((m) => m.setId === set.id && isLeaving(m.departure) && isBeingReplaced(snapshot, m))
+    .filter((m) => whyNeeded(snapshot, m) !== undefined)
+    .flatMap(({ requestId }) => snapshot.requests.filter(({ id }) => id === requestId));
+}
+
 function predecessorsOf(snapshot: ClusterSnapshot, set: MachineSetView): Predecessors {
   const pools = poolsGivingWayTo(snapshot, set);
-  const { old } = poolRequests(snapshot, set);
+  const old = [...poolRequests(snapshot, set).old, ...awaitingSuccessor(snapshot, set)];
   const waiting = [...old, ...pools.flatMap((pool) => poolRequests(snapshot, pool).surplus)];
   const wanted = set.supply?.offeredClass;
   return {

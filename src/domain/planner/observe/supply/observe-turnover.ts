@@ -53,14 +53,14 @@ export const neededStandIns = (
   set: MachineSetView,
 ): readonly MachineRequestView[] => poolRequests(snapshot, set).standIns;
 
-const countProtectedDown = ({ machines }: ClusterSnapshot, { id, turnover }: MachineSetView): number =>
+const protectedAndDown = ({ machines }: ClusterSnapshot, { id, turnover }: MachineSetView): MachineView[] =>
   machines.filter(
     (m) =>
       m.setId === id &&
       isProtected(m) &&
       !isReadyWorker(m) &&
       turnover?.standIns?.includes(m.hostname) !== true,
-  ).length;
+  );
 
 /** Lists the successors that the workers which are down had when they were protected. */
 function recordedStandIns(snapshot: ClusterSnapshot, set: MachineSetView): MachineRequestView[] {
@@ -78,7 +78,19 @@ function recordedStandIns(snapshot: ClusterSnapshot, set: MachineSetView): Machi
   };
   return snapshot.requests
     .filter((r) => standIns.includes(r.name) && mayStay(r))
-    .slice(0, countProtectedDown(snapshot, set));
+    .slice(0, protectedAndDown(snapshot, set).length);
+}
+
+/** In a pool that has its size without them, old workers stand in for those that are down, and so get successors. */
+function oldStandIns(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  old: readonly MachineRequestView[],
+  recorded: readonly MachineRequestView[],
+): MachineRequestView[] {
+  const down = protectedAndDown(snapshot, set).filter((machine) => isNodeDown(snapshot, machine));
+  const uncovered = maxSurgeOf(set) === 0 ? 0 : Math.max(0, down.length - recorded.length);
+  return old.filter((request) => !recorded.includes(request)).slice(0, uncovered);
 }
 
 /** A surplus worker stands in too, if it works or succeeds a stand-in. One that a person or the autoscaler chose leaves. */
@@ -95,7 +107,7 @@ function sparedSurplus(
     return isUseful && set.turnover?.first?.includes(name) !== true && machine?.drainSkipAsked === undefined;
   };
   const dropsProtected = surplus.flatMap(({ id }) => machines.get(id) ?? []).some(isProtected);
-  const uncovered = dropsProtected ? 0 : countProtectedDown(snapshot, set) - staying.length;
+  const uncovered = dropsProtected ? 0 : protectedAndDown(snapshot, set).length - staying.length;
   return surplus.filter(maySpare).reverse().slice(0, uncovered);
 }
 
@@ -133,12 +145,13 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
     const order = scaleDownOrder(snapshot);
     const counted = current.filter((request) => !recorded.includes(request));
     const surplus = counted.sort(order).slice(0, Math.max(0, counted.length - replicas));
-    const spared = sparedSurplus(snapshot, set, { old, surplus, standIns: recorded });
+    const rolled = current.length < replicas ? [] : oldStandIns(snapshot, set, old, recorded);
+    const spared = sparedSurplus(snapshot, set, { old, surplus, standIns: [...recorded, ...rolled] });
     return {
       old: old.sort(order),
       current,
       surplus: surplus.filter((request) => !spared.includes(request)),
-      standIns: [...recorded, ...spared],
+      standIns: [...recorded, ...rolled, ...spared],
     };
   };
   return new Map(snapshot.sets.filter(({ role }) => role === 'worker').map((set) => [set.id, ofPool(set)]));

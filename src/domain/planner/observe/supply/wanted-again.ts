@@ -102,6 +102,6 @@ const fitsPool = ({ request, machine }: { request: MachineRequestView; machine: 
 
 const isRolled = ({ departure }: MachineView): boolean => isLeaving(departure) && departure.reason === 'Roll';
 
-/** Its successor was lost, and the quota has room for another only beside an old worker that is in service. */
+/** Its successor was lost, and the quota has no room for another. Back in service, it lets another leaving worker go. */
 const lacksSuccessor = (snapshot: ClusterSnapshot, set: MachineSetView, machine: MachineView): boolean =>
   findFullQuota(snapshot, set) !== undefined && whyNeeded(snapshot, machine) !== undefined;
