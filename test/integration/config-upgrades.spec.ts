@@ -9,7 +9,6 @@ import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-u
 import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
-import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { keepGoodPatches } from '../../src/database/statements/write-cluster-parts';
 
 const MINUTE = 60_000;
@@ -168,7 +167,8 @@ test("a cluster's applied patches become its last good ones before it gets a cha
 });
 
 test.each([
-  ['RolledBack', 1],
+  ['VersionAhead', 1],
+  ['RolledBack', 0],
   ['Upgrading', 0],
 ])(
   'while the Talos upgrade is %s, the applied patches of %i cluster become the last good ones',

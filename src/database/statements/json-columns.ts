@@ -86,6 +86,7 @@ export function maintenanceFrom(row: {
   readonly changesRequestedAt: Date | null;
   readonly settledChanges: number;
   readonly reachedTalos: string | null;
+  readonly provenTalos: string | null;
   readonly blockedDrain: unknown;
 }): MaintenanceView {
   const record = row.maintenance as MaintenanceRecord;
@@ -96,6 +97,7 @@ export function maintenanceFrom(row: {
     ...given('carried', carriedConfigOf(record, row.settledChanges) ?? null),
     ...given('requestedAt', row.changesRequestedAt),
     ...given('reachedTalos', row.reachedTalos),
+    ...given('provenTalos', row.provenTalos ?? row.reachedTalos),
     ...dated('patchedAt', record.patchedAt),
     ...dated('upgradedAt', record.upgradedAt),
     ...dated('startedAt', record.startedAt),

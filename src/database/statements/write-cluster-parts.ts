@@ -4,7 +4,7 @@ import {
   type StoredPool,
   type Turnover,
 } from '../../domain/clusters/turnover';
-import { DEFERRALS, HALTS } from '../../domain/planner/status/condition-queries';
+import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import type { SetTargets } from '../../domain/autoscaling/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
@@ -179,9 +179,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
   // A machine that awaits its Talos upgrade gets no config, which ConfigUpToDate does not report.
   const isUpgrading = (conditions as unknown as readonly Condition[]).some(
     (c) =>
-      c.type === 'TalosUpToDate' &&
-      c.status === 'False' &&
-      ![...held, ...HALTS, 'VersionAhead'].includes(c.reason),
+      c.type === 'TalosUpToDate' && c.status === 'False' && ![...held, 'VersionAhead'].includes(c.reason),
   );
   if (isApplied && !isUpgrading && observedGeneration === generation) {
     const patches = await client.configPatch.findMany({

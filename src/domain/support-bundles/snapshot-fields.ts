@@ -100,6 +100,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     upgradedAt: VALUE,
     platformVersions: WORD,
     reachedTalos: VERSION,
+    provenTalos: VERSION,
     startedAt: VALUE,
     budgetsOverriddenAt: VALUE,
     blockedDrain: {

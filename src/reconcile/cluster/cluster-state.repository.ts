@@ -101,6 +101,7 @@ export interface StatusWrite {
   /** See `MaintenanceView.settled`. */
   readonly settledChanges: number;
   readonly reachedTalos?: string | undefined;
+  readonly provenTalos?: string | undefined;
   readonly machines: { readonly put: readonly ProjectionRow[]; readonly remove: readonly string[] };
   readonly operations: readonly (OperationRow & {
     readonly error?: { readonly code: string; readonly message: string };

@@ -101,6 +101,7 @@ export const writeClusterStatus: typeof Statements.writeClusterStatus = (given, 
       observedGeneration,
       settledChanges,
       reachedTalos = null,
+      provenTalos = null,
       conditions,
       explain,
       stuck,
@@ -113,7 +114,7 @@ export const writeClusterStatus: typeof Statements.writeClusterStatus = (given, 
     >;
     await tx.cluster.update({
       where: { id: clusterId },
-      data: { state, observedGeneration, settledChanges, reachedTalos, ...shown },
+      data: { state, observedGeneration, settledChanges, reachedTalos, provenTalos, ...shown },
     });
     for (const { id, ...machine } of status.machines.put) {
       const data = { ...machine, conditions: machine.conditions as unknown as object[] };

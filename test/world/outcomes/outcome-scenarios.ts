@@ -66,4 +66,74 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
     command: { kind: 'protectMachine', luck: 0.9008 / 997 },
   }),
   FAILING_RESIZE,
+  {
+    name: 'The restore after a lost site brought a bad release to every member',
+    scenario: {
+      seed: 959,
+      lagMs: 60000,
+      clusters: [{ size: 'xs', workers: 0, isHidden: false }],
+      incidents: [],
+      replacement: {
+        way: 'a resize to m',
+        phase: 'requested',
+        fault: { of: 'release', kind: 'apiServer' },
+        command: { kind: 'loseSite', luck: 0.35218723490834236 },
+      },
+    },
+  },
+  {
+    name: 'A member that was upgraded in place was given up like a new machine',
+    scenario: {
+      seed: 1658,
+      lagMs: 60000,
+      clusters: [{ size: 'm', workers: 0, isHidden: true }],
+      incidents: [],
+      replacement: {
+        way: 'a resize of three members',
+        phase: 'voter',
+        fault: { of: 'release', kind: 'controllerManager' },
+        command: { kind: 'moveToEmptyProvider', luck: 0.7271729283966124 },
+      },
+    },
+  },
+  {
+    name: 'A resize to m, just after a successor had taken over, left two voters for ever',
+    scenario: {
+      seed: 23,
+      lagMs: 30000,
+      clusters: [{ size: 'xs', workers: 0, isHidden: false }],
+      incidents: [{ at: 360000, kind: 'patchByReplacement', luck: 0.8291925465838509 }],
+      isUnattended: true,
+    },
+  },
+  {
+    name: 'A pool at its quota got no successor for a draining worker',
+    scenario: {
+      seed: 360,
+      lagMs: 60000,
+      clusters: [{ size: 'xs', workers: 0, isHidden: true }],
+      incidents: [],
+      replacement: {
+        way: 'an upgrade',
+        phase: 'released',
+        fault: { of: 'release', kind: 'boot' },
+        command: { kind: 'rollAtQuota', luck: 0.5717051490209997 },
+      },
+    },
+  },
+  {
+    name: 'A restored machine got a bad patch without a rollback',
+    scenario: {
+      seed: 3200428,
+      lagMs: 60000,
+      clusters: [{ size: 'xs', workers: 0, isHidden: false }],
+      incidents: [
+        { at: 302034, kind: 'badPatch', luck: 0.1483235761988908 },
+        { at: 629024, kind: 'patchByReplacement', luck: 0.5796348680742085 },
+        { at: 798782, kind: 'restore', luck: 0.4177151743788272 },
+        { at: 928950, kind: 'changeConfig', luck: 0.6472251231316477 },
+      ],
+      dataDisks: true,
+    },
+  },
 ];

@@ -73,3 +73,8 @@ test('a control-plane machine from a disk image does not join a running etcd wit
 test.each(['pause', 'freeze'])('no image is replaced during a %s', (hold) => {
   expect(typesOf(withClone().with({ [hold]: HELD }))).toEqual([]);
 });
+
+test("a member's disk image of the template's minor version is replaced while the upgrade to it waits", () => {
+  const given = withClone({}, { setId: 'cps', role: 'control-plane' }).with({ workingRelease: '1.12.6' });
+  expect(stepsOf(given)).toContainEqual(expect.objectContaining({ type: 'ReplaceImage', to: '1.13.9' }));
+});

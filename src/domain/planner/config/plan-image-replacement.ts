@@ -23,7 +23,11 @@ export function planImageReplacement(
 ): Contribution | undefined {
   const { id: machineId, hostname, facts, wantedSchematic: schematicId, imageReplacement: last } = machine;
   const target = releaseForNewMachines(snapshot.cluster, machine.role);
-  if (schematicId === undefined || whyWrongImage(machine) === undefined || whyNotJoin(facts, target)) {
+  if (
+    schematicId === undefined ||
+    whyWrongImage(machine) === undefined ||
+    whyNotJoin(facts, snapshot.cluster.spec.talosVersion)
+  ) {
     return undefined;
   }
   const from = facts?.talosVersion;

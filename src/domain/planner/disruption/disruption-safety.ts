@@ -10,10 +10,12 @@ import {
 } from '../model/cluster-snapshot';
 import { isLeader, isMachineReady, lacksOnlyExtension } from '../observe/health/machine-health';
 import { observeMembership } from '../observe/etcd/observe-membership';
-import { awaitsResize } from '../observe/health/observe-overload';
+import { awaitsResize, isOverloaded } from '../observe/health/observe-overload';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasFreshBackup } from '../observe/etcd/observe-backups';
-import { runsTarget, runsUnprovenRelease } from '../observe/changes/observe-release';
+import { runsUnprovenRelease } from '../observe/changes/observe-release';
+import { talosVersionState } from '../observe/changes/observe-talos-versions';
+import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';
 
 /**
  * Explains why a control-plane machine must not go down now; undefined if it may. `action` is a step name such as
@@ -73,8 +75,7 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   // Machines that share a fault of their image would otherwise keep the corrected one from each other.
   const isBothOf = (m: MachineView, has: (one: MachineView) => boolean): boolean =>
     but !== undefined && has(but) && has(m);
-  const awaitsCorrection = (m: MachineView): boolean =>
-    isRemediable(snapshot, m) && runsUnprovenRelease(snapshot, m) && !runsTarget(snapshot, m);
+  const awaitsCorrection = (m: MachineView): boolean => mayBeCuredByUpgrade(snapshot, m);
   // A surplus member waits for that correction too.
   const hasSize = n === set.replicas || (n > set.replicas && but !== undefined && awaitsCorrection(but));
   if (!hasSize || healthy !== n) {
@@ -88,6 +89,12 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
     .map((m) => m.hostname);
   return unready.length > 0 ? `${unready.join(', ')} is not ready` : undefined;
 }
+
+/** On a release that has worked, the fault may be the tenant's, and must not fail an upgrade of the platform. */
+const mayBeCuredByUpgrade = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isRemediable(snapshot, machine) &&
+  talosVersionState(machine, snapshot.cluster.spec.talosVersion) === 'behind' &&
+  (runsUnprovenRelease(snapshot, machine) || !(isPlatformUpgradeOpen(snapshot) || isOverloaded(machine)));
 
 /** Sorts unhealthy machines first: they serve no traffic and block the others. */
 export const unhealthyFirst =

@@ -174,6 +174,8 @@ export interface MaintenanceView {
   readonly platformVersions?: readonly VersionPart[];
   /** The latest Talos target that all machines were seen to run. */
   readonly reachedTalos?: string;
+  /** The newest Talos version with which a control-plane machine worked when one was last seen working. */
+  readonly provenTalos?: string;
   /** When someone last started the platform's waiting work. */
   readonly startedAt?: Date;
   /** When an operator last let the platform's blocked work ignore disruption budgets. */

@@ -175,6 +175,7 @@ function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
 
 function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }: Rollout): Decision {
   return (
+    awaitRestore(snapshot, next) ??
     awaitSuccessor(snapshot, next) ??
     awaitFreshBackup(snapshot) ??
     whyNotInterrupt(snapshot, next, { action: 'UpgradeTalos', what: 'the upgrade' }) ??
@@ -182,6 +183,12 @@ function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }
     upgradeOf(snapshot, next, target, 'upgrading the control plane, one machine at a time')
   );
 }
+
+/** A restore rules a replacement out, which must not lead to a reboot. It may need the upgrade of a broken machine. */
+const awaitRestore = (snapshot: ClusterSnapshot, machine: MachineView): Decision | undefined =>
+  snapshot.cluster.restore === undefined || isRemediable(snapshot, machine)
+    ? undefined
+    : waitingFor(machine.hostname, 'the upgrade follows once etcd is restored');
 
 function planReplacement(
   snapshot: ClusterSnapshot,

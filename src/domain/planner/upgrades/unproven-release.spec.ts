@@ -17,10 +17,10 @@ const BAD = '1.13.10';
 const FIXED = '1.13.11';
 const backup = { failures: 0, newest: { id: 'b1', takenAt: ago(MINUTE_MS) } };
 
-const wanting = (given: SnapshotBuilder, talosVersion: string, reachedTalos = GOOD): SnapshotBuilder =>
+const wanting = (given: SnapshotBuilder, talosVersion: string, provenTalos = GOOD): SnapshotBuilder =>
   given.with({
     spec: { ...A_SPEC, talosVersion },
-    maintenance: { requested: 0, settled: 0, reachedTalos },
+    maintenance: { requested: 0, settled: 0, provenTalos },
     backup,
     hiddenNodes: true,
   });
@@ -42,9 +42,16 @@ describe('the corrected release', () => {
     expect(stepsOf(broken(wanting(living(3), FIXED), 'bc'))).toEqual(['UpgradeTalos b']);
   });
 
-  test('waits if they are broken on a release that has worked', () => {
-    expect(stepsOf(broken(wanting(living(3), FIXED, BAD), 'bc'))).toEqual([]);
-  });
+  test.each([
+    ['the tenant', [], ['UpgradeTalos b']],
+    ['the platform', ['talosVersion'], []],
+  ] as const)(
+    'on a release that has worked, and chosen by %s (%j), has the steps %j',
+    (_, platformVersions, steps) => {
+      const maintenance = { requested: 0, settled: 0, provenTalos: BAD, platformVersions };
+      expect(stepsOf(broken(wanting(living(3), FIXED), 'bc').with({ maintenance }))).toEqual(steps);
+    },
+  );
 
   test('reaches a broken member for which a surplus one waits', () => {
     const given = broken(wanting(living(3, 'abcd'), FIXED), 'b').requested('d', { outdated: true });
@@ -99,4 +106,20 @@ test('a member whose upgrade has failed is not given up as the successor of a ne
     .machine('d', 'ready', { firstSeenAt: ago(MINUTE_MS), history: { ...healthy, memberId: 'd' } })
     .requested('d', { outdated: true });
   expect(stepsOf(given)).not.toContain('GiveUpSuccessor c');
+});
+
+test('an only member that has just been restored is not rebooted into a patch release', () => {
+  const restore = {
+    backupId: 'b1',
+    clusterId: 'demo',
+    takenAt: T0,
+    by: 'ann',
+    reason: 'asked',
+    formerNodes: [],
+    at: T0,
+    begunAt: ago(MINUTE_MS),
+  };
+  const { steps, explain } = planCluster(wanting(living(1), BAD).with({ restore }).build());
+  expect(steps.filter(({ disruptive }) => disruptive)).toEqual([]);
+  expect(explain.waiting).toContainEqual({ on: 'a', message: 'the upgrade follows once etcd is restored' });
 });

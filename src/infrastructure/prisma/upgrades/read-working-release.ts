@@ -17,7 +17,8 @@ export async function withWorkingRelease(tx: Tx, rows: ClusterRows): Promise<Clu
   const { cluster, sets, machines, requests } = rows;
   const set = sets.find(({ role }) => role === 'control-plane');
   const members = machines.filter(({ setId }) => setId === set?.id);
-  const version = lastWorkingRelease({ cluster, members, requests });
+  const remediations = rows.remediations.filter(({ setId }) => setId === set?.id);
+  const version = lastWorkingRelease({ cluster, members, requests, remediations });
   if (version === undefined || (await isWithdrawn(tx, version))) {
     return rows;
   }

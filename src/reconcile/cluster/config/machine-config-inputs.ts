@@ -120,7 +120,7 @@ export function chooseConfigInput(
   const input = inputFrom(rows, set, machine, settings);
   if (sparesNewMachines(rows, set.id)) {
     const good = goodInput(rows, set, machine, settings);
-    return { input: isStarting(rows, machine, good) ? good : input };
+    return { input: isStarting(rows, machine, machine.configHash === inputHash(good)) ? good : input };
   }
   if (revertOf(rows, set.id) === undefined) {
     return hasNewPatches(rows, set) ? chooseForNewPatches(rows, set, machine, settings, input) : { input };
@@ -148,7 +148,9 @@ function chooseForNewPatches(
   }
   const good = goodInput(rows, set, machine, settings);
   if (olds.length === 0) {
-    const isDeferred = isStarting(rows, machine, good) && maySkipNewPatches(rows, machine, input);
+    const isDeferred =
+      isStarting(rows, machine, machine.configHash !== inputHash(input)) &&
+      maySkipNewPatches(rows, machine, input);
     return isDeferred ? { input: good, newPatches: 'deferred' } : { input, newPatches: 'due' };
   }
   // Its serving chain arrives as a second config.
@@ -178,14 +180,10 @@ function maySkipNewPatches(rows: ClusterRows, machine: MachineRow, input: Secret
 }
 
 /** Whether the machine gets its first config, or does not serve with that one yet. No rollback protects it until then. */
-function isStarting({ cluster }: ClusterRows, machine: MachineRow, good: SecretlessInput): boolean {
-  const { facts, configAppliedAt, configHash, history } = machine;
+function isStarting({ cluster }: ClusterRows, machine: MachineRow, lacksNewPatches: boolean): boolean {
+  const { facts, configAppliedAt, history } = machine;
   const hasServed = history.healthyAt !== undefined && cluster.restore === undefined;
-  return (
-    facts?.contact === 'maintenance' ||
-    configAppliedAt === undefined ||
-    (!hasServed && configHash === inputHash(good))
-  );
+  return facts?.contact === 'maintenance' || configAppliedAt === undefined || (!hasServed && lacksNewPatches);
 }
 
 /** Collects a machine's config inputs with the last good patches, features and config fixes instead of the template's. */

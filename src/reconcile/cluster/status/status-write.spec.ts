@@ -165,6 +165,13 @@ test.each([
   expect(written?.operations).toMatchObject([{ state: 'Failed', error: { code } }]);
 });
 
+test("a machine's replacement goes on when an upgrade halts", () => {
+  const given = rows([], { operations: [anOperationRow('remediate', { state: 'Pending' })] });
+  const halted = { type: 'TalosUpToDate', status: 'False', reason: 'RolledBack', message: '' } as const;
+  const written = statusWrite(given, plan({ conditions: [halted], complete: false }), T0);
+  expect(written?.operations).toMatchObject([{ state: 'Running' }]);
+});
+
 test.each([
   ['restore', 'Paused', 'Succeeded'],
   ['remediate', 'Paused', 'Succeeded'],

@@ -4,13 +4,7 @@ import type { ClusterPlan, MachineProjection } from '../../../domain/planner/mod
 import { FAILING } from '../../../domain/planner/status/failing-condition';
 import { BOOTSTRAP_MANIFESTS } from '../../../domain/planner/manifests/plan-bootstrap-manifests';
 import { CA_STAGE, KUBERNETES_STAGE, REMOVAL_STAGE } from '../../../domain/planner/status/progress';
-import {
-  DEFERRALS,
-  HALTS,
-  isDone,
-  isSettled,
-  isTrue,
-} from '../../../domain/planner/status/condition-queries';
+import { DEFERRALS, HALTS, isDone, isSettled } from '../../../domain/planner/status/condition-queries';
 import { stagesOf } from '../../../domain/planner/status/operation-stages';
 import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../../domain/shared/condition';
@@ -25,6 +19,7 @@ import {
   isHeldByOtherRemoval,
 } from '../../../domain/planner/status/awaited-removals';
 import { RESIZE_HALTED } from '../../../domain/planner/observe/changes/standing-failures';
+import { talosVersionsOf } from './talos-versions';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -46,15 +41,14 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const machines = difference(rows.projections, plan.machines, now);
   const { requested = 0, settled = 0 } = cluster.maintenance ?? {};
   const settledChanges = isSettled(plan.conditions) ? requested : settled;
-  // TalosUpToDate says nothing of a machine that is down.
-  const hasReached = isTrue(plan.conditions, 'TalosUpToDate') && plan.machines.every(({ ready }) => ready);
-  const reachedTalos = hasReached ? cluster.spec.talosVersion : cluster.maintenance?.reachedTalos;
+  const { reachedTalos, provenTalos } = talosVersionsOf(rows, plan);
   const { stored: verdict, event } = recordVerdict(cluster.verdict, plan.verdict, now);
   const running = runningVersions(plan.machines, cluster.runningVersions);
   const isUnchanged =
     isDeepStrictEqual(verdict, cluster.verdict) &&
     isDeepStrictEqual(running, cluster.runningVersions) &&
     reachedTalos === cluster.maintenance?.reachedTalos &&
+    provenTalos === cluster.maintenance?.provenTalos &&
     settledChanges === settled &&
     cluster.state === plan.state &&
     cluster.observedGeneration === cluster.generation &&
@@ -77,6 +71,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     observedPlatformConfigId: cluster.platformConfigId,
     settledChanges,
     reachedTalos,
+    provenTalos,
     machines,
     operations,
     events: [
@@ -236,7 +231,9 @@ function failureOf(
   const isOld = ({ type, reason }: ConditionDraft): boolean =>
     before.conditions.some((c) => c.type === type && c.reason === reason);
   // A halted upgrade fails the operations running at that time, but not later ones such as a restore.
-  const hadHalted = (c: ConditionDraft): boolean => HALTS.includes(c.reason) && isOld(c);
+  // A machine's replacement goes on, so it does not fail either.
+  const hadHalted = (c: ConditionDraft): boolean =>
+    HALTS.includes(c.reason) && (isOld(c) || kind === 'remediate');
   const broken = plan.conditions.find(
     (c) => c.status === 'False' && c.reason in UPGRADE_FAILURES && (UPGRADES.includes(kind) || !hadHalted(c)),
   );

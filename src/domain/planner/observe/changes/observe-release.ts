@@ -27,7 +27,8 @@ export function formerRelease(
 ): string | undefined {
   const members = machines.filter(({ role }) => role === 'control-plane');
   const isAnySeen = members.some((m) => m !== tried && runningVersionOf(m) !== undefined);
-  const reached = isAnySeen ? [] : (cluster.maintenance?.reachedTalos ?? []);
+  const { provenTalos, reachedTalos } = cluster.maintenance ?? {};
+  const reached = isAnySeen ? [] : [provenTalos, reachedTalos].flatMap((version) => version ?? []);
   return [members.flatMap((m) => runningVersionOf(m) ?? []), reached]
     .flat()
     .filter((version) => compareVersions(version, cluster.spec.talosVersion) < 0)
@@ -38,11 +39,6 @@ export function formerRelease(
 /** Whether a member runs a release with which the control plane has never worked, which may be why it is unhealthy. */
 export function runsUnprovenRelease(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const version = runningVersionOf(machine);
-  const reached = snapshot.cluster.maintenance?.reachedTalos;
-  return (
-    version !== undefined &&
-    reached !== undefined &&
-    compareVersions(version, reached) > 0 &&
-    !stayingMachines(snapshot).some((m) => runningVersionOf(m) === version && hasWorkingComponents(m))
-  );
+  const proven = snapshot.cluster.maintenance?.provenTalos;
+  return version !== undefined && proven !== undefined && compareVersions(version, proven) > 0;
 }

@@ -25,7 +25,6 @@ import {
 } from './platform-work';
 import { isLeaving } from '../../../machines/departure';
 import { isMachineReady } from '../health/machine-health';
-import { failedRelease } from './standing-failures';
 
 export type RolloutHold = UpgradeHold | ClosedWindow | BudgetHold;
 
@@ -97,16 +96,15 @@ export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): 
     (isUpgrading(machine) && !isBackButBlocked(machine)) ||
     (state === 'behind' &&
       !isLeaving(machine.departure) &&
-      !takesEarlierConfig(snapshot, machine) &&
+      !takesEarlierConfig(machine) &&
       !observeOrder(snapshot).configsFirst &&
       !needsConfigFirst(machine))
   );
 }
 
 /** A config for the release that the machine runs needs no upgrade, unless it has new patches that may be for the next. */
-const takesEarlierConfig = ({ cluster }: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.hasWorkingRelease === true &&
-  (machine.newPatches !== 'due' || failedRelease(cluster) !== undefined || !isMachineReady(machine));
+const takesEarlierConfig = (machine: MachineView): boolean =>
+  machine.hasWorkingRelease === true && (machine.newPatches !== 'due' || !isMachineReady(machine));
 
 /** Whether the machine's current config would not work on the new Talos. If the old one rejects the next, that must wait. */
 const needsConfigFirst = ({ renamesNodeMask, facts, configRejection }: MachineView): boolean =>

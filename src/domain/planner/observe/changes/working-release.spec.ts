@@ -1,6 +1,6 @@
 import { A_SPEC, T0, type SnapshotBuilder } from '../../../../../test/support/a-cluster';
 import { withFailedRelease } from '../../../../../test/support/a-failed-change';
-import { living } from '../../../../../test/support/a-running-control-plane';
+import { LATE, living } from '../../../../../test/support/a-running-control-plane';
 import { canTakeOver, lastWorkingRelease } from './working-release';
 
 const RUNNING = A_SPEC.talosVersion;
@@ -9,13 +9,20 @@ const CRASHING = { staticPodSpecs: { 'kube-scheduler': 'spec' }, staticPods: { '
 const REPLACING = { upgradeReplacement: { state: 'running', target: TARGET, at: T0 } } as const;
 const FAILED = withFailedRelease({ talosVersion: TARGET, workingVersion: RUNNING });
 
-const awaiting = (replicas: number, reachedTalos?: string): SnapshotBuilder =>
+const awaiting = (replicas: number, provenTalos?: string): SnapshotBuilder =>
   living(replicas).with({
     spec: { ...A_SPEC, talosVersion: TARGET },
-    maintenance: { requested: 0, settled: 0, ...(reachedTalos && { reachedTalos }) },
+    maintenance: { requested: 0, settled: 0, ...(provenTalos && { provenTalos }) },
   });
-const lost = (reachedTalos?: string): SnapshotBuilder =>
-  awaiting(1, reachedTalos).marked('a', { facts: { contact: 'unreachable' } });
+const lost = (provenTalos?: string): SnapshotBuilder =>
+  awaiting(1, provenTalos).marked('a', { facts: { contact: 'unreachable' } });
+
+const repairing = (attempt: number): SnapshotBuilder =>
+  awaiting(3, RUNNING).remediated({ hostname: 'c', attempt });
+const crashing = (history: object = {}): SnapshotBuilder =>
+  awaiting(1, RUNNING)
+    .seen('a', { ...CRASHING, ready: false })
+    .marked('a', { history: { healthyAt: T0, memberId: 'a', unhealthySince: T0, ...history } });
 
 const CASES: [string, SnapshotBuilder, string | undefined][] = [
   ["the members run the template's release", living(3), undefined],
@@ -36,8 +43,13 @@ const CASES: [string, SnapshotBuilder, string | undefined][] = [
     undefined,
   ],
   ['no member answers', lost(RUNNING), RUNNING],
+  ['two new machines have failed in a repair', repairing(3), undefined],
+  ['one new machine has failed in a repair', repairing(2), RUNNING],
+  ["two have failed, and so has the template's release", repairing(3).with(FAILED), RUNNING],
+  ['no member has had a scheduler for long', crashing(), undefined],
+  ['those members are overloaded', crashing({ overloadedAt: LATE }), RUNNING],
   ['the cluster has never worked', lost(), undefined],
-  ['the last release that all machines ran is two minor versions old', lost('1.11.6'), undefined],
+  ['the last working release is two minor versions old', lost('1.11.6'), undefined],
 ];
 
 test.each(
@@ -48,8 +60,8 @@ test.each(
     gets: version ?? "the template's release",
   })),
 )('if $when, new machines get $gets', ({ given, version }) => {
-  const { cluster, machines, requests } = given.build();
-  expect(lastWorkingRelease({ cluster, members: machines, requests })).toBe(version);
+  const snapshot = given.build();
+  expect(lastWorkingRelease({ ...snapshot, members: snapshot.machines })).toBe(version);
 });
 
 test.each([

@@ -6,34 +6,70 @@ import { etcdMinorOf } from '../../../backups/check-restore';
 import { SHIPPED_RELEASES } from '../../../releases/shipped-releases';
 import { isWithin, kubernetesRange } from '../../../version/kubernetes-range';
 import { compareVersions, minorsUp } from '../../../version/parse-version';
-import type { ClusterView, MachineRequestView, MachineView } from '../../model/cluster-snapshot';
+import type {
+  ClusterView,
+  MachineRequestView,
+  MachineView,
+  RemediationView,
+} from '../../model/cluster-snapshot';
 import { hasWorkingComponents } from '../health/observe-components';
 import { runningVersionOf } from './observe-release';
 import { isReplacedForUpgrade } from './observe-upgrade-replacement';
 import { failedRelease, haltedRelease, type FailingCluster } from './standing-failures';
+import { hasOutage } from '../../../machines/machine-outages';
+import { isOverloaded } from '../health/observe-overload';
+
+/** A repair whose machines have failed this often with the last working release tries the template's. */
+const ATTEMPTS_WITH_WORKING_RELEASE = 2;
+
+type Member = Pick<MachineView, 'gone' | 'facts' | 'history' | 'requestId' | 'upgradeReplacement'>;
 
 export interface ControlPlaneRecords {
   readonly cluster: FailingCluster & Pick<ClusterView, 'maintenance' | 'restore'>;
-  readonly members: readonly Pick<MachineView, 'gone' | 'facts' | 'requestId' | 'upgradeReplacement'>[];
+  readonly members: readonly Member[];
   readonly requests: readonly MachineRequestView[];
+  readonly remediations: readonly Pick<RemediationView, 'attempt' | 'endedAt'>[];
 }
 
-/** Undefined if new machines get the template's release. */
-export function lastWorkingRelease({ cluster, members, requests }: ControlPlaneRecords): string | undefined {
-  const isUpgrading = members.some((member) => isReplacedForUpgrade(member, requests));
-  if (isUpgrading && cluster.restore === undefined && haltedRelease(cluster) === undefined) {
-    return undefined;
-  }
-  const newestWorking = members
+export const newestWorkingRelease = (members: readonly Member[]): string | undefined =>
+  members
     .filter(hasWorkingComponents)
     .flatMap((member) => runningVersionOf(member) ?? [])
     .sort(compareVersions)
     .at(-1);
+
+/** Undefined if new machines get the template's release. */
+export function lastWorkingRelease(records: ControlPlaneRecords): string | undefined {
+  const { cluster, members, requests } = records;
+  const isUpgrading = members.some((member) => isReplacedForUpgrade(member, requests));
+  if (isUpgrading && cluster.restore === undefined && haltedRelease(cluster) === undefined) {
+    return undefined;
+  }
+  const failure = failedRelease(cluster);
   const version =
-    failedRelease(cluster)?.workingVersion ?? newestWorking ?? cluster.maintenance?.reachedTalos;
+    failure?.workingVersion ?? newestWorkingRelease(members) ?? cluster.maintenance?.provenTalos;
+  if (version === undefined || (failure === undefined && hasStoppedWorking(records, version))) {
+    return undefined;
+  }
   const target = cluster.spec.talosVersion;
-  const isBehind = version !== undefined && compareVersions(version, target) < 0;
-  return isBehind && (minorsUp(version, target) ?? Infinity) <= 1 ? version : undefined;
+  return compareVersions(version, target) < 0 && (minorsUp(version, target) ?? Infinity) <= 1
+    ? version
+    : undefined;
+}
+
+/** The template's release may then be the cure. An overload or a lost quorum says nothing about a release. */
+function hasStoppedWorking({ members, remediations }: ControlPlaneRecords, version: string): boolean {
+  const running = members.filter((member) => !member.gone && runningVersionOf(member) === version);
+  const isBroken = (member: Member): boolean =>
+    member.facts?.etcd?.leaderId !== undefined &&
+    !isOverloaded(member) &&
+    (hasOutage(member, 'pods') || hasOutage(member, 'serving'));
+  return (
+    (running.length > 0 && running.every(isBroken)) ||
+    remediations.some(
+      ({ attempt, endedAt }) => endedAt === undefined && attempt > ATTEMPTS_WITH_WORKING_RELEASE,
+    )
+  );
 }
 
 export interface ClusterData {

@@ -10,7 +10,7 @@ export const OVERLOADED = 'Overloaded';
 export const OUT_OF_MEMORY = 'the API server keeps running out of memory';
 
 /** A machine that is unreachable has a fault of its own. So has one whose etcd fails while memory is free. */
-export const isOverloaded = (machine: MachineView): boolean =>
+export const isOverloaded = (machine: Pick<MachineView, 'gone' | 'facts' | 'history'>): boolean =>
   machine.history.overloadedAt !== undefined &&
   !machine.gone &&
   !hasOutage(machine, 'talos') &&
