@@ -136,4 +136,19 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
       dataDisks: true,
     },
   },
+  {
+    name: 'A data disk was given up whose health check Quorate could not see fail',
+    scenario: {
+      seed: 3300024,
+      lagMs: 60000,
+      clusters: [{ size: 'xs', workers: 2 }],
+      incidents: [
+        { at: 626995, kind: 'isolatePlatform', luck: 0.2 },
+        { at: 827576, kind: 'failHealthCheck', luck: 0.28 },
+        { at: 887576, kind: 'scaleDown', luck: 0.39 },
+        { at: 1165737, kind: 'loseWorkerPower', luck: 0.22 },
+      ],
+      dataDisks: true,
+    },
+  },
 ];

@@ -55,6 +55,14 @@ test('a worker whose pool was swapped keeps to its budget after a later sync has
 
 test.each([
   ['a health check', pool(2).with({ spec: CHECKED }).leaving('z', stored('Waiting'))],
+  [
+    'a health check, while neither the worker nor an API server answers,',
+    pool(2)
+      .with({ spec: CHECKED })
+      .leaving('z', stored('Waiting'))
+      .marked('z', { facts: { contact: 'unreachable' } })
+      .marked('a', { facts: { contact: 'unreachable' } }),
+  ],
   ['a budget', pool(2).leaving('z', stored('Draining')).marked('z', { drain: BLOCKED })],
 ])('the hold of %s is recorded, also during a pause', (_, given) => {
   expect(transitionsOf(given.with({ pause: { by: 'me', at: LATE, reason: '' } }))).toMatchObject([

@@ -2,20 +2,29 @@
 import { isLeaving } from '../../../machines/departure';
 import { hasOutageFor } from '../../../machines/machine-outages';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { findServerForRemoval } from '../health/find-api-server';
 import { isNodeDown } from '../health/observe-node';
 import { maxUnhealthyWorkers, unhealthyLimitOf } from '../health/unhealthy-machines';
-import { holdsData } from './observe-data-disks';
+import { holdsData, mayServeData } from './observe-data-disks';
 
 /** Whether a disruption budget or a health check holds the worker's data disk, or has held it. */
-export function isDataHeld({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
-  const { departure, drain, facts } = machine;
+export function isDataHeld(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { departure, drain } = machine;
   if (departure.state === 'InService' || !holdsData(machine)) {
     return false;
   }
   const awaitsChecks =
-    departure.state === 'Waiting' && Boolean(cluster.spec.healthChecks?.length) && facts?.nodeReady === true;
+    departure.state === 'Waiting' &&
+    Boolean(snapshot.cluster.spec.healthChecks?.length) &&
+    (machine.facts?.nodeReady === true || (departure.reason !== 'Repair' && isUnseen(snapshot, machine)));
   return departure.isHeld || awaitsChecks || drain?.blockedAt !== undefined;
 }
+
+/** Neither the worker nor an API server answers, so it may still serve its data. */
+const isUnseen = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.facts?.nodeReady === undefined &&
+  mayServeData(snapshot, machine) &&
+  findServerForRemoval(snapshot, machine) === undefined;
 
 /** Why a leaving worker must not be wiped without a drain; undefined if it may. */
 export function whyDataStays(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
