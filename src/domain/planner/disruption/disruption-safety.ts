@@ -81,14 +81,16 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   if (!hasSize || healthy !== n) {
     return `${healthy} of ${n} etcd members are healthy, ${set.replicas} desired`;
   }
-  const unready = activeMachines(snapshot)
-    .filter((m) => m.setId === set.id && m !== but && !isBothOf(m, awaitsCorrection))
-    .filter(
-      (m) => m.facts?.kubernetesReady !== true || !(isMachineReady(m) || isBothOf(m, lacksOnlyExtension)),
-    )
+  const peers = activeMachines(snapshot).filter((m) => m.setId === set.id && m !== but);
+  const isLastServer = but !== undefined && hasReadyApi(but) && !peers.some(hasReadyApi);
+  const unready = peers
+    .filter((m) => isLastServer || !isBothOf(m, awaitsCorrection))
+    .filter((m) => !hasReadyApi(m) || !(isMachineReady(m) || isBothOf(m, lacksOnlyExtension)))
     .map((m) => m.hostname);
   return unready.length > 0 ? `${unready.join(', ')} is not ready` : undefined;
 }
+
+const hasReadyApi = ({ facts }: MachineView): boolean => facts?.kubernetesReady === true;
 
 /** On a release that has worked, the fault may be the tenant's, and must not fail an upgrade of the platform. */
 const mayBeCuredByUpgrade = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
@@ -96,11 +98,14 @@ const mayBeCuredByUpgrade = (snapshot: ClusterSnapshot, machine: MachineView): b
   talosVersionState(machine, snapshot.cluster.spec.talosVersion) === 'behind' &&
   (runsUnprovenRelease(snapshot, machine) || !(isPlatformUpgradeOpen(snapshot) || isOverloaded(machine)));
 
-/** Sorts unhealthy machines first: they serve no traffic and block the others. */
+/** Sorts unhealthy machines first, because they block the others, and among them those without an API server. */
 export const unhealthyFirst =
   (snapshot: ClusterSnapshot) =>
-  (a: MachineView, b: MachineView): number =>
-    Number(isRemediable(snapshot, b)) - Number(isRemediable(snapshot, a));
+  (a: MachineView, b: MachineView): number => {
+    const rankOf = (machine: MachineView): number =>
+      isRemediable(snapshot, machine) ? Number(hasReadyApi(machine)) : 2;
+    return rankOf(a) - rankOf(b);
+  };
 
 /** Sorts machines by hostname, so that every reconcile uses the same order. */
 export const byHostname = (a: MachineView, b: MachineView): number => (a.hostname < b.hostname ? -1 : 1);

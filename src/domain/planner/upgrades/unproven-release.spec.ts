@@ -53,6 +53,13 @@ describe('the corrected release', () => {
     },
   );
 
+  test('reaches the members without an API server before the one that has the last', () => {
+    const given = broken(wanting(living(3), FIXED), 'abc').seen('b', { kubernetesReady: true });
+    expect(stepsOf(given)).toEqual(['UpgradeTalos c']);
+    const locked = { locked: true } as const;
+    expect(stepsOf(given.marked('a', locked).marked('c', locked))).toEqual([]);
+  });
+
   test('reaches a broken member for which a surplus one waits', () => {
     const given = broken(wanting(living(3, 'abcd'), FIXED), 'b').requested('d', { outdated: true });
     expect(stepsOf(given)).toEqual(['UpgradeTalos b']);
