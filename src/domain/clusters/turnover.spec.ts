@@ -57,6 +57,12 @@ test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
     { leaving: 1, successors: { v2: 2 } },
   ],
   [
+    'keeps two old workers before any has left',
+    [SWAPPED, stored('v2', 3, 'XYZ')],
+    [pool('web', 2), pool('v2', 1)],
+    { leaving: 1, successors: { v2: 0 } },
+  ],
+  [
     'replaces a new pool that never got machines',
     [SWAPPED, stored('v2', 3, 'XYZ')],
     [pool('v3', 3)],

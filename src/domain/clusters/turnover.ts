@@ -65,14 +65,16 @@ function compare(
   const named = is?.source.kind === 'machines' ? is.source.machineIds : undefined;
   const staying = machines.filter(({ id }) => named?.includes(id) ?? is !== undefined);
   const isUnlimited = is?.source.kind === 'class' && is.source.size === 'unlimited';
+  const leaving = machines.length - (isUnlimited ? machines.length : Math.min(staying.length, wanted));
   return {
     name,
     was,
     is,
     wanted,
-    leaving: machines.length - (isUnlimited ? machines.length : Math.min(staying.length, wanted)),
+    leaving,
     ready: staying.filter(({ ready }) => ready).length,
-    grows: named?.some((id) => source?.machineIds?.includes(id) !== true) ?? wanted > replicas,
+    grows:
+      named?.some((id) => source?.machineIds?.includes(id) !== true) ?? (wanted > replicas && leaving === 0),
   };
 }
 
@@ -133,15 +135,21 @@ export function turnoverAfterSync(
 function baselineOf({ name, ready }: PoolChange, changes: readonly PoolChange[]): number {
   const swaps = changes.flatMap(({ was, leaving }) => {
     const swap = was?.turnover.swap;
-    return swap === undefined || leaving === 0
+    return was === undefined || swap === undefined || leaving === 0
       ? []
-      : { ...swap, removed: Math.max(0, swap.leaving - leaving) };
+      : { ...swap, removed: Math.max(0, swap.leaving - countSurplus(was)) };
   });
   const [[only, earlier = 0] = [], ...others] = new Map(
     swaps.flatMap(({ successors }) => Object.entries(successors)),
   );
   const removed = swaps.reduce((sum, swap) => sum + swap.removed, 0);
   return only === name && others.length === 0 ? Math.max(ready, earlier + removed) : ready;
+}
+
+function countSurplus({ machines, replicas, source: { machineIds } }: StoredPool): number {
+  return machineIds === undefined
+    ? Math.max(0, machines.length - replicas)
+    : machines.filter(({ id }) => !machineIds.includes(id)).length;
 }
 
 function keepsPatches({ was, leaving }: PoolChange): boolean {
