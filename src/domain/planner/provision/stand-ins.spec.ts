@@ -36,6 +36,14 @@ test('a worker that a scale-down has kept gets a successor too', () => {
   expect(stepsOf(given().requested('z', { outdated: true }))).toEqual(['CreateRequests w']);
 });
 
+test('a change of class that outdates every worker gets a first successor', () => {
+  const rolled = ['x', 'y', 'z'].reduce(
+    (builder, name) => builder.requested(name, { outdated: true }),
+    given(),
+  );
+  expect(stepsOf(rolled)).toEqual(['CreateRequests w']);
+});
+
 test('protecting such a worker is refused, because the one that is down would have to leave', () => {
   expect(decideProtection(given().build(), 'request-z').refusal?.code).toBe('MACHINE_LEAVING');
 });

@@ -81,7 +81,7 @@ function recordedStandIns(snapshot: ClusterSnapshot, set: MachineSetView): Machi
     .slice(0, protectedAndDown(snapshot, set).length);
 }
 
-/** In a pool that has its size without them, old workers stand in for those that are down, and so get successors. */
+/** In a pool that is above its size, old workers stand in for those that are down, and so get successors. */
 function oldStandIns(
   snapshot: ClusterSnapshot,
   set: MachineSetView,
@@ -145,7 +145,7 @@ const requestsByPool = oncePer((snapshot: ClusterSnapshot) => {
     const order = scaleDownOrder(snapshot);
     const counted = current.filter((request) => !recorded.includes(request));
     const surplus = counted.sort(order).slice(0, Math.max(0, counted.length - replicas));
-    const rolled = current.length < replicas ? [] : oldStandIns(snapshot, set, old, recorded);
+    const rolled = alive.length > replicas ? oldStandIns(snapshot, set, old, recorded) : [];
     const spared = sparedSurplus(snapshot, set, { old, surplus, standIns: [...recorded, ...rolled] });
     return {
       old: old.sort(order),
