@@ -3,6 +3,7 @@ import { restartingVersion } from '../../../domain/kubernetes/components';
 import {
   canTakeOver,
   lastWorkingRelease,
+  prefersTarget,
   type ClusterData,
 } from '../../../domain/planner/observe/changes/working-release';
 import { findRelease } from '../../../domain/releases/release';
@@ -18,8 +19,12 @@ export async function withWorkingRelease(tx: Tx, rows: ClusterRows): Promise<Clu
   const set = sets.find(({ role }) => role === 'control-plane');
   const members = machines.filter(({ setId }) => setId === set?.id);
   const remediations = rows.remediations.filter(({ setId }) => setId === set?.id);
-  const version = lastWorkingRelease({ cluster, members, requests, remediations });
+  const records = { cluster, members, requests, remediations };
+  const version = lastWorkingRelease(records);
   if (version === undefined || (await isWithdrawn(tx, version))) {
+    return rows;
+  }
+  if (prefersTarget(records, version) && !(await isWithdrawn(tx, cluster.spec.talosVersion))) {
     return rows;
   }
   const isPatch = minorOf(version) === minorOf(cluster.spec.talosVersion);

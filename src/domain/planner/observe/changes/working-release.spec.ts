@@ -1,12 +1,20 @@
 import { A_SPEC, T0, type SnapshotBuilder } from '../../../../../test/support/a-cluster';
 import { withFailedRelease } from '../../../../../test/support/a-failed-change';
 import { LATE, living } from '../../../../../test/support/a-running-control-plane';
-import { canTakeOver, lastWorkingRelease } from './working-release';
+import { canTakeOver, lastWorkingRelease, prefersTarget } from './working-release';
 
 const RUNNING = A_SPEC.talosVersion;
 const TARGET = '1.13.10';
 const CRASHING = { staticPodSpecs: { 'kube-scheduler': 'spec' }, staticPods: { 'kube-scheduler': false } };
 const REPLACING = { upgradeReplacement: { state: 'running', target: TARGET, at: T0 } } as const;
+const PAUSED = {
+  kind: 'paused',
+  by: 'ann',
+  at: T0,
+  reason: '',
+  talosVersion: TARGET,
+  kubernetesVersion: A_SPEC.kubernetesVersion,
+} as const;
 const FAILED = withFailedRelease({ talosVersion: TARGET, workingVersion: RUNNING });
 
 const awaiting = (replicas: number, provenTalos?: string): SnapshotBuilder =>
@@ -47,6 +55,7 @@ const CASES: [string, SnapshotBuilder, string | undefined][] = [
   ['one new machine has failed in a repair', repairing(2), RUNNING],
   ["two have failed, and so has the template's release", repairing(3).with(FAILED), RUNNING],
   ['no member has had a scheduler for long', crashing(), undefined],
+  ['those members await a paused upgrade', crashing().with({ upgradeHold: PAUSED }), RUNNING],
   ['those members are overloaded', crashing({ overloadedAt: LATE }), RUNNING],
   ['the cluster has never worked', lost(), undefined],
   ['the last working release is two minor versions old', lost('1.11.6'), undefined],
@@ -61,7 +70,9 @@ test.each(
   })),
 )('if $when, new machines get $gets', ({ given, version }) => {
   const snapshot = given.build();
-  expect(lastWorkingRelease({ ...snapshot, members: snapshot.machines })).toBe(version);
+  const records = { ...snapshot, members: snapshot.machines };
+  const last = lastWorkingRelease(records);
+  expect(last !== undefined && prefersTarget(records, last) ? undefined : last).toBe(version);
 });
 
 test.each([

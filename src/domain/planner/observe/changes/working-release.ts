@@ -18,6 +18,7 @@ import { isReplacedForUpgrade } from './observe-upgrade-replacement';
 import { failedRelease, haltedRelease, type FailingCluster } from './standing-failures';
 import { hasOutage } from '../../../machines/machine-outages';
 import { isOverloaded } from '../health/observe-overload';
+import { upgradeHoldOf } from './upgrade-hold';
 
 /** A repair whose machines have failed this often with the last working release tries the template's. */
 const ATTEMPTS_WITH_WORKING_RELEASE = 2;
@@ -25,7 +26,7 @@ const ATTEMPTS_WITH_WORKING_RELEASE = 2;
 type Member = Pick<MachineView, 'gone' | 'facts' | 'history' | 'requestId' | 'upgradeReplacement'>;
 
 export interface ControlPlaneRecords {
-  readonly cluster: FailingCluster & Pick<ClusterView, 'maintenance' | 'restore'>;
+  readonly cluster: FailingCluster & Pick<ClusterView, 'maintenance' | 'restore' | 'upgradeHold'>;
   readonly members: readonly Member[];
   readonly requests: readonly MachineRequestView[];
   readonly remediations: readonly Pick<RemediationView, 'attempt' | 'endedAt'>[];
@@ -38,17 +39,17 @@ export const newestWorkingRelease = (members: readonly Member[]): string | undef
     .sort(compareVersions)
     .at(-1);
 
-/** Undefined if new machines get the template's release. */
-export function lastWorkingRelease(records: ControlPlaneRecords): string | undefined {
-  const { cluster, members, requests } = records;
+/** Undefined if a member works with the template's release, or no earlier one can take its place. */
+export function lastWorkingRelease({ cluster, members, requests }: ControlPlaneRecords): string | undefined {
   const isUpgrading = members.some((member) => isReplacedForUpgrade(member, requests));
   if (isUpgrading && cluster.restore === undefined && haltedRelease(cluster) === undefined) {
     return undefined;
   }
-  const failure = failedRelease(cluster);
   const version =
-    failure?.workingVersion ?? newestWorkingRelease(members) ?? cluster.maintenance?.provenTalos;
-  if (version === undefined || (failure === undefined && hasStoppedWorking(records, version))) {
+    failedRelease(cluster)?.workingVersion ??
+    newestWorkingRelease(members) ??
+    cluster.maintenance?.provenTalos;
+  if (version === undefined) {
     return undefined;
   }
   const target = cluster.spec.talosVersion;
@@ -57,15 +58,24 @@ export function lastWorkingRelease(records: ControlPlaneRecords): string | undef
     : undefined;
 }
 
-/** The template's release may then be the cure. An overload or a lost quorum says nothing about a release. */
-function hasStoppedWorking({ members, remediations }: ControlPlaneRecords, version: string): boolean {
+/**
+ * Whether `version` has stopped working, so that the template's release may be the cure. An overload or a lost quorum says
+ * nothing about a release. A broken component may be the tenant's fault, so it does not override a pause or an abort.
+ */
+export function prefersTarget(
+  { cluster, members, remediations }: ControlPlaneRecords,
+  version: string,
+): boolean {
+  if (failedRelease(cluster) !== undefined) {
+    return false;
+  }
   const running = members.filter((member) => !member.gone && runningVersionOf(member) === version);
   const isBroken = (member: Member): boolean =>
     member.facts?.etcd?.leaderId !== undefined &&
     !isOverloaded(member) &&
     (hasOutage(member, 'pods') || hasOutage(member, 'serving'));
   return (
-    (running.length > 0 && running.every(isBroken)) ||
+    (running.length > 0 && running.every(isBroken) && upgradeHoldOf({ cluster }) === undefined) ||
     remediations.some(
       ({ attempt, endedAt }) => endedAt === undefined && attempt > ATTEMPTS_WITH_WORKING_RELEASE,
     )
