@@ -49,6 +49,17 @@ describe("a resize whose successor's scheduler is down", () => {
     });
   });
 
+  test.each([
+    [1, 2],
+    [5 * MINUTE_MS, 1],
+  ])('that was requested %i ms before the first failure was dated is attempt %i', (ms, attempts) => {
+    const at = ago(20 * MINUTE_MS);
+    const given = resizing()
+      .with({ failedChanges: { resize: { ...A_FAILURE, at, attempts: 1 } } })
+      .requested('b', { createdAt: new Date(at.getTime() - ms) });
+    expect(firstStepOf(given)).toMatchObject({ failedChanges: { resize: { attempts } } });
+  });
+
   test('counts from one again after a retry', () => {
     const given = resizing().with({
       failedChanges: { resize: { ...A_FAILURE, attempts: MAX_RETRIES } },
@@ -68,6 +79,13 @@ describe("a resize whose successor's scheduler is down", () => {
 
   test('blames the tenant if the successor needed the new patches', () => {
     const given = withNewRelease(resizing()).marked('b', { newPatches: 'needed' });
+    expect(firstStepOf(given)).toMatchObject({ failedChanges: { release: { cause: 'tenant' } } });
+  });
+
+  test("blames the tenant if the old machine's scheduler is down too", () => {
+    const given = withNewRelease(resizing())
+      .seen('a', CRASHING)
+      .marked('a', { history: { ...healthy, memberId: 'a', unhealthySince: ago(30 * MINUTE_MS) } });
     expect(firstStepOf(given)).toMatchObject({ failedChanges: { release: { cause: 'tenant' } } });
   });
 

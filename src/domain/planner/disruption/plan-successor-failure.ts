@@ -12,7 +12,12 @@ import { isVoter } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasConfig } from '../observe/health/machine-health';
 import { whyNeeded } from '../observe/health/needed-machines';
-import { hasWorkingComponents } from '../observe/health/observe-components';
+import {
+  componentsOf,
+  hasWorkingComponents,
+  isComponentBroken,
+  isComponentWorking,
+} from '../observe/health/observe-components';
 import {
   findInterruptedTrial,
   findSuccessorFailure,
@@ -21,6 +26,9 @@ import {
 import { MAX_RETRIES } from '../observe/health/unhealthy-machines';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { whyUnwanted } from '../observe/changes/replacement-terms';
+
+/** The next attempt is requested just after a failure, and another clock may date it before. */
+const SAME_MOMENT_MS = 30_000;
 
 /** It acts before a repair could replace the new machine. Its steps change only records. */
 export function planSuccessorFailure(snapshot: ClusterSnapshot): Decision {
@@ -91,14 +99,13 @@ function recordOf(snapshot: ClusterSnapshot, failure: SuccessorFailure): Failure
   };
 }
 
-function evidenceOf(
-  { cluster, now }: ClusterSnapshot,
-  { symptom, message, failed }: SuccessorFailure,
-): Failure {
+function evidenceOf(snapshot: ClusterSnapshot, { symptom, message, failed }: SuccessorFailure): Failure {
+  const { cluster, now } = snapshot;
   const isTenants =
     !cluster.managed ||
     symptom === 'Overloaded' ||
     symptom === 'NotReady' ||
+    (symptom === 'ComponentDown' && sharesItsFault(snapshot, failed.machine)) ||
     failed.machine?.newPatches === 'needed';
   return {
     at: now,
@@ -107,6 +114,20 @@ function evidenceOf(
     cause: isTenants ? 'tenant' : 'platform',
     message,
   };
+}
+
+/** Whether every other member lacks each component that the machine lacks, so that the cause is inside the cluster. */
+function sharesItsFault({ machines }: ClusterSnapshot, machine: MachineView | undefined): boolean {
+  if (machine === undefined) {
+    return false;
+  }
+  const others = machines.filter((m) => m !== machine && m.facts?.etcd !== undefined);
+  const lacking = componentsOf(machine).filter((name) => !isComponentWorking(machine, name));
+  return (
+    others.length > 0 &&
+    lacking.length > 0 &&
+    lacking.every((name) => others.every((other) => isComponentBroken(other, name)))
+  );
 }
 
 function releaseFailure(
@@ -133,7 +154,8 @@ function countAttempt(
 ): FailedAttempts {
   const { change, failed } = failure;
   const earlier = change === 'move' ? failedMove(snapshot.cluster) : failedResize(snapshot.cluster);
-  const isCounted = earlier !== undefined && (failed.request?.createdAt ?? earlier.at) < earlier.at;
+  const createdMs = failed.request?.createdAt.getTime() ?? Infinity;
+  const isCounted = earlier !== undefined && createdMs < earlier.at.getTime() - SAME_MOMENT_MS;
   const attempts = (earlier?.attempts ?? 0) + (isCounted ? 0 : 1);
   const halts = attempts > MAX_RETRIES || wouldFailAgain(snapshot, failure);
   return {
