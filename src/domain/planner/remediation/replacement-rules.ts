@@ -96,8 +96,8 @@ export function refuseReplacement(
     return no(NODE_STILL_READY, 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  // On a control plane the limit protects quorum. A worker is exempt if a user asks, or if nothing is left of it to lose.
-  if (unhealthy > max && !(set.role === 'worker' && (machine.gone || isRequested(snapshot, machine)))) {
+  // On a control plane the limit protects quorum.
+  if (unhealthy > max && !(set.role === 'worker' && isExemptFromLimit(snapshot, machine))) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
@@ -120,6 +120,14 @@ export function refuseReplacement(
     refuseLastServer(snapshot, machine, no) ??
     refuseBesideTrial(snapshot, membership, machine, no)
   );
+}
+
+/** A user has asked, nothing is left of the worker to lose, or it has never worked and its successor gets another config. */
+function isExemptFromLimit(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { gone, history, configHash, desiredConfigHash } = machine;
+  const isCorrected =
+    history.healthyAt === undefined && configHash !== undefined && configHash !== desiredConfigHash;
+  return gone || isCorrected || isRequested(snapshot, machine);
 }
 
 /** Refuses to replace a machine for a cause that its successor would have too. */

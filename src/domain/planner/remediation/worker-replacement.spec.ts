@@ -1,5 +1,6 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { planRemediation } from './plan-remediation';
+import { pool, stepsOf } from '../../../../test/support/a-pool';
 
 const NOW = later(2 * 3_600_000);
 const replacementAsked = { by: 'token:admin', at: NOW, reason: 'lost' };
@@ -50,4 +51,20 @@ test.each([
     .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 1, wantedMachineIds })
     .machine('x', 'down', { setId: 'w', history: { healthyAt: T0, unhealthySince: NOW } });
   expect(planRemediation(cluster.build()).waiting.map(({ message }) => message)).toEqual(messages);
+});
+
+test.each([
+  ['the config that their successors would get', {}, []],
+  ['a config that was corrected since', { configHash: 'bad' }, ['Remediate x']],
+])('three workers that never booted with %s have the steps %j', (_, config, steps) => {
+  const never = {
+    facts: { contact: 'unreachable' },
+    history: { unhealthySince: T0 },
+    configAppliedAt: T0,
+  } as const;
+  const given = ['x', 'y', 'z'].reduce(
+    (builder, name) => builder.marked(name, { ...never, ...config }),
+    pool(3, {}, false),
+  );
+  expect(stepsOf(given.at(NOW)).filter((step) => step.startsWith('Remediate'))).toEqual(steps);
 });
