@@ -84,6 +84,9 @@ const NOTICE_MS = 150 * MINUTE;
 /** Longest known way: a hung joiner, its start-up limit, its replacement and the retry pauses after it. */
 const CONVERGENCE_LIMIT_MS = 4 * 60 * MINUTE;
 
+/** A pool whose workers have all failed needs a request for each but the last. */
+const MAX_INTERVENTIONS = 3;
+
 /** After the first backup. */
 const REPLACEMENT_AT_MS = 6 * MINUTE;
 
@@ -223,9 +226,12 @@ export class Simulation {
 
   private async converge(): Promise<void> {
     await this.waitFor(() => this.hasConverged);
-    const requests = intervene(this);
-    requests.forEach((request) => void this.order(request));
-    if (requests.length > 0) {
+    for (let round = 0; round < MAX_INTERVENTIONS; round += 1) {
+      const requests = intervene(this);
+      if (requests.length === 0) {
+        return;
+      }
+      requests.forEach((request) => void this.order(request));
       await this.waitFor(() => this.hasConverged);
     }
   }

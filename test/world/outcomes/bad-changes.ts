@@ -1,6 +1,7 @@
 /** Syncs with a release or a patch that breaks control-plane machines, and their correction. */
 import type { ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
 import type { StuckObject } from '../../../src/domain/planner/model/cluster-plan';
+import { compareVersions } from '../../../src/domain/version/parse-version';
 import type { IncidentTarget, LivingCluster } from '../incident-target';
 import {
   badPatch,
@@ -37,13 +38,26 @@ const syncing =
 export const syncBadRelease = syncing(withBadRelease);
 export const syncBadPatch = syncing(withBadPatch);
 
-const isBad = ({ talosVersion, controlPlane }: ClusterSpec): boolean =>
-  breakageOfRelease(talosVersion) !== undefined ||
-  controlPlane.patches.some(({ content }) => breakageOfConfig(content) !== undefined);
+/** The template's release if it is bad, or a bad one that a member keeps although the template went back. */
+function findBadRelease(world: World, name: string, { talosVersion }: ClusterSpec): string | undefined {
+  const clusterId = world.clusterNamed(name)?.['id'];
+  const ahead = world.center.machines
+    .filter((m) => m.exists && m.clusterId === clusterId && m.isControlPlane)
+    .map((m) => m.talosVersion)
+    .filter((version) => compareVersions(version, talosVersion) > 0);
+  return [...ahead, talosVersion].find((version) => breakageOfRelease(version) !== undefined);
+}
 
 export function hasBadChange(world: World, { name }: LivingCluster): boolean {
   const cluster = world.clusterNamed(name);
-  return cluster?.['deleteRequestedAt'] === null && isBad(cluster['spec'] as ClusterSpec);
+  if (cluster?.['deleteRequestedAt'] !== null) {
+    return false;
+  }
+  const spec = cluster['spec'] as ClusterSpec;
+  return (
+    findBadRelease(world, name, spec) !== undefined ||
+    spec.controlPlane.patches.some(({ content }) => breakageOfConfig(content) !== undefined)
+  );
 }
 
 /** Whether the cluster's status asks the tenant or an operator to act. */
@@ -57,9 +71,12 @@ export function correctBadChange(
   { tenant, name }: LivingCluster,
 ): Promise<void> {
   world.note('--', 'corrected sync', name);
-  return orders.change(tenant, name, (spec) => ({
-    ...spec,
-    talosVersion: breakageOfRelease(spec.talosVersion) ? fixedRelease(spec.talosVersion) : spec.talosVersion,
-    controlPlane: { ...spec.controlPlane, patches: [] },
-  }));
+  return orders.change(tenant, name, (spec) => {
+    const bad = findBadRelease(world, name, spec);
+    return {
+      ...spec,
+      talosVersion: bad === undefined ? spec.talosVersion : fixedRelease(bad),
+      controlPlane: { ...spec.controlPlane, patches: [] },
+    };
+  });
 }

@@ -1,6 +1,7 @@
 /** The invariant that Quorate gives up no working machine that its set needs. It knows nothing of the reason for a removal. */
 import type { Departure } from '../../../src/domain/machines/departure';
 import { livingCluster, specOf } from '../universe/cluster-status';
+import { STATIC_PODS } from '../universe/kubernetes-parts';
 import type { Machine } from '../universe/machine';
 import { SERVICE_COMPONENTS, type ServiceComponent } from '../universe/service';
 import type { Action } from '../universe/talos-api';
@@ -54,10 +55,10 @@ export class WorkingMachines {
       const sets = database.table('machineSet').find({ where: { clusterId, role } });
       const wanted = sets.reduce((sum, { replicas }) => sum + (replicas as number), 0);
       const machines = this.machinesOf(clusterId, role);
-      const component = role === 'worker' ? 'node' : 'apiServer';
+      const components = role === 'worker' ? (['node'] as const) : STATIC_PODS;
       const isReached =
         machines.length === wanted &&
-        machines.every(({ service }) => service.worksSince(component, clock.now));
+        machines.every(({ service }) => components.every((one) => service.worksSince(one, clock.now)));
       const key = `${clusterId} ${role}`;
       this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
     }
