@@ -9,6 +9,7 @@ import {
   silent,
   stepsOf,
 } from '../../../../test/support/a-running-control-plane';
+import { probed } from '../../../../test/support/probe-history';
 import { MINUTE_MS } from '../../shared/units';
 import { planCluster } from '../plan-cluster';
 
@@ -74,6 +75,13 @@ test.each([
     .members(also('c'))
     .machine('c', 'gone', { ...silent(30 * MINUTE_MS, 'c'), destroyed: true });
   expect(stepsOf(given)).toEqual(steps);
+});
+
+test('a member whose scheduler is down blocks an upgrade while a kubelet restart hides its pods', () => {
+  const specs = { staticPodSpecs: { 'kube-scheduler': 'spec' } };
+  const crashing = { ...specs, ready: false, staticPods: { 'kube-scheduler': false } };
+  const given = probed(wanting(living(3), FIXED), 'c', [crashing, 600], [{ ...specs, staticPods: {} }, 0]);
+  expect(stepsOf(given)).toEqual([]);
 });
 
 test('an upgrade of three members waits for a resize whose machine was just requested', () => {
