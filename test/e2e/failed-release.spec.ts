@@ -23,7 +23,7 @@ test('a retry while the provider is offline waits, and upgrades on a new machine
 
   // The pause keeps the config from the new machine until it has its fault.
   await agent.stop();
-  const upgrade = sync('shop', 'xs').catch((error: Error) => error.message);
+  const upgrade = sync('shop', 'xs').catch((error: unknown) => (error as Error).message);
   await untilRequested();
   await sh('quorate cluster pause shop --reason test');
   agent.start();
