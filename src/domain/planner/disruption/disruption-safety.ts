@@ -1,5 +1,4 @@
 /** Checks whether a control-plane machine may go down: the others must be healthy, and etcd must keep quorum. */
-import { hasOutage } from '../../machines/machine-outages';
 import { headcount, learnersOf } from '../../quorum/etcd-membership';
 import { mayDisrupt, type Refusal as QuorumRefusal } from '../../quorum/check-membership-change';
 import type { Contribution } from '../model/cluster-plan';
@@ -84,9 +83,8 @@ export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): str
   }
   const peers = activeMachines(snapshot).filter((m) => m.setId === set.id && m !== but);
   const isLastServer = but !== undefined && hasReadyApi(but) && !peers.some(hasReadyApi);
-  // Just after its kubelet has restarted, Talos reports a machine as ready, whatever its pods do.
   const isUnready = (m: MachineView): boolean =>
-    !hasReadyApi(m) || hasOutage(m, 'pods') || !(isMachineReady(m) || isBothOf(m, lacksOnlyExtension));
+    !hasReadyApi(m) || !(isMachineReady(m) || isBothOf(m, lacksOnlyExtension));
   const unready = peers
     .filter((m) => isLastServer || !isBothOf(m, awaitsCorrection))
     .filter(isUnready)

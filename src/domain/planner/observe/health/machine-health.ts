@@ -11,14 +11,22 @@ export const hasConfig = ({
   installation !== 'Unconfigured' || facts?.contact === 'configured' || history.memberId !== undefined;
 
 /** Whether a machine is ready. On a control plane its API server must be too: Talos reports `ready` before it has pods. */
-export function isMachineReady({ facts }: MachineView): boolean {
+export function isMachineReady(machine: MachineView): boolean {
+  const { facts } = machine;
   return (
     facts?.contact === 'configured' &&
     facts.stage === 'running' &&
     facts.ready === true &&
     facts.nodeReady !== false &&
-    facts.kubernetesReady !== false
+    facts.kubernetesReady !== false &&
+    !awaitsPodsAfterRepair(machine)
   );
+}
+
+/** Talos also reports `ready` just after a kubelet restart, when it has no pod statuses. That does not end their outage. */
+function awaitsPodsAfterRepair({ repair, history }: MachineView): boolean {
+  const outage = history.outages?.pods;
+  return outage?.confirmed === true && repair?.action === 'RestartKubelet' && repair.at > outage.since;
 }
 
 /** Whether the machine would be ready, if its boot did not wait for an extension service. */
