@@ -190,6 +190,20 @@ test.each([
   },
 );
 
+test.each([
+  ['last good ones stay', '[{"name": "good"}]', [{ name: 'good' }]],
+  ['first ones are saved', null, []],
+])('while no control-plane machine has a config, the %s', async (_, before, after) => {
+  const conditions = [{ type: 'ConfigUpToDate', status: 'True', reason: 'NoControlPlane' }];
+  const { rows } = await api.sql.query(
+    'UPDATE clusters SET good_patches = $2, conditions = $3 WHERE name = $1 RETURNING id',
+    [a, before, JSON.stringify(conditions)],
+  );
+  await keepGoodPatches(api.app.get(SystemPrisma), rows[0].id);
+  const kept = await api.sql.query('SELECT good_patches FROM clusters WHERE name = $1', [a]);
+  expect(kept.rows).toEqual([{ good_patches: after }]);
+});
+
 test('a changed patch goes to one cluster, and to the others after the soak time', async () => {
   await startWorker('new');
   expect([await patches(), await newest()]).toEqual(['new old old', 'old']);

@@ -163,6 +163,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
       conditions: true,
       configRevision: true,
       blockedDrain: true,
+      goodPatches: true,
       spec: true,
       konnectivityDefault: true,
     },
@@ -170,11 +171,21 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
   if (found === null) {
     return;
   }
-  const { generation, observedGeneration, conditions, configRevision, blockedDrain, ...cluster } = found;
+  const {
+    generation,
+    observedGeneration,
+    conditions,
+    configRevision,
+    blockedDrain,
+    goodPatches,
+    ...cluster
+  } = found;
   const isTenantWaiting = (blockedDrain as Pick<BlockedDrain, 'holdsTenantChange'> | null)?.holdsTenantChange;
   const held = isTenantWaiting ? [] : ['Locked', ...DEFERRALS];
+  // Patches that were synced after the control plane was lost have run nowhere.
+  const isUntried = ({ reason }: Condition): boolean => reason === 'NoControlPlane' && goodPatches !== null;
   const isApplied = (conditions as unknown as readonly Condition[]).some(
-    (c) => c.type === 'ConfigUpToDate' && (c.status === 'True' || held.includes(c.reason)),
+    (c) => c.type === 'ConfigUpToDate' && !isUntried(c) && (c.status === 'True' || held.includes(c.reason)),
   );
   // A machine that awaits its Talos upgrade gets no config, which ConfigUpToDate does not report.
   const isUpgrading = (conditions as unknown as readonly Condition[]).some(

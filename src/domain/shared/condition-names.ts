@@ -119,6 +119,7 @@ type ConfigReason =
   | 'ConfigRejected'
   | 'ConfigRolledBack'
   | 'AllApplied'
+  | 'NoControlPlane'
   | 'Applying'
   | 'Rebooting'
   | 'AwaitsReboot'

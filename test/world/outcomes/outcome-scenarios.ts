@@ -151,4 +151,18 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
       dataDisks: true,
     },
   },
+  {
+    name: 'A patch that was synced during a rebuild became a last good one',
+    scenario: {
+      seed: 3300737,
+      lagMs: 60000,
+      clusters: [{ size: 'xs', workers: 0 }],
+      incidents: [
+        { at: 729000, kind: 'hostOutage', luck: 0.4408940118737519 },
+        { at: 766000, kind: 'restoreOldThenLose', luck: 0.5917329546064138 },
+        { at: 791000, kind: 'badPatch', luck: 0.4039482153020799 },
+        { at: 1060000, kind: 'changeKubernetes', luck: 0.021074313670396805 },
+      ],
+    },
+  },
 ];

@@ -28,6 +28,7 @@ import {
 } from '../observe/changes/upgrade-hold';
 import { rolloutMachines } from '../observe/supply/member-machines';
 import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
+import { hasConfig } from '../observe/health/machine-health';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
@@ -51,9 +52,17 @@ export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
       ? (undoing(snapshot) ?? applying(snapshot) ?? reboots)
       : (reboots ?? undoing(snapshot) ?? applying(snapshot));
   const cause = progress ?? deferred(snapshot) ?? halted(snapshot) ?? locked(snapshot);
-  return cause === undefined
+  if (cause !== undefined) {
+    return { type, status: 'False', ...cause };
+  }
+  return rolloutMachines(snapshot).some((m) => m.role === 'control-plane' && hasConfig(m))
     ? { type, status: 'True', reason: 'AllApplied', message: 'all machine configs are up to date' }
-    : { type, status: 'False', ...cause };
+    : {
+        type,
+        status: 'True',
+        reason: 'NoControlPlane',
+        message: 'no control-plane machine has a config to update',
+      };
 }
 
 /** Describes the config rejections of machines, and of sets that reverted to their last good patches. */
