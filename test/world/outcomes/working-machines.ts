@@ -58,10 +58,16 @@ export class WorkingMachines {
       const components = role === 'worker' ? (['node'] as const) : STATIC_PODS;
       const isReached =
         machines.length === wanted &&
-        machines.every(({ service }) => components.every((one) => service.worksSince(one, clock.now)));
+        machines.every(({ service }) => components.every((one) => service.worksSince(one, clock.now))) &&
+        sets.every(({ id, replicas }) => this.countIn(id, machines) === replicas);
       const key = `${clusterId} ${role}`;
       this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
     }
+  }
+
+  private countIn(machineSetId: unknown, machines: readonly Machine[]): number {
+    const rows = this.world.database.table('machine').find({ where: { machineSetId } });
+    return machines.filter(({ id }) => rows.some((row) => row['id'] === id)).length;
   }
 
   /** Quorate can be expected to know what happened before this time. */
