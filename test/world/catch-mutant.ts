@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { drawScenarios } from './draw-scenarios';
 import type { IncidentKind } from './incidents';
 import { withGuardedMutant, withMutant, type Mutant } from './mutants';
-import { FAILING_RESIZE } from './outcomes/outcome-scenarios';
+import { FAILING_UPGRADE } from './outcomes/outcome-scenarios';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import type { Result } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
@@ -46,7 +46,7 @@ const MAX_MUTANT_RUNS = 60;
 
 /** The incident, seed or scenario that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
 const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
-  oldMachineLeavesAtOnce: FAILING_RESIZE.scenario,
+  oldMachineLeavesAtOnce: FAILING_UPGRADE.scenario,
   requestedRebootUnchecked: 'repairAfterFault',
   requestedPowerCycleUnchecked: 'repairAfterFault',
   powerCycleNeverWithdrawn: 'faultAfterPowerCycleOrder',
@@ -115,6 +115,6 @@ export const GUARDED_MUTANT = 'the faulty planner behind the guard';
 
 /** Runs the scenario that catches `oldMachineLeavesAtOnce`, with the guard in place. */
 export async function runGuardedMutant(): Promise<Result> {
-  const { broken } = await withGuardedMutant(() => Simulation.run(FAILING_RESIZE.scenario));
+  const { broken } = await withGuardedMutant(() => Simulation.run(FAILING_UPGRADE.scenario));
   return { name: GUARDED_MUTANT, ...(broken !== undefined && { failure: broken }) };
 }

@@ -99,11 +99,12 @@ function planOlderKubernetes(snapshot: ClusterSnapshot): Decision {
   return { steps: steps.slice(0, 1), waiting: [] };
 }
 
-/** Takes each outdated member out of etcd as soon as a new one votes. */
+/** Takes each member that is being replaced out of etcd as soon as a new one votes. */
 function planHastyLeave(snapshot: ClusterSnapshot): Decision {
   const known = observeMembership(snapshot);
   const voters = snapshot.machines.filter(({ id }) => departures.isVoter(known, id));
-  const isOld = ({ requestId }: MachineView): boolean =>
+  const isOld = ({ requestId, upgradeReplacement }: MachineView): boolean =>
+    upgradeReplacement?.state === 'running' ||
     snapshot.requests.some((r) => r.id === requestId && r.outdated);
   const old = voters.every(isOld) ? undefined : voters.find(isOld);
   const steps = (old ? [old] : []).map(({ id: machineId, hostname }): ClusterStep => {
@@ -119,7 +120,7 @@ function planHastyLeave(snapshot: ClusterSnapshot): Decision {
 
 const HASTY_PLANNER: Change = {
   module: table,
-  by: { DISRUPTIONS: [...DISRUPTIONS, { name: 'Mutant', decide: planHastyLeave }] },
+  by: { DISRUPTIONS: [{ name: 'Mutant', decide: planHastyLeave }, ...DISRUPTIONS] },
 };
 
 const NO_SERVICE_GUARD: Change = {

@@ -19,10 +19,10 @@ const badUpgrade = (kind: 'apiServer' | 'scheduler'): ReplacementCase => ({
 /** With this luck, `resize` chooses the size m. */
 const TO_M = { kind: 'resize', luck: 0.5 / 997 } as const;
 
-export const FAILING_RESIZE = replacing('A resize to a failing release never halted', {
-  ...badUpgrade('apiServer'),
-  way: 'a resize to s',
-});
+export const FAILING_UPGRADE = replacing(
+  "An upgrade's new machine has no API server",
+  badUpgrade('apiServer'),
+);
 
 export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
   replacing(
@@ -65,7 +65,11 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
     ...badUpgrade('apiServer'),
     command: { kind: 'protectMachine', luck: 0.9008 / 997 },
   }),
-  FAILING_RESIZE,
+  FAILING_UPGRADE,
+  replacing('A resize to a failing release never halted', {
+    ...badUpgrade('apiServer'),
+    way: 'a resize to s',
+  }),
   {
     name: 'The restore after a lost site brought a bad release to every member',
     scenario: {
