@@ -36,6 +36,7 @@ import type {
   MachineUpgradeView,
 } from './machine-view';
 import type { MoveSide, RequestPlacement } from './move-view';
+import { oncePer } from '../../shared/once-per';
 
 export interface ClusterView
   extends
@@ -270,20 +271,33 @@ export const isInService = ({ cluster }: ClusterSnapshot): boolean =>
 export const isProtected = ({ locked, kept }: MachineView): boolean => locked || kept !== undefined;
 
 /** Lists the cluster's machines that still exist and are not being removed. */
-export function activeMachines(s: ClusterSnapshot): readonly MachineView[] {
+export const activeMachines = oncePer((s: ClusterSnapshot): readonly MachineView[] => {
   const leaving = new Set(s.requests.filter((r) => r.deprovisionRequestedAt !== undefined).map((r) => r.id));
   return s.machines.filter((m) => !m.gone && (m.requestId === undefined || !leaving.has(m.requestId)));
-}
+});
 
 /** Lists the workers that a set no longer lists by ID. They are wiped and returned to their owner. */
 export function unnamedWorkers(s: ClusterSnapshot, set: MachineSetView): readonly MachineView[] {
   if (set.role !== 'worker' || set.sourceKind !== 'machines') {
     return [];
   }
-  const named = new Set(set.wantedMachineIds);
-  return s.machines.filter((m) => m.setId === set.id && !named.has(m.id));
+  return s.machines.filter((m) => m.setId === set.id && !listedIds(set).has(m.id));
 }
 
 /** Indexes machines by request ID, which keeps planning linear in the number of machines. */
-export const machinesByRequest = (s: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
-  new Map(s.machines.flatMap((m) => (m.requestId === undefined ? [] : [[m.requestId, m] as const])));
+export const machinesByRequest = oncePer(
+  (s: ClusterSnapshot): ReadonlyMap<string, MachineView> =>
+    new Map(s.machines.flatMap((m) => (m.requestId === undefined ? [] : [[m.requestId, m] as const]))),
+);
+
+const indexRequests = oncePer(
+  (s: Pick<ClusterSnapshot, 'requests'>) => new Map(s.requests.map((r) => [r.id, r])),
+);
+
+export const requestOf = (
+  s: Pick<ClusterSnapshot, 'requests'>,
+  id: string | undefined,
+): MachineRequestView | undefined => (id === undefined ? undefined : indexRequests(s).get(id));
+
+/** The IDs of the machines that a set lists. */
+export const listedIds = oncePer((set: MachineSetView): ReadonlySet<string> => new Set(set.wantedMachineIds));

@@ -14,6 +14,7 @@ import type { Decision } from '../model/cluster-plan';
 import {
   activeMachines,
   isProtected,
+  requestOf,
   type ClusterSnapshot,
   type MachineSetView,
   type MachineView,
@@ -28,14 +29,7 @@ import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planRequestedRepair, refuseRequest } from './plan-requested-repair';
 import { mayPowerCycle, planRepair, restartingMachine } from './plan-repair';
 import { recheckPowerCycles } from './recheck-power-cycle';
-import {
-  isOnlyMember,
-  maxUnhealthy,
-  previousOf,
-  refuseReplacement,
-  requestOf,
-  type No,
-} from './replacement-rules';
+import { isOnlyMember, maxUnhealthy, previousOf, refuseReplacement, type No } from './replacement-rules';
 import {
   healthProblems,
   needsRestartForWipe,

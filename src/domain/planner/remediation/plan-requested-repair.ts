@@ -17,7 +17,7 @@ import {
 } from '../disruption/operator-requests';
 import { isProviderOffline } from '../observe/supply/observe-requests';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { activeMachines, requestOf, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { mayServe } from '../observe/health/is-available';
 import { joiningMachines } from '../observe/etcd/joining-machines';
 import { memberOf } from '../observe/etcd/leaving-machines';
@@ -25,7 +25,6 @@ import { isChangeInFlight } from '../observe/changes/observe-config-change';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { REPAIR_WAIT_MS, REPAIR_WORDS, restartingMachine, sendRepair } from './plan-repair';
-import { requestOf } from './replacement-rules';
 
 const NOUNS: Readonly<Record<RequestedRepair, string>> = {
   'restart-kubelet': 'kubelet restart',

@@ -6,6 +6,7 @@ import { counted } from '../../shared/counted';
 import {
   controlPlaneSet,
   isInService,
+  requestOf,
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineSetView,
@@ -395,8 +396,3 @@ function refuseDataLoss(snapshot: ClusterSnapshot, machine: MachineView, no: Say
   const why = whyKeepData(snapshot, machine);
   return why === undefined ? undefined : no('NotLost', `the machine holds the only copy of etcd, and ${why}`);
 }
-
-export const requestOf = (
-  snapshot: ClusterSnapshot,
-  id: string | undefined,
-): MachineRequestView | undefined => snapshot.requests.find((r) => r.id === id);

@@ -3,7 +3,7 @@ import { isAnswering } from '../../providers/confirm-identity';
 import { MINUTE_MS } from '../../shared/units';
 import { AWAITS_DECISION } from '../disruption/plan-machine-teardown';
 import type { StuckObject } from '../model/cluster-plan';
-import type { ClusterSnapshot, MachineRequestView } from '../model/cluster-snapshot';
+import { machinesByRequest, type ClusterSnapshot, type MachineRequestView } from '../model/cluster-snapshot';
 import { isProviderOffline } from '../observe/supply/observe-requests';
 import type { Remedy } from '../model/remedy';
 import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
@@ -22,12 +22,10 @@ export const stuckRequestOf = (
   request: MachineRequestView,
 ): StuckObject | undefined => awaitingDecision(snapshot, request) ?? awaitingProvider(snapshot, request);
 
-function awaitingDecision(
-  { cluster, machines }: ClusterSnapshot,
-  request: MachineRequestView,
-): StuckObject | undefined {
+function awaitingDecision(snapshot: ClusterSnapshot, request: MachineRequestView): StuckObject | undefined {
+  const { cluster } = snapshot;
   const { id, name, undecided, gateOpenedAt, deprovisionRequestedAt, createdAt } = request;
-  const machine = machines.find(({ requestId }) => requestId === id);
+  const machine = machinesByRequest(snapshot).get(id);
   // The provider's next attempt deletes a machine that answers again.
   if (undecided === undefined || isAnswering(machine?.facts?.contact)) {
     return undefined;

@@ -6,6 +6,7 @@ import { counted } from '../../shared/counted';
 import type { Contribution, ProgressStage } from '../model/cluster-plan';
 import {
   machinesByRequest,
+  requestOf,
   type ClusterSnapshot,
   type MachineRequestView,
   type MachineView,
@@ -22,9 +23,8 @@ export function planTeardown(
   const since = snapshot.cluster.teardownStartedAt ?? snapshot.now;
   const isDone = (m: MachineView): boolean => isWiped(snapshot.now, m, since);
   const workersDone = workers.every(isDone);
-  const requestOf = new Map(snapshot.requests.map((r) => [r.id, r]));
   const parts = [...workers, ...(workersDone ? controlPlanes : [])].map((m) =>
-    planMachineTeardown(snapshot, m, requestOf.get(m.requestId ?? ''), since),
+    planMachineTeardown(snapshot, m, requestOf(snapshot, m.requestId), since),
   );
   const withMachine = machinesByRequest(snapshot);
   const requests = snapshot.requests.map((r) =>

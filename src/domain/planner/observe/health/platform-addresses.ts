@@ -1,9 +1,10 @@
 import type { PlatformAddresses } from '../../../network/address-clash';
+import { oncePer } from '../../../shared/once-per';
 import { activeMachines, type ClusterSnapshot } from '../../model/cluster-snapshot';
 
-export const platformAddresses = (snapshot: ClusterSnapshot): PlatformAddresses => ({
+export const platformAddresses = oncePer((snapshot: ClusterSnapshot): PlatformAddresses => ({
   controlPlane: activeMachines(snapshot).flatMap((m) =>
     m.role === 'control-plane' ? (m.facts?.network ?? []) : [],
   ),
   networks: snapshot.platformNetworks ?? [],
-});
+}));

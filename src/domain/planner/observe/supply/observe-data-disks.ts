@@ -3,7 +3,12 @@
  * working ones take turns.
  */
 import { oncePer } from '../../../shared/once-per';
-import type { ClusterSnapshot, MachineSetView, MachineView } from '../../model/cluster-snapshot';
+import {
+  requestOf,
+  type ClusterSnapshot,
+  type MachineSetView,
+  type MachineView,
+} from '../../model/cluster-snapshot';
 import { isNodeDown, mayRunPods } from '../health/observe-node';
 
 export interface Turn {
@@ -29,7 +34,7 @@ export const dataDiskDepartures = oncePer((snapshot: ClusterSnapshot): readonly 
   const departures = snapshot.machines.flatMap((machine): Turn[] => {
     const { requestId, departure, drainSkipAsked } = machine;
     const takesTurn = holdsData(machine) && departure.state !== 'Stranded';
-    const request = takesTurn ? snapshot.requests.find(({ id }) => id === requestId) : undefined;
+    const request = takesTurn ? requestOf(snapshot, requestId) : undefined;
     if (request?.deprovisionRequestedAt === undefined || request.undecided !== undefined) {
       return [];
     }

@@ -6,12 +6,14 @@ import {
   type Departure,
   type DepartureReason,
 } from '../../../machines/departure';
-import type {
-  ClusterSnapshot,
-  ClusterView,
-  MachineRequestView,
-  MachineSetView,
-  MachineView,
+import {
+  listedIds,
+  requestOf,
+  type ClusterSnapshot,
+  type ClusterView,
+  type MachineRequestView,
+  type MachineSetView,
+  type MachineView,
 } from '../../model/cluster-snapshot';
 
 interface Records extends Pick<ClusterSnapshot, 'sets' | 'requests' | 'remediations'> {
@@ -28,7 +30,7 @@ export function readDeparture(records: Records, machine: Machine): Departure {
   if (set.sourceKind === 'machines') {
     return readListed(set, machine);
   }
-  const request = records.requests.find(({ id }) => id === machine.requestId);
+  const request = requestOf(records, machine.requestId);
   const stored = request?.storedDeparture ?? IN_SERVICE;
   if (request?.deprovisionRequestedAt === undefined) {
     return isLeaving(stored) ? IN_SERVICE : stored;
@@ -49,7 +51,7 @@ export const surplusReasonOf = ({ turnover }: MachineSetView): DepartureReason =
 
 /** A worker without a machine request leaves for as long as its pool does not list it. */
 function readListed(set: MachineSetView, machine: Machine): Departure {
-  if (set.wantedMachineIds.includes(machine.id)) {
+  if (listedIds(set).has(machine.id)) {
     return IN_SERVICE;
   }
   const beforeWipe = machine.drain === undefined ? 'Waiting' : 'Draining';

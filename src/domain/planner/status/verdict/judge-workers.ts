@@ -3,7 +3,12 @@ import { describeSet } from '../../../shared/display-labels';
 import { firstFew } from '../../../shared/first-few';
 import { MINUTE_MS } from '../../../shared/units';
 import { awaitedWorkers } from '../../autoscaling/autoscaling-condition';
-import { activeMachines, type ClusterSnapshot, type MachineSetView } from '../../model/cluster-snapshot';
+import {
+  activeMachines,
+  listedIds,
+  type ClusterSnapshot,
+  type MachineSetView,
+} from '../../model/cluster-snapshot';
 import type { Advice, WorkerHealth } from '../../model/verdict';
 import { isAvailable } from '../../observe/health/is-available';
 import { isMachineReady, lacksOnlyExtension } from '../../observe/health/machine-health';
@@ -60,7 +65,7 @@ export function judgeWorkers(snapshot: ClusterSnapshot): WorkerHealth | undefine
 /** Machines that the autoscaler has just added, and listed ones that never joined, are not missed. */
 function neededBy(snapshot: ClusterSnapshot, set: MachineSetView): number {
   if (set.sourceKind === 'machines') {
-    return snapshot.machines.filter(({ id }) => set.wantedMachineIds.includes(id)).length;
+    return snapshot.machines.filter(({ id }) => listedIds(set).has(id)).length;
   }
   const isRepairing = snapshot.remediations.some(
     ({ setId, endedAt }) => setId === set.id && endedAt === undefined,
