@@ -23,7 +23,7 @@ const unexpected = (): never => {
 const UNUSED = {
   archive: new BackupArchive(new DirectoryBackupStore('/nonexistent')),
   repository: { listKept: unexpected },
-  snapshots: { take: unexpected, upload: unexpected },
+  snapshots: { status: unexpected, take: unexpected, upload: unexpected },
 };
 
 let api: TestApi;

@@ -1,11 +1,13 @@
 /** Orders members as backup sources: healthy followers first and the leader last, because a snapshot slows a member down. */
 import type { MachineFacts } from '../machines/machine-facts';
+import type { MachineHistory } from '../machines/machine-history';
 import type { BackupView } from '../planner/model/cluster-view';
 import { MINUTE_MS } from '../shared/units';
 
 export interface BackupSource {
   readonly hostname: string;
   readonly facts?: MachineFacts;
+  readonly history?: Pick<MachineHistory, 'memberId' | 'outages'>;
   /** It has all of etcd's data, although it has no leader. */
   readonly isSurvivor?: boolean;
 }
@@ -32,4 +34,15 @@ export function orderSources<T extends BackupSource>(machines: readonly T[]): T[
     })
     .sort((a, b) => Number(isLeader(a)) - Number(isLeader(b)) || (a.hostname < b.hostname ? -1 : 1));
   return [...healthy, ...machines.filter((one) => one.isSurvivor === true && !healthy.includes(one))];
+}
+
+/** The other known members, whose last probe may only have missed an answer. One whose silence is confirmed may be replaced already. */
+export function doubtfulSources<T extends BackupSource>(machines: readonly T[]): T[] {
+  const ordered = orderSources(machines);
+  return machines.filter(
+    (one) =>
+      !ordered.includes(one) &&
+      one.history?.memberId !== undefined &&
+      one.history.outages?.silence?.confirmed !== true,
+  );
 }

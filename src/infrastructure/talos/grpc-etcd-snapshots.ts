@@ -5,10 +5,13 @@ import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import { commandFailure, isServiceError } from './connection/call-failures';
 import { ClientIdentities } from './connection/client-identities';
 import { TalosConnection } from './connection/talos-connection';
+import type { EtcdFacts } from '../../domain/machines/machine-facts';
+import { etcdFacts } from './probe/gather-machine-facts';
 
 /** The upload chunk size, far below Talos's message size limit. */
 const PART_BYTES = 256 * 1024;
 const SILENCE_MS = 60_000;
+const STATUS_MS = 15_000;
 
 /** Each transfer has its own connection, because it may outlast a cached one. */
 export class GrpcEtcdSnapshots extends EtcdSnapshots {
@@ -17,6 +20,14 @@ export class GrpcEtcdSnapshots extends EtcdSnapshots {
   constructor(now: () => Date) {
     super();
     this.identities = new ClientIdentities(now);
+  }
+
+  async status(target: ConfiguredTarget): Promise<EtcdFacts | undefined> {
+    const connection = await this.connect(target);
+    return etcdFacts(connection, Date.now() + STATUS_MS)
+      .then(({ etcd }) => etcd)
+      .catch(() => undefined)
+      .finally(() => connection.close());
   }
 
   async *take(target: ConfiguredTarget, signal: AbortSignal): AsyncIterable<Uint8Array> {

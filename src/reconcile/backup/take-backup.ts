@@ -1,7 +1,6 @@
 /** Takes one backup of a cluster. An interrupted backup never appears in listings. */
 import { effectiveBackupSeconds, minBackupSeconds } from '../../domain/backups/backup-interval';
 import { describeBackupFailure, TIMED_OUT } from '../../domain/backups/describe-failure';
-import { orderSources } from '../../domain/backups/order-sources';
 import { nextBackupAt } from '../../domain/backups/schedule-backup';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterSecrets } from '../ports/cluster-secrets';
@@ -11,6 +10,7 @@ import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { BackupArchive, StoredSnapshot } from './backup-archive';
 import type { BackupScheduleRepository, BackupTask } from './backup-schedule.repository';
 import type { BackupKeys } from './backup-keys';
+import { backupSources } from './backup-sources';
 
 export interface BackupTools {
   readonly repository: BackupScheduleRepository;
@@ -90,8 +90,7 @@ async function store(
   const bundle = await secrets.load(clusterId);
   const key = await keys.ensure(clusterId, bundle);
   let failure: unknown = new DomainError('unavailable', 'NO_HEALTHY_MEMBER', 'no etcd member is healthy');
-  for (const { talosEndpoint, kubernetesEndpoint } of orderSources(machines)) {
-    const target = { talosEndpoint, kubernetesEndpoint, role: 'control-plane', secrets: bundle } as const;
+  for await (const target of backupSources(snapshots, machines, bundle)) {
     try {
       const stored = await archive.write({ clusterId, id }, key, snapshots.take(target, signal), signal);
       if ((await archive.verify({ clusterId, id }, key, signal)) !== stored.sha256) {

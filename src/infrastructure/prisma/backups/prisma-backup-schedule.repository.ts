@@ -33,7 +33,7 @@ import {
 } from '../../../database/statements/backup-status';
 import { WANTED_SECONDS } from '../../../database/statements/wanted-seconds';
 import { recordDrill } from './record-drill';
-import { backupFrom } from '../../../database/statements/json-columns';
+import { backupFrom, historyFrom } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { clusterChanged, writeOutbox } from '../../../database/statements/write-outbox';
@@ -154,13 +154,16 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
           kubernetesVersion: (kubernetes as unknown as MachineKubernetes | null)?.versions.apiServer,
         })),
       ),
-      machines: machines.map(({ id, hostname, facts, talosEndpoint, kubernetesEndpoint }) => ({
-        hostname: hostname ?? id,
-        isSurvivor: id === survivorOf(backupFrom(cluster.backup ?? {}), now),
-        facts: facts as unknown as MachineFacts,
-        talosEndpoint,
-        kubernetesEndpoint,
-      })),
+      machines: machines.map(
+        ({ id, hostname, facts, history: stored, talosEndpoint, kubernetesEndpoint }) => ({
+          hostname: hostname ?? id,
+          isSurvivor: id === survivorOf(backupFrom(cluster.backup ?? {}), now),
+          facts: facts as unknown as MachineFacts,
+          history: historyFrom(stored),
+          talosEndpoint,
+          kubernetesEndpoint,
+        }),
+      ),
     };
   }
 

@@ -79,7 +79,7 @@ export async function gatherMachineFacts(
       nodeName(connection, deadline),
       ...(role === 'control-plane'
         ? [
-            listed.then((facts) => (isEtcdStopped(facts) ? {} : etcd(connection, deadline))),
+            listed.then((facts) => (isEtcdStopped(facts) ? {} : etcdFacts(connection, deadline))),
             staticPods(connection, deadline),
           ]
         : []),
@@ -229,7 +229,7 @@ const STOPPED_STATES = ['Initialized', 'Starting', 'Waiting', 'Preparing', 'Fini
 const isEtcdStopped = ({ services: listed }: Gathered): boolean =>
   STOPPED_STATES.includes(listed?.['etcd']?.state ?? '');
 
-async function etcd({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
+export async function etcdFacts({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
   const [list, status, alarms] = await Promise.all([
     unary(machine, MachineServiceService.etcdMemberList, { queryLocal: true }, deadline),
     unary(machine, MachineServiceService.etcdStatus, {}, deadline),
