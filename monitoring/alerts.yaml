@@ -93,6 +93,11 @@ groups:
         for: 5m
         labels: { severity: page }
         annotations: { summary: 'A cluster reconcile has been queued for {{ $value | humanizeDuration }}' }
+      - alert: QuorateWorkersLag
+        expr: max(quorate_signal_age_seconds{signal="lagging"}) > 300
+        labels: { severity: page }
+        annotations:
+          summary: 'The workers have been too slow to probe a cluster for {{ $value | humanizeDuration }}'
       - alert: QuorateChangesUnpublished
         expr: max(quorate_signal_age_seconds{signal="unpublished"}) > 30
         for: 2m

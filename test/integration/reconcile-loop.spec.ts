@@ -18,6 +18,7 @@ import {
 } from '../support/reconcile-fixture';
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../src/domain/version/running-versions';
+import { WorkerLags } from '../../src/domain/shared/worker-lags';
 
 interface JournalRow {
   type: string;
@@ -439,6 +440,39 @@ describe('reconcile loop', () => {
     reconciler.onExecute = () => Promise.reject(new DomainError('stale', 'STALE', 'row changed'));
     expect(await world.loop({ reconciler }).run(key)).toBe('settled');
     expect(reconciler.observed).toHaveLength(2);
+  });
+
+  test('a step that is stale twice for one reason fails, and is not tried a third time', async () => {
+    const { key } = await world.cluster(tenant);
+    const reconciler = new FakeReconciler();
+    reconciler.plans = Array.from({ length: 8 }, () => plan({ steps: [step('Write')] }));
+    reconciler.onExecute = () => Promise.reject(new DomainError('stale', 'STALE', 'row changed'));
+    expect(await world.loop({ reconciler }).run(key)).toBe('failed');
+    expect(reconciler.observed).toHaveLength(2);
+  });
+
+  test('a worker that lags counts no failure, and dates the first reconcile that observed nothing', async () => {
+    const { key } = await world.cluster(tenant);
+    const reconciler = new FakeReconciler();
+    const reconcile = async () => {
+      await world.sql('UPDATE reconcile_keys SET due_at = now() WHERE key = $1', [key]);
+      const result = await world.loop({ reconciler }).run(key);
+      const [row] = await world.sql<{ failures: number; since: Date | null; pauses: boolean }>(
+        `SELECT failures, unobserved_since AS since, due_at >= finished_at + interval '1 second' AS pauses
+         FROM reconcile_keys WHERE key = $1`,
+        [key],
+      );
+      return { result, ...row };
+    };
+    reconciler.onObserve = () => Promise.reject(new WorkerLags());
+    const first = await reconcile();
+    expect(first).toEqual({ result: 'lagging', failures: 0, since: expect.any(Date), pauses: true });
+    expect(await reconcile()).toEqual(first);
+
+    reconciler.onObserve = () => Promise.resolve();
+    reconciler.plans = [plan({ steps: [step('Probe')] })];
+    reconciler.onExecute = () => Promise.reject(new WorkerLags());
+    expect(await reconcile()).toEqual({ ...first, since: null });
   });
 
   test('a step past its deadline fails, and its late writes are fenced out', async () => {

@@ -36,12 +36,20 @@ interface Times {
   readonly reconciled: string;
   readonly failures?: number;
   readonly probed?: string;
+  readonly unobserved?: string;
 }
 
-async function setTimes({ due, reconciled, failures = 0, probed = reconciled }: Times): Promise<void> {
+async function setTimes({
+  due,
+  reconciled,
+  failures = 0,
+  probed = reconciled,
+  unobserved,
+}: Times): Promise<void> {
   await api.sql.query(
-    `UPDATE reconcile_keys SET due_at = now() + $1, started_at = now() + $2, finished_at = now() + $2, failures = $3`,
-    [due, reconciled, failures],
+    `UPDATE reconcile_keys SET due_at = now() + $1, started_at = now() + $2, finished_at = now() + $2, failures = $3,
+       unobserved_since = now() + $4`,
+    [due, reconciled, failures, unobserved],
   );
   await api.sql.query('UPDATE machines SET facts_at = now() + $1', [probed]);
 }
@@ -54,6 +62,16 @@ test.each<[string, Times, string]>([
   ['is idle and watched', { due: '2 min', reconciled: '-25 min' }, 'available'],
   ['has just become due', { due: '-1 min', reconciled: '-25 min' }, 'available'],
   ['is probed, but a step fails', { due: '4 min', reconciled: '-1 min', failures: 9 }, 'available'],
+  [
+    'has a worker that has just begun to lag',
+    { due: '9 s', reconciled: '-1 s', unobserved: '-1 min' },
+    'available',
+  ],
+  [
+    'has had such a worker for six minutes',
+    { due: '9 s', reconciled: '-1 s', unobserved: '-6 min' },
+    'unknown',
+  ],
   ['has been due for six minutes', { due: '-6 min', reconciled: '-25 min' }, 'unknown'],
   ['was reconciled in the future', { due: '61 days', reconciled: '61 days' }, 'unknown'],
   ['is idle, and due two hours late', { due: '2 hours', reconciled: '-1 min' }, 'unknown'],

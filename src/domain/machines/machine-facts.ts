@@ -189,6 +189,12 @@ export interface MachineFacts {
   readonly nodeReady?: boolean;
   /** The Node takes no new pods. */
   readonly isCordoned?: true;
+  /** A call got no answer in time, although Quorate was ready for one. */
+  readonly timedOut?: true;
+  /** The probe gave the machine several times the ordinary time. */
+  readonly hadLongDeadline?: true;
+  /** An answer came that an ordinary probe would have missed. */
+  readonly answeredLate?: true;
   /** Why the probe failed. For operators only; may contain addresses. */
   readonly error?: string;
 }

@@ -49,6 +49,8 @@ export interface MachineHistory extends StartupProgress {
   readonly linkOutageAt?: Date;
   /** When it was last probed after a break, as when Quorate was down or the cluster idle. */
   readonly resumedAt?: Date;
+  /** When a probe with a long deadline last ended. */
+  readonly longProbeAt?: Date;
   /** When a probe last found that it had no etcd leader and knew no other machine. */
   readonly discoveryOutageAt?: Date;
   /** When its API server last had a kube-root-ca.crt that a restore had brought back from before a CA rotation. */
@@ -96,9 +98,10 @@ export function remember(
   const unobservedMs = Math.max(0, at.getTime() - (factsAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
   const timing = { at, unobservedMs, limitMs: outageLimitMs };
   const outages = trackOutages(history.outages, failingKinds(facts, role), timing);
+  const longProbe = rememberLongProbe(history, facts, at);
   if (facts.link === 'Unknown') {
     const { silentSince: _, outages: _earlier, ...rest } = history;
-    return { ...rest, ...(outages && { outages }), unhealthySince: at, linkOutageAt: at };
+    return { ...rest, ...longProbe, ...(outages && { outages }), unhealthySince: at, linkOutageAt: at };
   }
   const memberId = facts.etcd?.memberId ?? history.memberId;
   const bootId = facts.bootId ?? history.bootId;
@@ -135,6 +138,7 @@ export function remember(
     ...(bootId !== undefined && { bootId }),
     ...(schematicId !== undefined && { schematicId }),
     ...(overlay && { overlay }),
+    ...longProbe,
     ...rememberBoot(history, facts, outages),
     ...rememberBreak(history, factsAt, timing),
     ...rememberApiReturn(history, outages, at),
@@ -147,6 +151,11 @@ export function remember(
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
   };
+}
+
+function rememberLongProbe(history: MachineHistory, facts: MachineFacts, at: Date): MachineHistory {
+  const longProbeAt = facts.hadLongDeadline === true ? at : history.longProbeAt;
+  return longProbeAt === undefined ? {} : { longProbeAt };
 }
 
 function rememberBoot(

@@ -52,6 +52,7 @@ import { findCheckedPool, planShrinkChecks } from './autoscaling/check-before-sh
 import { FRESH_MS } from './disruption/await-health-checks';
 import { explainVolumes } from './status/volume-status';
 import { withoutServiceLoss } from './disruption/without-service-loss';
+import { withLongProbes } from './remediation/probe-before-reboot';
 
 /** A plan without its diagnosis. */
 type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
@@ -123,6 +124,7 @@ function applyGuards(snapshot: ClusterSnapshot, planned: readonly ClusterStep[])
   steps = withoutDataLoss(snapshot, steps);
   steps = skipBootstrapOnRemediated(steps);
   steps = withholdSecrets(snapshot, steps);
+  steps = withLongProbes(snapshot, steps);
   const serving = withoutServiceLoss(snapshot, { steps, waiting: [] });
   const journalled = awaitJournal(snapshot, serving.steps);
   return { steps: journalled.steps, waiting: [...journalled.waiting, ...serving.waiting] };

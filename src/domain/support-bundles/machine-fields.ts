@@ -87,6 +87,9 @@ const FACTS = {
   waitingServices: TALOS_REPORT,
   failedVolumes: TALOS_REPORT,
   volumesUnknown: VALUE,
+  timedOut: VALUE,
+  hadLongDeadline: VALUE,
+  answeredLate: VALUE,
   etcd: {
     memberId: NAME,
     members: { id: NAME, hostname: NAME, isLearner: VALUE },
@@ -177,6 +180,7 @@ const HISTORY = {
   unhealthySince: VALUE,
   linkOutageAt: VALUE,
   resumedAt: VALUE,
+  longProbeAt: VALUE,
   discoveryOutageAt: VALUE,
   staleRootCaAt: VALUE,
   leaderlessSince: VALUE,

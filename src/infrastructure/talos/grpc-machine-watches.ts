@@ -4,7 +4,7 @@ import {
 } from '../../generated/proto/talos/machine/machine';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import { MachineWatches, type WatchTerms } from '../../reconcile/ports/machine-watches';
-import type { ObjectWatch } from '../../reconcile/runtime/idle-watch';
+import { areAllHealthy, type ObjectWatch } from '../../reconcile/runtime/idle-watch';
 import { isKubernetesReady } from '../kubernetes/kubernetes-readiness';
 import { lacksAgents } from '../kubernetes/lacks-agents';
 import { listServingRequests } from '../kubernetes/serving-requests';
@@ -17,6 +17,8 @@ import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { type TalosConnection, unary } from './connection/talos-connection';
 import { withConnection } from './connection/shared-connections';
 import { AUTOSCALER } from '../../domain/autoscaling/autoscaler-pod';
+import { CallTimer } from './connection/call-timer';
+import { ignoreLag } from '../../domain/shared/worker-lags';
 
 const TIMEOUT_MS = 5_000;
 
@@ -31,15 +33,28 @@ export class GrpcMachineWatches extends MachineWatches {
     return {
       isHealthy: () =>
         withConnection(target.talosEndpoint, identity, async (connection, discard) => {
-          const deadline = Date.now() + TIMEOUT_MS;
+          const timer = new CallTimer(TIMEOUT_MS);
+          const check = (ask: (deadline: number) => Promise<boolean>): Promise<boolean | undefined> =>
+            timer
+              .run(ask)
+              .catch(ignoreLag)
+              .catch(() => {
+                discard();
+                return false;
+              });
           const checks = [
-            isReady(connection, deadline),
-            ...(target.role === 'control-plane' ? [this.runsKubernetes(target, connection, deadline)] : []),
+            (deadline: number) => isReady(connection, deadline),
+            ...(target.role === 'control-plane'
+              ? [(deadline: number) => this.runsKubernetes(target, connection, deadline)]
+              : []),
             ...(wholeCluster
-              ? [isQuiet(connection, deadline), this.runsPods(target, connection, deadline)]
+              ? [
+                  (deadline: number) => isQuiet(connection, deadline),
+                  (deadline: number) => this.runsPods(target, connection, deadline),
+                ]
               : []),
           ];
-          return (await Promise.all(checks.map((check) => check.catch(discard)))).every(Boolean);
+          return areAllHealthy(await Promise.all(checks.map(check)));
         }),
     };
   }

@@ -34,6 +34,7 @@ export const FLEET_SIGNALS = [
   'not-backed-up',
   'stuck',
   'failing',
+  'lagging',
   'unpublished',
   'due',
   'in-pass',
@@ -178,6 +179,7 @@ const FLEET = Prisma.sql`
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
            'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (${CONCERNS_OPERATOR})`}::jsonpath) ->> 'since',
            'failing', ${since('@.type == "Reconciling"')},
+           'lagging', k.unobserved_since,
            'unpublished', backlog.since,
            'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,
            'in-pass', CASE WHEN k.lease_expires_at >= now() THEN k.started_at END)) AS signals
@@ -201,7 +203,7 @@ const PLACED_MACHINES = Prisma.sql`
 
 const NEEDS_ATTENTION = Prisma.sql`(
   (state <> 'Deleting' AND verdict ->> 'alarm' IS NOT NULL) OR (state = 'Degraded' AND verdict ->> 'planned' IS NULL)
-  OR signals - '{unpublished,due,in-pass}'::text[] <> '{}')`;
+  OR signals - '{lagging,unpublished,due,in-pass}'::text[] <> '{}')`;
 
 /** The sort keys for paging through the fleet. The cluster ID breaks ties. */
 const KEYS: Readonly<Record<string, Prisma.Sql>> = {

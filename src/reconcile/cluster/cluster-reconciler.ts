@@ -6,7 +6,7 @@ import { failingCondition } from '../../domain/planner/status/failing-condition'
 import { lookAhead } from '../../domain/planner/status/look-ahead';
 import { planCluster } from '../../domain/planner/plan-cluster';
 import type { MachineWatches } from '../ports/machine-watches';
-import type { ObjectWatch } from '../runtime/idle-watch';
+import { areAllHealthy, type ObjectWatch } from '../runtime/idle-watch';
 import type { Lease } from '../runtime/lease';
 import type { Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
@@ -15,7 +15,9 @@ import type { ClusterRow, ClusterRows } from './cluster-rows';
 import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
-import { agentNodeOf, probeMachines, servingNodesOf, withFacts } from './observe/probe-machines';
+import { probeMachines, withFacts } from './observe/probe-machines';
+import { agentNodeOf, servingNodesOf } from './observe/probe-targets';
+import { WorkerLags } from '../../domain/shared/worker-lags';
 import { findSet, targetOf } from './step-target';
 import { statusWrite } from './status/status-write';
 import { withImages } from './provision/wanted-image';
@@ -43,13 +45,16 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     const { hasSecrets, secretsRevision } = loaded.cluster;
     const bundle = hasSecrets ? await secrets.load(id, secretsRevision) : undefined;
     const unrecorded = await this.recordSecrets(loaded.cluster);
-    const seen = await probeMachines(this.tools, loaded, {
+    const { seen, isComplete } = await probeMachines(this.tools, loaded, {
       now,
       secrets: bundle,
       outageLimitMs: settings.outageLimitMs,
     });
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);
+    }
+    if (!isComplete) {
+      throw new WorkerLags();
     }
     const probed = withImages(withFacts(loaded, seen), settings.imageFactory, settings.linkArgs);
     const rows = await withDrift(this.tools, probed, lease);
@@ -102,7 +107,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       ),
     );
     return {
-      isHealthy: async () => (await Promise.all(all.map((one) => one.isHealthy()))).every(Boolean),
+      isHealthy: async () => areAllHealthy(await Promise.all(all.map((one) => one.isHealthy()))),
     };
   }
 

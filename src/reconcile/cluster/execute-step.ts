@@ -42,7 +42,12 @@ import {
   recover,
   withdrawRestore,
 } from './backups/execute-restore';
-import { endRequest, repairMachine, withdrawPowerCycle } from './remediation/execute-repair';
+import {
+  endRequest,
+  probeBeforeReboot,
+  repairMachine,
+  withdrawPowerCycle,
+} from './remediation/execute-repair';
 import { endConfigChange, revertPatches, rollBackConfig } from './config/execute-rollback';
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
@@ -194,6 +199,8 @@ export async function executeStep(
       return endEtcdUpkeep(tools, step, rows, lease);
     case 'CheckPower':
       return store.checkPower(lease, step.requestId, now());
+    case 'ProbeMachine':
+      return probeBeforeReboot(tools, step, rows, lease);
     case 'RepairMachine':
       return repairMachine(tools, step, rows, lease);
     case 'RenewPowerCycle':

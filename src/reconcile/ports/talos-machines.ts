@@ -51,6 +51,8 @@ export interface TalosTarget {
   readonly expectsMaintenance?: boolean;
   /** If the Talos API does not answer, a probe waits longer than usual for the API server. */
   readonly awaitsSlowApi?: boolean;
+  /** A probe waits several times longer than usual for each answer. */
+  readonly hasLongDeadline?: boolean;
 }
 
 /** A target with its cluster's credentials, which every call but a first config needs. */
@@ -126,7 +128,10 @@ export interface LogSource {
 
 /** The Talos API of machines. Each call ends within its own deadline. */
 export abstract class TalosMachines {
-  /** Reports an unreachable machine as a fact instead of throwing. */
+  /**
+   * Reports an unreachable machine as a fact.
+   * @throws WorkerLags if a call timed out while this process lagged.
+   */
   abstract probe(target: TalosTarget): Promise<MachineFacts>;
 
   /**

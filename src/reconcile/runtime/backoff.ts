@@ -12,6 +12,15 @@ export function backoffMs(failures: number, jitter: Jitter): number {
   return Math.round(full / 2 + (full / 2) * jitter());
 }
 
+/** Well below the gap between two probes that counts as unobserved time. */
+const LONGEST_LAG_PAUSE_MS = 30_000;
+
+/** The pause after a reconcile in which the worker lagged. It about doubles while that lasts. */
+export function lagPauseMs(previousMs: number, jitter: Jitter): number {
+  const grown = previousMs > LONGEST_LAG_PAUSE_MS ? 0 : previousMs * (1.5 + jitter());
+  return Math.round(Math.min(LONGEST_LAG_PAUSE_MS, Math.max(FIRST_MS, grown)));
+}
+
 /**
  * Fallback resync of settled objects, in case a change sent no hint. Normally the hint is written in the same
  * transaction as the change. With 2,000 idle clusters this costs one reconcile every 2 s.

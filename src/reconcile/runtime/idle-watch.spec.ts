@@ -26,7 +26,11 @@ function idle() {
     now += ms;
     return watch.probeDue();
   };
-  return { watch, keep, after, unhealthy, hinted, postponed, reconciles };
+  const failAfter = (ms: number) => () => {
+    now += ms;
+    return Promise.resolve(false);
+  };
+  return { watch, keep, after, failAfter, unhealthy, hinted, postponed, reconciles };
 }
 
 describe('settled objects', () => {
@@ -53,6 +57,26 @@ describe('settled objects', () => {
     await after(60_000);
     expect(reconciles).toEqual(['b']);
     expect(watch.size).toBe(1);
+  });
+
+  test('whose probe says nothing are neither postponed nor reconciled, and stay watched', async () => {
+    const { watch, after, postponed, reconciles } = idle();
+    watch.keep(lease('a'), { isHealthy: () => Promise.resolve(undefined) }, 3_600_000);
+    await after(60_000);
+    expect([postponed, reconciles, watch.size]).toEqual([[], [], 1]);
+  });
+
+  test('are reported while the probe of another still waits', async () => {
+    const { watch, after, failAfter, reconciles } = idle();
+    let answer = (_isHealthy: boolean): void => undefined;
+    const slow = new Promise<boolean>((resolve) => (answer = resolve));
+    watch.keep(lease('slow'), { isHealthy: () => slow }, 3_600_000);
+    watch.keep(lease('dead'), { isHealthy: failAfter(5_000) }, 3_600_000);
+    const round = after(60_000);
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(reconciles).toEqual(['dead']);
+    answer(true);
+    await round;
   });
 
   test('are reconciled when their watch period ends, even if healthy', async () => {

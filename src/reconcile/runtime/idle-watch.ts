@@ -11,8 +11,16 @@ import type { ReconcileQueue } from './reconcile-queue';
 import { reasonOf } from './reason-of';
 
 export interface ObjectWatch {
-  /** Never throws: an unreachable object counts as unhealthy. */
-  isHealthy(): Promise<boolean>;
+  /** Never throws: an unreachable object counts as unhealthy. Undefined if this process lagged too much to tell. */
+  isHealthy(): Promise<boolean | undefined>;
+}
+
+/** A part that is unhealthy counts, whatever is known of the others. */
+export function areAllHealthy(parts: readonly (boolean | undefined)[]): boolean | undefined {
+  if (parts.includes(false)) {
+    return false;
+  }
+  return parts.includes(undefined) ? undefined : true;
 }
 
 export interface IdleKeys {
@@ -43,6 +51,8 @@ const PROBE_INTERVAL_MS = 60_000;
 export const WATCHED_MS = 150_000;
 const TICK_MS = 5_000;
 const PROBE_CONCURRENCY = 16;
+/** A round reports this often, so that objects that time out delay no other's result. */
+const REPORT_MS = 1_000;
 
 export class IdleWatch {
   private readonly entries = new Map<string, Entry>();
@@ -74,20 +84,35 @@ export class IdleWatch {
     this.entries.set(lease.key, { lease, watch, probeAt: now + PROBE_INTERVAL_MS, reconcileAt: now + forMs });
   }
 
-  /** Probes every object whose probe is due. */
+  /** Probes every object whose probe is due. Without a result, its key is neither postponed nor hinted. */
   async probeDue(): Promise<void> {
-    const now = this.parts.clock();
-    const toProbe = [...this.entries.values()].filter((entry) => entry.probeAt <= now);
+    const { clock } = this.parts;
+    const now = clock();
+    const left = [...this.entries.values()].filter((entry) => entry.probeAt <= now).values();
     const healthy: Entry[] = [];
     const due: Entry[] = [];
-    const left = [...toProbe];
+    let reportedAt = now;
+    const report = (): Promise<void> => {
+      reportedAt = clock();
+      return this.report(healthy.splice(0), due.splice(0));
+    };
     const work = async (): Promise<void> => {
-      for (let entry = left.shift(); entry !== undefined; entry = left.shift()) {
+      for (const entry of left) {
         entry.probeAt = now + PROBE_INTERVAL_MS;
-        (entry.reconcileAt > now && (await entry.watch.isHealthy()) ? healthy : due).push(entry);
+        const isHealthy = entry.reconcileAt > now && (await entry.watch.isHealthy());
+        if (isHealthy !== undefined) {
+          (isHealthy ? healthy : due).push(entry);
+        }
+        if (clock() - reportedAt >= REPORT_MS) {
+          await report();
+        }
       }
     };
     await Promise.all(Array.from({ length: PROBE_CONCURRENCY }, work));
+    await report();
+  }
+
+  private async report(healthy: readonly Entry[], due: readonly Entry[]): Promise<void> {
     try {
       const postponed = new Set(await this.postpone(healthy, WATCHED_MS));
       healthy.filter(({ lease }) => !postponed.has(lease.key)).forEach((entry) => this.forget(entry));

@@ -23,6 +23,8 @@ export interface Release {
   readonly failures: number;
   /** Error text for operators. Not shown to tenants. */
   readonly lastError: string | undefined;
+  /** The worker lagged too much to observe the object even once. */
+  readonly isUnobserved?: boolean;
 }
 
 /** The `reconcile_keys` table: when each key is due and who holds its lease. Uses the database clock. */

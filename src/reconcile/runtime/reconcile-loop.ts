@@ -2,10 +2,11 @@
 import { LRUCache } from 'lru-cache';
 import type { Plan, Step } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
-import { backoffMs, pollIntervalMs, slowResyncMs, type Jitter, type Wait } from './backoff';
+import { WorkerLags } from '../../domain/shared/worker-lags';
+import { backoffMs, lagPauseMs, pollIntervalMs, slowResyncMs, type Jitter, type Wait } from './backoff';
 import { WATCHED_MS, type IdleWatch, type ObjectWatch } from './idle-watch';
 import { FencedOut, type Lease } from './lease';
-import type { Acquisition, LeaseRepository } from './lease.repository';
+import type { Acquisition, LeaseRepository, Release } from './lease.repository';
 import type { ReconcileResult, ReconcileLog, ReconcileMetrics } from './reconcile-metrics';
 import type { ReconcileQueue } from './reconcile-queue';
 import type { Reconciler } from './reconciler';
@@ -52,6 +53,7 @@ type Outcome =
   | { readonly is: 'settled'; readonly watch: ObjectWatch; readonly forMs: number }
   | { readonly is: 'requeued'; readonly dueInMs: number }
   | { readonly is: 'failed'; readonly dueInMs: number; readonly error: string }
+  | { readonly is: 'lagging'; readonly dueInMs: number; readonly isUnobserved: boolean }
   | { readonly is: 'gone' };
 
 /** Delay before an unfinished reconcile continues. Requeueing frees the slot for other keys. */
@@ -120,13 +122,16 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     const failedTargets = this.failedTargets.get(lease.key) ?? new Set();
     this.failedTargets.delete(lease.key);
     let journalled = false;
+    let hasObserved = false;
     const taken: string[] = [];
+    const staleCodes = new Set<string>();
     try {
+      if (acquired.takenOver || acquired.failures > 0) {
+        await journal.abandonOlder(lease);
+      }
       for (let round = 0; round < this.options.maxRounds; round += 1) {
         const snapshot = await reconciler.observe(lease.id, lease);
-        if (round === 0 && (acquired.takenOver || acquired.failures > 0)) {
-          await journal.abandonOlder(lease);
-        }
+        hasObserved = true;
         if (snapshot === undefined) {
           return { is: 'gone' };
         }
@@ -145,7 +150,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
           ...plan.steps.filter((step) => !failedBefore(step)),
           ...plan.steps.filter(failedBefore),
         ];
-        const stale = await this.take(steps, snapshot, lease);
+        const stale = await this.take(steps, snapshot, lease, staleCodes);
         if (!stale && plan.steps.some((step) => step.disruptive)) {
           // At most one disruptive step per reconcile. The next reconcile observes its effect.
           return { is: 'requeued', dueInMs: REQUEUE_MS };
@@ -153,6 +158,12 @@ export class ReconcileLoop<Snapshot, S extends Step> {
       }
       const isProgressing = new Set(taken).size === taken.length;
       return { is: 'requeued', dueInMs: isProgressing ? REQUEUE_MS : UNSETTLED_PAUSE_MS };
+    } catch (error) {
+      if (error instanceof WorkerLags) {
+        const dueInMs = lagPauseMs(acquired.waitedMs, this.parts.jitter);
+        return { is: 'lagging', dueInMs, isUnobserved: !hasObserved };
+      }
+      throw error;
     } finally {
       if (journalled) {
         await journal.prune(lease, this.options.journalKeep).catch(() => undefined);
@@ -160,8 +171,16 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
   }
 
-  /** Executes the steps. @returns true if a write conflict showed that the plan is stale. */
-  private async take(steps: readonly S[], snapshot: Snapshot, lease: Lease): Promise<boolean> {
+  /**
+   * Executes the steps. A plan that is stale for the same reason as an earlier one is a failure, so that it backs off.
+   * @returns true if a write conflict showed that the plan is stale.
+   */
+  private async take(
+    steps: readonly S[],
+    snapshot: Snapshot,
+    lease: Lease,
+    staleCodes: Set<string>,
+  ): Promise<boolean> {
     const failed = (target: string): void => {
       this.failedTargets.set(lease.key, new Set([...(this.failedTargets.get(lease.key) ?? []), target]));
     };
@@ -169,7 +188,8 @@ export class ReconcileLoop<Snapshot, S extends Step> {
       await takeSteps({ ...this.parts, failed }, steps, snapshot, lease, this.options.parallelSteps);
       return false;
     } catch (error) {
-      if (error instanceof DomainError && error.kind === 'stale') {
+      if (error instanceof DomainError && error.kind === 'stale' && !staleCodes.has(error.code)) {
+        staleCodes.add(error.code);
         return true;
       }
       throw error;
@@ -236,8 +256,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
         : outcome.is === 'settled'
           ? slowResyncMs(jitter)
           : Math.min(outcome.dueInMs, this.options.longestPollMs ?? Infinity),
-      failures: outcome.is === 'failed' ? acquired.failures + 1 : 0,
-      lastError: outcome.is === 'failed' ? outcome.error : undefined,
+      ...resultOf(outcome, acquired),
     });
     if (watched !== undefined) {
       // Start the watch even if a hint arrived meanwhile: the next reconcile replaces it.
@@ -264,4 +283,14 @@ export class ReconcileLoop<Snapshot, S extends Step> {
       this.parts.log.warn({ key, error: reasonOf(error) }, 'cannot enqueue a reconcile hint');
     });
   }
+}
+
+/** Lag is no failure of the object, and does not show that its failures have ended. */
+function resultOf(outcome: Outcome, { failures }: Acquired): Omit<Release, 'dueInMs'> {
+  if (outcome.is === 'lagging') {
+    return { failures, lastError: reasonOf(new WorkerLags()), isUnobserved: outcome.isUnobserved };
+  }
+  return outcome.is === 'failed'
+    ? { failures: failures + 1, lastError: outcome.error }
+    : { failures: 0, lastError: undefined };
 }

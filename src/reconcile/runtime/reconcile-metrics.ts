@@ -2,6 +2,7 @@ export const RECONCILE_RESULTS = [
   'settled',
   'requeued',
   'failed',
+  'lagging',
   'fenced-out',
   'gone',
   'busy',

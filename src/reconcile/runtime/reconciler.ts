@@ -5,7 +5,10 @@ import type { Lease } from './lease';
 /** Reconciles one kind of object. The loop calls observe, plan, writeStatus and execute in that order. */
 export interface Reconciler<Snapshot, S extends Step = Step> {
   readonly kind: 'cluster';
-  /** Reads a snapshot of everything the planner needs. Returns undefined if the object was deleted. */
+  /**
+   * Reads a snapshot of everything the planner needs. Returns undefined if the object was deleted.
+   * @throws WorkerLags if a part of it is missing, because nothing is planned on older evidence.
+   */
   observe(id: string, lease: Lease): Promise<Snapshot | undefined>;
   /** Planning must be a pure function of the snapshot. */
   plan(snapshot: Snapshot): Plan<S>;

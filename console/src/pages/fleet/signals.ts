@@ -12,6 +12,7 @@ export const SIGNALS: Readonly<Record<Signal, { readonly label: string; readonly
   'not-backed-up': { label: 'Backup overdue', tone: 'bad' },
   stuck: { label: 'Stuck', tone: 'warn' },
   failing: { label: 'Reconcile failing', tone: 'warn' },
+  lagging: { label: 'Workers too slow', tone: 'idle' },
   unpublished: { label: 'Outbox backlog', tone: 'idle' },
   due: { label: 'Queued', tone: 'idle' },
   'in-pass': { label: 'Reconciling', tone: 'idle' },

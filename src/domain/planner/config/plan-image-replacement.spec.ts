@@ -78,3 +78,16 @@ test("a member's disk image of the template's minor version is replaced while th
   const given = withClone({}, { setId: 'cps', role: 'control-plane' }).with({ workingRelease: '1.12.6' });
   expect(stepsOf(given)).toContainEqual(expect.objectContaining({ type: 'ReplaceImage', to: '1.13.9' }));
 });
+
+test.each([
+  [undefined, []],
+  ['', ['ApplyConfig']],
+])('after a timeout, a new machine with the schematic %j has the steps %j', (schematicId, expected) => {
+  const facts = {
+    contact: 'maintenance',
+    timedOut: true,
+    ...(schematicId !== undefined && { schematicId }),
+  } as const;
+  const given = aCluster(1).machine('a', 'maintenance').marked('a', { facts });
+  expect(planCluster(given.build()).steps.map(({ type }) => type)).toEqual(expected);
+});

@@ -8,6 +8,7 @@ import { clashingAddress } from '../observe/supply/observe-move';
 import { describeCause } from '../observe/health/describe-installation';
 import { subnetOverlapOf } from '../observe/health/observe-subnets';
 import { platformAddresses } from '../observe/health/platform-addresses';
+import { missedItsImage } from '../../machines/long-probes';
 
 /** Talos reboots into maintenance mode when its installer fails before partitioning. Only its kernel log says why. */
 export function installStep(snapshot: ClusterSnapshot, machine: MachineView, because: string): ClusterStep {
@@ -49,6 +50,9 @@ function whyUnprepared({ cluster }: ClusterSnapshot, machine: MachineView): stri
   // Until it reports, the provider may stop the machine again.
   if (machine.rejoin?.isPending === true) {
     return 'the machine is being restarted';
+  }
+  if (missedItsImage(machine)) {
+    return 'its image has not been read yet';
   }
   if (machine.awaitsGatewayPort === true) {
     return 'a machine without SideroLink needs a gateway port, which the cluster does not have yet';

@@ -223,6 +223,8 @@ export type ClusterStep =
   | Of<'DisarmEtcdAlarm', { readonly machineId: string }>
   | Of<'EndEtcdUpkeep', { readonly outcome: NonNullable<EtcdUpkeep['outcome']> }>
   | Of<'CheckPower', { readonly requestId: string }>
+  /** Probes with a long deadline. */
+  | Of<'ProbeMachine', { readonly machineId: string }>
   | Of<'RepairMachine', { readonly machineId: string } & Omit<Repair, 'at'> & Checked & WithoutBackup>
   /** Lets agents take a power cycle for a few more seconds, because it is still needed and safe. */
   | Of<'RenewPowerCycle', { readonly requestId: string } & Checked>

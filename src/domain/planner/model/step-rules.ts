@@ -729,6 +729,17 @@ export const STEP_RULES = {
     givesUpMachine: 'never',
     wipeWarning: null,
   },
+  ProbeMachine: {
+    deadlineMs: 5 * MINUTE_MS,
+    isParallel: false,
+    isRoutine: false,
+    runsDuring: 'noHold',
+    secrets: 'none',
+    awaitsHealthChecks: false,
+    effect: 'none',
+    givesUpMachine: 'never',
+    wipeWarning: null,
+  },
   RepairMachine: {
     deadlineMs: 4 * MINUTE_MS,
     isParallel: false,

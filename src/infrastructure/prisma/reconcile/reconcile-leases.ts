@@ -45,8 +45,8 @@ const EXTEND = `
 /** Releases reconcile leases. Rows are locked in key order, as in the outbox relay, to avoid deadlocks. */
 const RELEASE = `
   WITH given AS (
-    SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::float8[], $5::int[], $6::text[])
-      AS given (key, owner, fence, due_in_ms, failures, last_error)
+    SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::float8[], $5::int[], $6::text[], $7::boolean[])
+      AS given (key, owner, fence, due_in_ms, failures, last_error, is_unobserved)
   ),
   held AS (
     SELECT k.key FROM reconcile_keys k JOIN given ON k.key = given.key AND k.owner = given.owner AND k.fence = given.fence
@@ -55,6 +55,7 @@ const RELEASE = `
   UPDATE reconcile_keys k
   SET owner = NULL, lease_expires_at = NULL, finished_at = now(), failures = given.failures,
       last_error = given.last_error,
+      unobserved_since = CASE WHEN given.is_unobserved THEN least(k.unobserved_since, k.started_at) END,
       due_at = CASE WHEN k.due_at > k.started_at THEN k.due_at ELSE now() + ${ms('given.due_in_ms')} END
   FROM held JOIN given USING (key) WHERE k.key = held.key
   RETURNING k.key, extract(epoch FROM k.due_at - now())::float8 * 1000 AS due_in_ms`;
@@ -168,6 +169,7 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
       given.map((g) => g.dueInMs),
       given.map((g) => g.failures),
       given.map((g) => g.lastError ?? null),
+      given.map((g) => g.isUnobserved === true),
     ];
     const rows = await this.rows<{ key: string; due_in_ms: number }>('lease-release', RELEASE, values);
     const byKey = new Map(rows.map((row) => [row.key, row.due_in_ms]));

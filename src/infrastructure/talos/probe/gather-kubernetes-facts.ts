@@ -11,22 +11,18 @@ import { readBlockingWebhooks } from '../../kubernetes/read-blocking-webhooks';
 import { readNetworkAddons } from '../../kubernetes/read-network-addons';
 import { hasStaleRootCa } from '../../kubernetes/read-root-ca';
 import { listServingRequests } from '../../kubernetes/serving-requests';
-import type { ClientIdentities } from '../connection/client-identities';
+import type { ClientIdentity } from '../connection/talos-connection';
 import { findLeaderless } from './find-leaderless';
 import type { OfferedPods } from './gather-components';
 
 export async function kubernetesFacts(
   offered: Promise<OfferedPods>,
   target: ConfiguredTarget,
-  timeoutMs: number,
-  identities: ClientIdentities,
+  identity: ClientIdentity,
+  deadline: number,
 ): Promise<Partial<MachineFacts>> {
-  const { role, kubernetesEndpoint, secrets, konnectivity, hasWorkers, watchesAgents } = target;
-  if (role !== 'control-plane') {
-    return {};
-  }
-  const asked = { ...splitEndpoint(kubernetesEndpoint), identity: await identities.kubernetesAdmin(secrets) };
-  const deadline = Date.now() + timeoutMs;
+  const { kubernetesEndpoint, konnectivity, hasWorkers, watchesAgents } = target;
+  const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
   const [kubernetesReady, agents, networkAddons, agentPods] = await Promise.all([
     isKubernetesReady(asked, deadline),
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,

@@ -28,6 +28,8 @@ import {
   version,
 } from '../../../../test/support/talos-machines';
 import { useIdleClock } from '../../../../test/support/idle-clock';
+import { stall } from '../../../../test/support/stall';
+import { WorkerLags } from '../../../domain/shared/worker-lags';
 
 useTalosMachines();
 
@@ -286,22 +288,30 @@ describe("a probe's timeout", () => {
     expect(facts.kubernetesReady).toBe(true);
   });
 
-  it('probes again if this process stalled', async () => {
-    const probeTimeoutMs = 1_500;
-    const hung = new GrpcTalosMachines({ identities, probeTimeoutMs });
-    const { endpoint } = await cluster();
-    const elapsed = performance.now.bind(performance);
-    // In a stall the clock moves on while no timer fires, and the answer comes too late.
-    const stall = (): Promise<void> => {
-      jest.spyOn(performance, 'now').mockImplementation(() => elapsed() + probeTimeoutMs);
-      return setTimeout(2 * probeTimeoutMs);
-    };
-    const hang = [stall];
-    const { port, groups, close } = await kubernetesApi(secrets, 'ok', 200, () => hang.pop()?.());
-    const facts = await hung.probe(target(endpoint, 'control-plane', `127.0.0.1:${port}`));
-    close();
-    hung.close();
-    expect([facts.kubernetesReady, groups.length]).toEqual([true, 2]);
+  it('is no evidence if this process stalled, and leads to no other connection', async () => {
+    const sockets: Socket[] = [];
+    let resume = (): void => undefined;
+    const mute = createServer((socket) => {
+      resume = sockets.push(socket) === 1 ? stall(60_000) : resume;
+      socket.destroy();
+    });
+    const hasty = new GrpcTalosMachines({ identities });
+    const late = target(`127.0.0.1:${await listen(mute)}`);
+    const outcome = await hasty.probe(late).catch((error: unknown) => error);
+    resume();
+    hasty.close();
+    mute.close();
+    expect([outcome, sockets.length]).toEqual([expect.any(WorkerLags), 1]);
+  });
+
+  it('misses a slow API server, which a long deadline finds ready', async () => {
+    const api = await kubernetesApi(secrets, 'ok', 200, () => setTimeout(1_200));
+    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 1000 });
+    const slow = target((await cluster()).endpoint, 'control-plane', `127.0.0.1:${api.port}`);
+    open.push(api, hasty);
+    expect(await hasty.probe(slow)).toMatchObject({ kubernetesReady: false, timedOut: true });
+    const long = await hasty.probe({ ...slow, hasLongDeadline: true });
+    expect([long.kubernetesReady, long.answeredLate, long.timedOut]).toEqual([true, true, undefined]);
   });
 });
 

@@ -30,35 +30,35 @@ import { splitEndpoint, observeLink } from '../../../platform/network/machine-di
 import { TalosConnection } from '../connection/talos-connection';
 import type { ClientIdentities } from '../connection/client-identities';
 import { withConnection } from '../connection/shared-connections';
+import { CallTimer } from '../connection/call-timer';
+import { WorkerLags } from '../../../domain/shared/worker-lags';
 
 /** The share of the timeout for the first attempt. The rest is for diagnosis. */
 const CONTACT_SHARE = 0.6;
-/** The probe is repeated if this process stalled for this share of its timeout. */
-const HUNG_SHARE = 0.4;
-const BEAT_MS = 100;
+const DIAGNOSIS_SHARE = 1 - CONTACT_SHARE;
 /** How many probe timeouts an API server gets for a sign of life when the caller waits for a slow one. */
 const SLOW_API_TIMEOUTS = 3;
 /** Go's TLS server sends this alert for a client certificate that has expired, or is not valid yet. */
 const OUTSIDE_VALIDITY = /alert certificate expired/i;
 
 /**
- * Probes one machine with its cluster's credentials, then without any. Never throws. Each phase's timeout starts at its
- * call, so that time spent signing certificates does not make a healthy machine look unreachable.
+ * Probes one machine with its cluster's credentials, then without any. Each phase's timeout starts at its call, so that
+ * time spent signing certificates does not make a healthy machine look unreachable.
+ * @throws WorkerLags, and nothing else. The connection then stays open, and no diagnosis follows.
  */
 export async function probeMachine(
   target: TalosTarget,
   timeoutMs: number,
   identities: ClientIdentities,
 ): Promise<MachineFacts> {
-  const look = (): Promise<MachineFacts> =>
-    probe(target, timeoutMs, identities).catch((error: unknown) => ({
-      contact: 'unreachable',
-      error: messageOf(error),
-    }));
-  const rest = watchForRest();
-  const facts = await look();
-  // A timeout while this process stalled says nothing about the machine.
-  return withLinkState(target, rest.longestMs() < timeoutMs * HUNG_SHARE ? facts : await look());
+  const timer = new CallTimer(timeoutMs, target.hasLongDeadline);
+  const facts = await probe(target, timer, identities).catch((error: unknown): MachineFacts => {
+    if (error instanceof WorkerLags) {
+      throw error;
+    }
+    return { contact: 'unreachable', error: messageOf(error) };
+  });
+  return withLinkState(target, { ...facts, ...timer.facts });
 }
 
 async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts): Promise<MachineFacts> {
@@ -67,57 +67,36 @@ async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts
   return link === undefined ? facts : { ...facts, link };
 }
 
-/** Measures the longest stall of this process, in milliseconds. */
-function watchForRest(): { longestMs(): number } {
-  let at = performance.now();
-  let longest = 0;
-  const beat = (): void => {
-    const now = performance.now();
-    longest = Math.max(longest, now - at);
-    at = now;
-  };
-  const timer = setInterval(beat, BEAT_MS);
-  return {
-    longestMs: () => {
-      clearInterval(timer);
-      beat();
-      return longest;
-    },
-  };
-}
-
 async function probe(
   target: TalosTarget,
-  timeoutMs: number,
+  timer: CallTimer,
   identities: ClientIdentities,
 ): Promise<MachineFacts> {
   const { secrets, talosEndpoint, expectsMaintenance } = target;
   // Only maintenance mode serves callers without a certificate. Trying that first saves two handshakes.
   const open =
     expectsMaintenance === true
-      ? await maintenanceFacts(talosEndpoint, Date.now() + timeoutMs * (1 - CONTACT_SHARE))
+      ? await timer.run((deadline) => maintenanceFacts(talosEndpoint, deadline), DIAGNOSIS_SHARE)
       : undefined;
   if (open?.isComplete === true) {
     return open.facts;
   }
   if (secrets === undefined) {
-    return probeWithoutCredentials(target, Date.now() + timeoutMs);
+    return timer.run((deadline) => probeWithoutCredentials(target, deadline));
   }
-  const first = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
+  const first = await probeAsCluster({ ...target, secrets }, timer, identities);
   if (first.facts !== undefined) {
     return first.facts;
   }
-  const deadline = Date.now() + timeoutMs * (1 - CONTACT_SHARE);
-  const lifeDeadline = target.awaitsSlowApi === true ? Date.now() + SLOW_API_TIMEOUTS * timeoutMs : deadline;
   const [seen, kubernetes] = await Promise.all([
-    probeWithoutCredentials(target, deadline),
-    signOfLife({ ...target, secrets }, lifeDeadline, identities),
+    timer.run((deadline) => probeWithoutCredentials(target, deadline), DIAGNOSIS_SHARE),
+    signOfLife({ ...target, secrets }, timer, identities),
   ]);
   if (seen.contact !== 'unreachable' || !seen.isOurs || seen.certificateFault !== undefined) {
     return { ...withoutOwnership(seen, first.error), ...kubernetes };
   }
   // The machine belongs to this cluster and is listening, so the old connection was stale.
-  const second = await probeAsCluster({ ...target, secrets }, timeoutMs, identities);
+  const second = await probeAsCluster({ ...target, secrets }, timer, identities);
   if (second.facts !== undefined) {
     return second.facts;
   }
@@ -127,8 +106,8 @@ async function probe(
 
 /** A machine whose Talos API hangs may still serve Kubernetes. */
 async function signOfLife(
-  { role, kubernetesEndpoint, secrets }: ConfiguredTarget,
-  deadline: number,
+  { role, kubernetesEndpoint, secrets, awaitsSlowApi }: ConfiguredTarget,
+  timer: CallTimer,
   identities: ClientIdentities,
 ): Promise<Pick<MachineFacts, 'kubernetesAnswers' | 'kubernetesServes'>> {
   if (role !== 'control-plane') {
@@ -136,10 +115,10 @@ async function signOfLife(
   }
   const identity = await identities.kubernetesAdmin(secrets);
   const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
-  const [answers, serves] = await Promise.all([
-    doesKubernetesAnswer(asked, deadline),
-    isKubernetesReady(asked, deadline),
-  ]);
+  const [answers, serves] = await timer.run(
+    (deadline) => Promise.all([doesKubernetesAnswer(asked, deadline), isKubernetesReady(asked, deadline)]),
+    awaitsSlowApi === true ? SLOW_API_TIMEOUTS : DIAGNOSIS_SHARE,
+  );
   return {
     ...((answers || serves) && { kubernetesAnswers: true }),
     ...(serves && { kubernetesServes: true }),
@@ -150,63 +129,59 @@ type Attempt = { readonly facts: MachineFacts } | { readonly facts?: undefined; 
 
 async function probeAsCluster(
   target: ConfiguredTarget,
-  timeoutMs: number,
+  timer: CallTimer,
   identities: ClientIdentities,
 ): Promise<Attempt> {
-  return withConnection(
-    target.talosEndpoint,
-    await identities.talosAdmin(target.secrets),
-    async (connection, discard) => {
-      let boot = {};
-      try {
-        boot = await bootId(connection, Date.now() + timeoutMs * CONTACT_SHARE);
-      } catch (error) {
-        if (isTransportFailure(error)) {
-          discard();
-          return { error: messageOf(error) };
-        }
+  const identity = await identities.talosAdmin(target.secrets);
+  return withConnection(target.talosEndpoint, identity, async (connection, discard) => {
+    let boot = {};
+    try {
+      boot = await timer.run((deadline) => bootId(connection, deadline), CONTACT_SHARE);
+    } catch (error) {
+      if (error instanceof WorkerLags) {
+        throw error;
       }
-      // This comes before /readyz, so that the answer cannot be from an API server that the list no longer has.
-      const containers =
-        target.watchesContainers === true
-          ? await listContainers(connection, Date.now() + timeoutMs).catch(() => undefined)
-          : undefined;
-      const offered =
-        target.role === 'control-plane'
-          ? listOfferedPods(connection, Date.now() + timeoutMs)
-          : Promise.resolve([]);
-      const [facts, specs, kubernetes, peers, rotation] = await Promise.all([
-        gatherMachineFacts(connection, target, boot, Date.now() + timeoutMs),
-        offered.then(staticPodSpecs),
-        kubernetesFacts(offered, target, timeoutMs, identities),
-        target.watchesPeers === true ? readPeersUp(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
-        rotationFacts(connection, target, Date.now() + timeoutMs),
-      ]);
-      const all: MachineFacts = {
-        contact: 'configured',
-        ...facts,
-        ...specs,
-        ...kubernetes,
-        ...peers,
-        ...rotation,
-      };
-      const lacksLeader = target.role === 'control-plane' && all.etcd?.leaderId === undefined;
-      const [log, affiliates, memory] = await Promise.all([
-        apiServerLogFacts(connection, all, timeoutMs),
-        lacksLeader ? readAffiliates(connection, Date.now() + timeoutMs).catch(() => ({})) : {},
-        mayLackMemory(target, all) ? memoryFacts(connection, Date.now() + timeoutMs) : {},
-      ]);
-      return {
-        facts: {
-          ...all,
-          ...(containers && runningContainers(containers, all)),
-          ...log,
-          ...affiliates,
-          ...memory,
-        },
-      };
-    },
-  );
+      if (isTransportFailure(error)) {
+        discard();
+        return { error: messageOf(error) };
+      }
+    }
+    return { facts: await configuredFacts(connection, target, boot, timer, identities) };
+  });
+}
+
+async function configuredFacts(
+  connection: TalosConnection,
+  target: ConfiguredTarget,
+  boot: Pick<MachineFacts, 'bootId'>,
+  timer: CallTimer,
+  identities: ClientIdentities,
+): Promise<MachineFacts> {
+  const isMember = target.role === 'control-plane';
+  const identity = isMember ? await identities.kubernetesAdmin(target.secrets) : undefined;
+  // This comes before /readyz, so that the answer cannot be from an API server that the list no longer has.
+  const containers =
+    target.watchesContainers === true
+      ? await timer.run((deadline) => listContainers(connection, deadline).catch(() => undefined))
+      : undefined;
+  const all = await timer.run(async (deadline): Promise<MachineFacts> => {
+    const offered = isMember ? listOfferedPods(connection, deadline) : Promise.resolve([]);
+    const [facts, specs, kubernetes, peers, rotation] = await Promise.all([
+      gatherMachineFacts(connection, target, boot, deadline),
+      offered.then(staticPodSpecs),
+      identity === undefined ? {} : kubernetesFacts(offered, target, identity, deadline),
+      target.watchesPeers === true ? readPeersUp(connection, deadline).catch(() => ({})) : {},
+      rotationFacts(connection, target, deadline),
+    ]);
+    return { contact: 'configured', ...facts, ...specs, ...kubernetes, ...peers, ...rotation };
+  });
+  const lacksLeader = isMember && all.etcd?.leaderId === undefined;
+  const [log, affiliates, memory] = await Promise.all([
+    apiServerLogFacts(connection, all, timer),
+    lacksLeader ? timer.run((deadline) => readAffiliates(connection, deadline).catch(() => ({}))) : {},
+    mayLackMemory(target, all) ? timer.run((deadline) => memoryFacts(connection, deadline)) : {},
+  ]);
+  return { ...all, ...(containers && runningContainers(containers, all)), ...log, ...affiliates, ...memory };
 }
 
 /** The kernel log is long, so it is read only on suspicion. */
@@ -223,17 +198,17 @@ function mayLackMemory(
 async function apiServerLogFacts(
   connection: TalosConnection,
   { kubernetesReady, etcd, nodeName }: MachineFacts,
-  timeoutMs: number,
+  timer: CallTimer,
 ): Promise<Pick<MachineFacts, 'apiServerRejectsFlags' | 'apiServerError'>> {
   if (kubernetesReady !== false || etcd === undefined || nodeName === undefined) {
     return {};
   }
   const source = { component: 'kube-apiserver', nodeName };
-  const log = await readLog(connection, source, Date.now() + timeoutMs).catch(() => '');
+  const log = await timer.run((deadline) => readLog(connection, source, deadline).catch(() => ''));
   if (!hasFlagError(log)) {
     return {};
   }
-  const config = await readConfig(connection, Date.now() + timeoutMs).catch(() => undefined);
+  const config = await timer.run((deadline) => readConfig(connection, deadline).catch(() => undefined));
   const error = config === undefined ? undefined : findFatalError(redactMessage(log, config));
   return { apiServerRejectsFlags: true, ...(error !== undefined && { apiServerError: quote(error) }) };
 }

@@ -48,4 +48,5 @@ export const INTERNAL_CODES: readonly string[] = [
   'STEP_TIMED_OUT',
   'TALOS_VERSION_UNKNOWN',
   'VERSION_OBSERVED_UNKNOWN',
+  'WORKER_LAGS',
 ];

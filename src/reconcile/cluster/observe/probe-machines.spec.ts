@@ -1,13 +1,16 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { CHECKED, pool, stepsOf, stored } from '../../../../test/support/a-pool';
 import { LATE } from '../../../../test/support/a-running-control-plane';
-import { aMachineRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { stepTools } from '../../../../test/support/step-tools';
 import type { EtcdMemberFact, MachineFacts } from '../../../domain/machines/machine-facts';
 import { remember } from '../../../domain/machines/machine-history';
 import { planRemediation } from '../../../domain/planner/remediation/plan-remediation';
 import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/health/unhealthy-machines';
 import { probeMachines, type ProbeTerms } from './probe-machines';
+import { WorkerLags } from '../../../domain/shared/worker-lags';
+import type { TalosTarget } from '../../ports/talos-machines';
+import type { MachineRow } from '../cluster-rows';
 
 const NOW = new Date('2026-01-01T00:00:00Z');
 
@@ -27,6 +30,7 @@ test('a control plane that was probed just before its first worker got a config 
   const probe = jest.fn().mockResolvedValue({ contact: 'unreachable' });
   const facts = { contact: 'configured', kubernetesReady: true } as const;
   const rows = clusterRows({
+    sets: [aSetRow(), aSetRow({ id: 'workers', name: 'workers', role: 'worker' })],
     machines: [
       aMachineRow('a', { facts, factsAt: new Date(NOW.getTime() - 100) }),
       aMachineRow('w', { setId: 'workers', factsAt: NOW, configAppliedAt: NOW }),
@@ -51,6 +55,43 @@ test.each([
   },
 );
 
+describe('while this process lags, and a answers only within a long deadline', () => {
+  const SILENT = { contact: 'unreachable' } as const;
+  const worked = { history: { healthyAt: T0 } };
+
+  test.each<[string, string[], Partial<MachineRow>, MachineFacts | undefined]>([
+    ['does not answer in time either', [], worked, undefined],
+    ['refuses the connection', ['a', 'b'], worked, SILENT],
+    ['is missing from its inventory', ['a', 'b'], { ...worked, unlisted: true }, undefined],
+    ['timed out while the process kept up', ['b'], worked, { ...SILENT, timedOut: true }],
+    ['refuses it in its first boot', ['b'], {}, SILENT],
+  ])('and b %s, the probes of %j count', async (_, counted, values, ofB) => {
+    const probe = async ({ talosEndpoint, hasLongDeadline }: TalosTarget): Promise<MachineFacts> => {
+      const facts = hasLongDeadline ? { contact: 'configured' as const } : talosEndpoint === 'b' && ofB;
+      return facts || Promise.reject(new WorkerLags());
+    };
+    const machines = [aMachineRow('a', worked), aMachineRow('b', { ...values, talosEndpoint: 'b' })];
+    const terms = { now: () => NOW, secrets: undefined };
+    const { seen, isComplete } = await probeMachines(
+      stepTools({ talos: { probe } }),
+      clusterRows({ machines }),
+      terms,
+    );
+    expect([seen.map(({ machineId }) => machineId), isComplete]).toEqual([counted, counted.length === 2]);
+  });
+});
+
+test.each<[string, boolean, MachineFacts]>([
+  ['answered late', true, { contact: 'configured', answeredLate: true }],
+  ['did not list its extensions in time', true, { contact: 'maintenance', timedOut: true }],
+  ['timed out', false, { contact: 'unreachable', timedOut: true }],
+])('a machine that %s gets a long deadline: %s', async (_, isLong, facts) => {
+  const probe = jest.fn().mockResolvedValue(facts);
+  const rows = clusterRows({ machines: [aMachineRow('a', { facts })] });
+  await probeMachines(stepTools({ talos: { probe } }), rows, { now: () => NOW, secrets: undefined });
+  expect(probe.mock.calls.map(([target]) => target.hasLongDeadline === true)).toEqual([isLong]);
+});
+
 test('members that were probed at different moments of a change are probed again', async () => {
   const members = ['a', 'b'].map((id) => ({ id, hostname: id, isLearner: false }));
   const joined = { id: 'c', hostname: 'c', isLearner: true };
@@ -63,7 +104,7 @@ test('members that were probed at different moments of a change are probed again
     machines: [aMachineRow('a', { factsAt: NOW, facts: facts('a', members) }), aMachineRow('b')],
   });
   const tools = stepTools({ talos: { probe } });
-  const seen = await probeMachines(tools, rows, { now: () => NOW, secrets: undefined });
+  const { seen } = await probeMachines(tools, rows, { now: () => NOW, secrets: undefined });
   expect(seen.map(({ machineId, facts: { etcd } }) => [machineId, etcd?.members.length])).toEqual([
     ['a', 3],
     ['b', 3],
@@ -95,7 +136,7 @@ test.each([
     nodes: { isReady: async (_via, name) => (name === 'storage-1' ? isNodeReady : undefined) },
   });
 
-  const seen = await probeMachines(tools, rows, { now: () => now, secrets: {} as ProbeTerms['secrets'] });
+  const { seen } = await probeMachines(tools, rows, { now: () => now, secrets: {} as ProbeTerms['secrets'] });
 
   for (const { machineId, facts, history: remembered, at } of seen) {
     cluster.marked(machineId, { facts, history: remembered, factsAt: at });
@@ -130,7 +171,10 @@ test.each([
         sets,
         machines: machines.map((machine) => aMachineRow(machine.id, machine)),
       });
-      const seen = await probeMachines(tools, rows, { now: () => now, secrets: {} as ProbeTerms['secrets'] });
+      const { seen } = await probeMachines(tools, rows, {
+        now: () => now,
+        secrets: {} as ProbeTerms['secrets'],
+      });
       seen.forEach(({ machineId, facts, history }) =>
         given.marked(machineId, { facts, history, factsAt: now }),
       );

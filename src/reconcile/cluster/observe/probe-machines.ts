@@ -1,28 +1,23 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
+import { needsLongDeadline, showsTrouble } from '../../../domain/machines/long-probes';
 import { remember } from '../../../domain/machines/machine-history';
-import { isLasting, isTalosDown } from '../../../domain/machines/machine-outages';
+import { isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
-import { awaitsSlowApi } from '../../../domain/planner/observe/health/awaits-slow-api';
 import { limitFactsAge } from '../../../domain/planner/observe/health/limit-facts-age';
 import { doMembersDisagree } from '../../../domain/planner/observe/etcd/observe-membership';
+import { ignoreLag } from '../../../domain/shared/worker-lags';
 import type { ClusterNodes } from '../../ports/cluster-nodes';
-import type { TalosMachines, TalosTarget } from '../../ports/talos-machines';
+import type { TalosMachines } from '../../ports/talos-machines';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import type { SeenFacts } from '../cluster-state.repository';
-import { withFeaturesInForce } from '../config/reverted-patches';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
-import { requestsServingCertificates } from '../../../domain/metrics-server/serving-certificates';
-import { agentsOutdatedSince } from '../../../domain/konnectivity/agent-settling';
-import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
+import { probeTargetsOf, roleOf, workersOf } from './probe-targets';
 
 /** Kubernetes takes this long to mark a silent Node NotReady, so an earlier Ready status proves nothing. */
 const SILENT_MS = 60_000;
-
-/** Every machine has all others as peers, so a few workers are enough to find one that is cut off. */
-const PEER_OBSERVERS = 10;
 
 export interface ProbeTerms {
   readonly now: () => Date;
@@ -37,134 +32,121 @@ interface Probe extends SeenFacts {
   readonly role: MachineView['role'];
 }
 
+export interface ProbeResults {
+  readonly seen: readonly SeenFacts[];
+  /** False if a probe gave nothing, because this process lagged. */
+  readonly isComplete: boolean;
+}
+
+interface ProbeTools {
+  readonly talos: TalosMachines;
+  readonly nodes: ClusterNodes;
+}
+
+/** Probes the machines whose facts are too old. */
 export async function probeMachines(
-  { talos, nodes }: { readonly talos: TalosMachines; readonly nodes: ClusterNodes },
+  tools: ProbeTools,
   rows: ClusterRows,
   terms: ProbeTerms,
-): Promise<SeenFacts[]> {
-  const { cluster } = rows;
+): Promise<ProbeResults> {
+  const probes = new Probes(tools.talos, rows, terms);
+  const due = dueMachines(rows, terms.now());
+  // The long probes go first, so that the others' facts do not age meanwhile.
+  await probes.run(due.filter(needsLongDeadline), { hasLongDeadline: true });
+  await probes.run(due.filter((machine) => !needsLongDeadline(machine)));
+  if (probes.missed.size > 0 && probes.machines().some((m) => showsTrouble(m, roleOf(rows, m)))) {
+    await probes.run([...probes.missed], { hasLongDeadline: true });
+  }
+  // etcd member lists can differ if membership changed between two probes, so probe once more.
+  const machines = probes.machines();
+  if (probes.missed.size === 0 && doMembersDisagree(machines)) {
+    await probes.run(machines.filter((m) => !m.gone && m.facts?.etcd));
+  }
+  return probes.finish(tools.nodes);
+}
+
+/** Probes one machine with a long deadline. */
+export async function probeLong(
+  tools: ProbeTools,
+  rows: ClusterRows,
+  machine: MachineRow,
+  terms: ProbeTerms,
+): Promise<ProbeResults> {
+  const probes = new Probes(tools.talos, rows, terms);
+  await probes.run([machine], { hasLongDeadline: true });
+  return probes.finish(tools.nodes);
+}
+
+/** Collects the latest probe of each machine. */
+class Probes {
+  /** The machines whose latest probe gave nothing. */
+  readonly missed = new Set<MachineRow>();
+  private readonly latest = new Map<string, Probe>();
+  private readonly targetOf: ReturnType<typeof probeTargetsOf>;
+
+  constructor(
+    private readonly talos: TalosMachines,
+    private readonly rows: ClusterRows,
+    private readonly terms: ProbeTerms,
+  ) {
+    this.targetOf = probeTargetsOf(rows);
+  }
+
+  async run(
+    machines: readonly MachineRow[],
+    deadline: { readonly hasLongDeadline?: true } = {},
+  ): Promise<void> {
+    const { now, secrets, outageLimitMs } = this.terms;
+    const probe = async (machine: MachineRow): Promise<void> => {
+      const target = { ...this.targetOf(machine, now()), ...deadline, ...(secrets && { secrets }) };
+      const found = await this.talos.probe(target).catch(ignoreLag);
+      if (found === undefined) {
+        this.missed.add(machine);
+        return;
+      }
+      const { role } = target;
+      const facts = refuseImpostor(machine.id, found);
+      const at = now();
+      const history = remember(machine, facts, role, at, outageLimitMs);
+      this.missed.delete(machine);
+      this.latest.set(machine.id, { machineId: machine.id, machine, role, facts, history, at });
+    };
+    await Promise.all(machines.map(probe));
+  }
+
+  async finish(nodes: ClusterNodes): Promise<ProbeResults> {
+    const seen = await withNodeReadiness(nodes, this.rows, this.results(), this.terms);
+    return { seen, isComplete: this.missed.size === 0 };
+  }
+
+  private results(): Probe[] {
+    return this.rows.machines.flatMap(({ id }) => this.latest.get(id) ?? []);
+  }
+
+  machines(): readonly MachineRow[] {
+    return withFacts(this.rows, this.results()).machines;
+  }
+}
+
+function dueMachines(rows: ClusterRows, now: Date): MachineRow[] {
+  const { cluster, operations, machines } = rows;
   const isSettled =
-    cluster.state === 'Ready' &&
-    cluster.observedGeneration === cluster.generation &&
-    rows.operations.length === 0;
-  const roleOf = ({ setId }: MachineRow): MachineView['role'] =>
-    rows.sets.find(({ id }) => id === setId)?.role ?? 'worker';
-  const workers = rows.machines.filter((m) => roleOf(m) === 'worker' && !m.gone);
-  const members = rows.machines.filter(
-    (m) => roleOf(m) === 'control-plane' && m.history.memberId !== undefined,
-  );
-  const due = rows.machines.filter(
+    cluster.state === 'Ready' && cluster.observedGeneration === cluster.generation && operations.length === 0;
+  const configuredMs = Math.max(0, ...workersOf(rows).map((m) => m.configAppliedAt?.getTime() ?? 0));
+  return machines.filter(
     (m) =>
       !isHandedOver(rows, m) &&
-      (isDue(m, terms.now(), limitFactsAge(m, { role: roleOf(m), isSettled })) ||
-        predatesWorkers(m, workers)),
+      (isDue(m, now, limitFactsAge(m, { role: roleOf(rows, m), isSettled })) ||
+        predatesWorkers(m, configuredMs)),
   );
-  // The members' peers show which workers reach them without Quorate.
-  const observers =
-    cluster.managed && workers.length > 0
-      ? [
-          ...workers
-            .map(({ id }) => id)
-            .sort()
-            .slice(0, PEER_OBSERVERS),
-          ...members.map(({ id }) => id),
-        ]
-      : [];
-  const servingNodes = servingNodesOf(rows);
-  const look = (machines: readonly MachineRow[]): Promise<Probe[]> =>
-    Promise.all(
-      machines.map(async (machine) => {
-        const role = roleOf(machine);
-        const { talosEndpoint, kubernetesEndpoint } = machine;
-        const found = await talos.probe({
-          talosEndpoint,
-          kubernetesEndpoint,
-          role,
-          ...(expectsMaintenance(machine) && { expectsMaintenance: true }),
-          ...(awaitsSlowApi(machine, members) && { awaitsSlowApi: true }),
-          ...(usesKonnectivity(withFeaturesInForce(rows)) && {
-            konnectivity: true,
-            agentNode: agentNodeOf(rows),
-            watchesAgents: agentsOutdatedSince(cluster.conditions) !== undefined,
-          }),
-          ...(workers.length > 0 && { hasWorkers: true, servingNodes }),
-          ...(cluster.managed && role === 'control-plane' && { hasOnlySystemVolumes: true }),
-          ...(observers.includes(machine.id) && { watchesPeers: true }),
-          ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
-          ...(cluster.restore !== undefined && { watchesRootCa: true }),
-          ...rotationTerms(rows),
-          ...memoryTerms(machine, terms.now()),
-          ...(terms.secrets && { secrets: terms.secrets }),
-        });
-        const facts = refuseImpostor(machine.id, found);
-        const at = terms.now();
-        return {
-          machineId: machine.id,
-          machine,
-          role,
-          facts,
-          history: remember(machine, facts, role, at, terms.outageLimitMs),
-          at,
-        };
-      }),
-    );
-  const first = await look(due);
-  const { machines } = withFacts(rows, first);
-  // etcd member lists can differ if membership changed between two probes, so probe once more.
-  const again = doMembersDisagree(machines) ? machines.filter((m) => !m.gone && m.facts?.etcd) : [];
-  const seen = [
-    ...first.filter((one) => !again.some(({ id }) => id === one.machineId)),
-    ...(await look(again)),
-  ];
-  return withNodeReadiness(nodes, rows, seen, terms);
 }
-
-function rotationTerms(rows: ClusterRows): Pick<TalosTarget, 'watchesChain' | 'distrustsOldKubelets'> {
-  const { crossSignedFrom, nodes } = rows.cluster.credentials ?? {};
-  return {
-    ...(crossSignedFrom !== undefined &&
-      usesKonnectivity(withFeaturesInForce(rows)) && { watchesChain: true }),
-    ...(nodes?.renewals === 'blocked' && { distrustsOldKubelets: true }),
-  };
-}
-
-/** Full memory is an outage of its own, which must be confirmed before the first repair is due. */
-function memoryTerms({ history }: MachineRow, now: Date): Pick<TalosTarget, 'watchesMemory'> {
-  const { serving } = history.outages ?? {};
-  const isDown = serving !== undefined && isLasting(serving, now);
-  return isDown || history.overloadedAt !== undefined ? { watchesMemory: true } : {};
-}
-
-function workersOf({ sets, machines }: ClusterRows): MachineRow[] {
-  const pools = new Set(sets.flatMap(({ id, role }) => (role === 'worker' ? id : [])));
-  return machines.filter(({ setId, gone }) => pools.has(setId) && !gone);
-}
-
-/** The workers' Nodes, if Quorate approves their serving certificates. */
-export const servingNodesOf = (rows: ClusterRows): string[] | undefined =>
-  requestsServingCertificates(rows.cluster.spec) ? workersOf(rows).map(nodeNameOf) : undefined;
-
-/** The Node of a ready worker, if the API servers reach it through konnectivity. */
-export function agentNodeOf(rows: ClusterRows): string | undefined {
-  const worker = workersOf(rows).find(({ facts }) => facts?.nodeReady === true);
-  return worker && usesKonnectivity(withFeaturesInForce(rows)) ? nodeNameOf(worker) : undefined;
-}
-
-const restartsComponents = ({ kubernetes, configChange }: MachineRow): boolean =>
-  kubernetes?.sent !== undefined || configChange !== undefined;
 
 /** Whether an API server was last probed before the cluster had workers, and so was not asked about CoreDNS. */
-const predatesWorkers = ({ facts, factsAt }: MachineRow, workers: readonly MachineRow[]): boolean =>
+const predatesWorkers = ({ facts, factsAt }: MachineRow, workerConfiguredMs: number): boolean =>
   facts?.kubernetesReady === true &&
   facts.networkAddons === undefined &&
   factsAt !== undefined &&
-  workers.some(({ configAppliedAt }) => configAppliedAt !== undefined && configAppliedAt > factsAt);
-
-/** Whether a machine is probably in maintenance mode: new or reset. False if unreachable, to avoid a second timeout. */
-const expectsMaintenance = ({ facts, configAppliedAt, resetSentAt }: MachineRow): boolean =>
-  resetSentAt === undefined
-    ? configAppliedAt === undefined && (facts === undefined || facts.contact === 'maintenance')
-    : facts?.contact !== 'unreachable';
+  factsAt.getTime() < workerConfiguredMs;
 
 /** For a machine that we cannot reach, asks Kubernetes whether its kubelet still reports. */
 function withNodeReadiness(
@@ -224,8 +206,9 @@ function isDue({ destroyed, factsAt, eventAt }: MachineRow, now: Date, maxAgeMs:
 }
 
 export function withFacts(rows: ClusterRows, seen: readonly SeenFacts[]): ClusterRows {
+  const byMachine = new Map(seen.map((one) => [one.machineId, one]));
   const machines = rows.machines.map((machine) => {
-    const fresh = seen.find((s) => s.machineId === machine.id);
+    const fresh = byMachine.get(machine.id);
     if (fresh === undefined) {
       return machine;
     }

@@ -4,6 +4,8 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
+import { WorkerLags } from '../../../domain/shared/worker-lags';
+import { probeLong } from '../observe/probe-machines';
 
 export async function repairMachine(
   tools: StepTools,
@@ -24,6 +26,23 @@ export async function repairMachine(
   } else if (action === 'Reboot') {
     await talos.reboot(await targetOf(tools, rows, machine));
   }
+}
+
+export async function probeBeforeReboot(
+  tools: StepTools,
+  { machineId }: StepOf<'ProbeMachine'>,
+  rows: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const { now, settings, store } = tools;
+  const machine = findMachine(rows, machineId);
+  const { secrets } = await targetOf(tools, rows, machine);
+  const terms = { now, secrets, outageLimitMs: settings.outageLimitMs };
+  const { seen, isComplete } = await probeLong(tools, rows, machine, terms);
+  if (!isComplete) {
+    throw new WorkerLags();
+  }
+  await store.writeFacts(lease, seen);
 }
 
 export function withdrawPowerCycle(

@@ -14,6 +14,10 @@ import { probeMachines, withFacts } from '../observe/probe-machines';
 import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare-installer';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { guardInstaller, keepUnrecordedRun } from './guard-installer';
+import { WorkerLags } from '../../../domain/shared/worker-lags';
+
+/** How often the check before the reboot is made while answers are missing. */
+const QUORUM_CHECKS = 3;
 
 /** Upgrades Talos on a machine. It is recorded first, so that after a crash no other control-plane machine is disrupted. */
 export async function upgradeTalos(
@@ -80,16 +84,22 @@ async function requireQuorumBeforeReboot(
     return;
   }
   const { settings, now, secrets } = tools;
-  const seen = await probeMachines(tools, rows, {
-    now,
-    secrets: await secrets.load(rows.cluster.id, rows.cluster.secretsRevision),
-  });
-  const snapshot = buildSnapshot(withFacts(rows, seen), settings, now());
-  const [machine] = snapshot.machines.filter((m) => m.id === id);
-  const what = { action: 'UpgradeTalos', what: 'the upgrade' };
-  const refusal = machine && whyNotInterrupt(snapshot, machine, what);
-  if (refusal !== undefined) {
-    throw new DomainError('stale', 'MACHINE_NEEDED', refusal.waiting.map((w) => w.message).join('; '));
+  const terms = { now, secrets: await secrets.load(rows.cluster.id, rows.cluster.secretsRevision) };
+  for (let attempt = 1; ; attempt += 1) {
+    const { seen, isComplete } = await probeMachines(tools, rows, terms);
+    const snapshot = buildSnapshot(withFacts(rows, seen), settings, now());
+    const [machine] = snapshot.machines.filter((m) => m.id === id);
+    const what = { action: 'UpgradeTalos', what: 'the upgrade' };
+    const refusal = machine && whyNotInterrupt(snapshot, machine, what);
+    if (isComplete && refusal === undefined) {
+      return;
+    }
+    const missesAnswer = !isComplete || seen.some(({ facts }) => facts.timedOut === true);
+    if (!missesAnswer || attempt === QUORUM_CHECKS) {
+      throw isComplete && refusal !== undefined
+        ? new DomainError('stale', 'MACHINE_NEEDED', refusal.waiting.map((w) => w.message).join('; '))
+        : new WorkerLags();
+    }
   }
 }
 
@@ -106,7 +116,10 @@ async function clearUnsentUpgrade(
       .withEvent({ type: 'Warning', reason: 'RolledBack', message })
       .recordUpgradeEnd(lease, machine.id, 'RolledBack');
   }
-  if (error instanceof DomainError && ['MACHINE_NEEDED', 'MACHINE_REBOOTED'].includes(error.code)) {
+  if (
+    error instanceof DomainError &&
+    ['MACHINE_NEEDED', 'MACHINE_REBOOTED', 'WORKER_LAGS'].includes(error.code)
+  ) {
     await store.recordUpgradeEnd(lease, machine.id, null);
   }
   throw error;
