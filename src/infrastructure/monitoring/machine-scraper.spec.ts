@@ -14,6 +14,8 @@ import { MachineScraper } from './machine-scraper';
 import type { TLSSocket } from 'node:tls';
 import { ClientIdentities } from '../talos/connection/client-identities';
 import { useIdleClock } from '../../../test/support/idle-clock';
+import { stall } from '../../../test/support/stall';
+import { WorkerLags } from '../../domain/shared/worker-lags';
 
 const METRICS = `# TYPE apiserver_request_total counter
 apiserver_request_total{code="200",verb="GET"} 1e+02
@@ -126,6 +128,16 @@ test.each<[string, Respond, boolean]>([
 ])('the metrics are still read after a probe that %s', async (_, how, apiReady) => {
   respondToProbe = how;
   expect(await read(gzipped(METRICS))).toMatchObject({ apiReady, api: { requests: 105 } });
+});
+
+test('a probe that times out while this process stalls is no downtime, and is not tried again', async () => {
+  let resume = (): void => undefined;
+  respondToProbe = (response) => {
+    resume = stall(NEVER_MS);
+    response.destroy();
+  };
+  await expect(read(plain).finally(() => resume())).rejects.toThrow(WorkerLags);
+  expect(requests.map(({ url }) => url)).toEqual(['/readyz']);
 });
 
 test('a probe whose first connection breaks is tried again, and is no downtime', async () => {

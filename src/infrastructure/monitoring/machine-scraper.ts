@@ -17,6 +17,7 @@ import type { ControlPlaneCredentials, PlaneCredentials } from './control-plane-
 import { readApiServerCounters, readEtcdCounters } from './read-counters';
 import { wholeLines } from './read-exposition';
 import { mergeParts, readMachineUsage } from './read-machine-usage';
+import { CallTimer } from '../talos/connection/call-timer';
 
 /** The scrape timeout is shorter than the process's shutdown deadline. */
 const SCRAPE_MS = 8_000;
@@ -57,12 +58,11 @@ export class MachineScraper extends ControlPlaneScraper {
     const readEtcd = async (): Promise<Partial<MachineReading>> => ({
       etcd: await readEtcdCounters((await requestMetrics(locate(machine, 'etcd', credentials), signal)).body),
     });
-    const parts = await mergeParts([
+    const [api, rest] = await Promise.all([
       this.readApiServer(locate(machine, 'kube-apiserver', credentials), signal),
-      readEtcd(),
-      readMachineUsage(machine.talosEndpoint, credentials.talos, Date.now() + this.timeoutMs),
+      mergeParts([readEtcd(), readMachineUsage(machine.talosEndpoint, credentials.talos, this.timeoutMs)]),
     ]);
-    return { apiReady: false, ...parts };
+    return { apiReady: false, ...api, ...rest };
   }
 
   /** The probe always opens a connection, as a new client would. The metrics then reuse it. */
@@ -71,26 +71,32 @@ export class MachineScraper extends ControlPlaneScraper {
     signal: AbortSignal,
   ): Promise<Partial<MachineReading>> {
     const connection = new ComponentConnection(target);
-    const probed = this.probe(connection);
     const readCounters = async (): Promise<Partial<MachineReading>> => ({
       api: await readApiServerCounters((await connection.requestMetrics(signal)).body),
     });
     try {
-      return await mergeParts([
-        // A second attempt keeps a lost packet, or a pause of this process, from counting as downtime.
-        probed.catch(() => this.probe(connection)),
-        probed.then(readCounters, readCounters),
+      const first = await this.probe(connection);
+      // A second attempt keeps a lost packet from counting as downtime.
+      const [probed, counters] = await Promise.all([
+        first ?? this.probe(connection),
+        mergeParts([readCounters()]),
       ]);
+      return { ...probed, ...counters };
     } finally {
       connection.destroy();
     }
   }
 
-  private async probe(connection: ComponentConnection): Promise<MachineReading> {
-    const signal = AbortSignal.timeout(this.timeoutMs / 2);
-    const { status, body, certificate } = await connection.request({ path: '/readyz', signal });
-    await skip(body).catch(() => undefined);
-    return { apiReady: status === 200, certificateExpiresAt: Date.parse(certificate?.valid_to ?? '') };
+  /** Undefined without an answer. @throws WorkerLags */
+  private probe(connection: ComponentConnection): Promise<MachineReading | undefined> {
+    const timeoutMs = this.timeoutMs / 2;
+    const ask = async (): Promise<MachineReading> => {
+      const signal = AbortSignal.timeout(timeoutMs);
+      const { status, body, certificate } = await connection.request({ path: '/readyz', signal });
+      await skip(body).catch(() => undefined);
+      return { apiReady: status === 200, certificateExpiresAt: Date.parse(certificate?.valid_to ?? '') };
+    };
+    return new CallTimer(timeoutMs).run(() => ask().catch(() => undefined));
   }
 }
 

@@ -3,6 +3,7 @@ import { MachineServiceService } from '../../generated/proto/talos/machine/machi
 import { type ClientIdentity, type TalosConnection, unary } from '../talos/connection/talos-connection';
 import { withConnection } from '../talos/connection/shared-connections';
 import { readMemoryRatio } from '../talos/probe/read-memory';
+import { CallTimer } from '../talos/connection/call-timer';
 
 type Part = Partial<MachineReading>;
 
@@ -18,10 +19,12 @@ export async function mergeParts(parts: readonly Promise<Part>[]): Promise<Part>
 export function readMachineUsage(
   endpoint: string,
   identity: ClientIdentity,
-  deadline: number,
+  timeoutMs: number,
 ): Promise<Part> {
   return withConnection(endpoint, identity, async (connection, discard) => {
-    const usage = await mergeParts([cpu, memory, disk, etcdSize].map((read) => read(connection, deadline)));
+    const usage = await new CallTimer(timeoutMs).run((deadline) =>
+      mergeParts([cpu, memory, disk, etcdSize].map((read) => read(connection, deadline))),
+    );
     if (Object.keys(usage).length === 0) {
       discard();
     }

@@ -35,7 +35,10 @@ export const componentsOf = ({ managed }: ControlPlane): readonly ScrapedCompone
   managed ? SCRAPED_COMPONENTS : SERVERS;
 
 export abstract class ControlPlaneScraper {
-  /** Scrapes a control plane within seconds. An unreachable machine is reported in the result, not thrown. */
+  /**
+   * Scrapes a control plane within seconds. An unreachable machine is reported in the result.
+   * @throws WorkerLags if this process lagged too much to tell whether an API server is ready.
+   */
   abstract scrape(plane: ControlPlane): Promise<Scrape>;
   /** Streams a component's own metrics in blocks of whole lines, one character per byte. */
   abstract openMetrics(

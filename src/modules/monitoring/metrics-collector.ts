@@ -6,6 +6,7 @@ import { floorTo } from '../../domain/monitoring/samples';
 import type { CollectedState, CollectionRepository } from './collection.repository';
 import type { ControlPlaneRepository } from './control-plane.repository';
 import type { ControlPlane, ControlPlaneScraper } from './control-planes';
+import { ignoreLag } from '../../domain/shared/worker-lags';
 
 export interface CollectionJob {
   /** The start of the interval, in milliseconds since the epoch. */
@@ -96,9 +97,10 @@ export class MetricsCollector {
       return undefined;
     }
     try {
-      const next = advanceMonitor(state, await scraper.scrape(plane), slot, intervalMs);
-      onResult('collected');
-      return { clusterId: plane.clusterId, state: next };
+      const scrape = await scraper.scrape(plane).catch(ignoreLag);
+      const next = scrape && advanceMonitor(state, scrape, slot, intervalMs);
+      onResult(next === undefined ? 'late' : 'collected');
+      return next && { clusterId: plane.clusterId, state: next };
     } catch (error) {
       onResult('failed');
       onError(error);
