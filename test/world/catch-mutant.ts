@@ -57,6 +57,7 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
   overrideOutlivesOutage: 'overridePowerCycle',
   oneProbeIsSilence: 'providerDeniesMachine',
   slowApiIsDown: 'slowMachine',
+  lagIsSilence: 'slowServers',
   missingNodeIsFault: 'blockNode',
   silenceSkipsFinalBackup: 'silenceDuringDeletion',
   repairInterruptsBackup: 'hangDuringBackup',

@@ -179,6 +179,15 @@ function withBadChange(scenario: Scenario, isForced: boolean): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, change, ...resize].sort((a, b) => a.at - b.at) };
 }
 
+function withSlowServers(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 13_000_003);
+  if (!random.chance(0.1)) {
+    return scenario;
+  }
+  const slow = { at: random.between(0, 20 * MINUTE), kind: 'slowServers', luck: random.roll() } as const;
+  return { ...scenario, incidents: [...scenario.incidents, slow].sort((a, b) => a.at - b.at) };
+}
+
 function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   const episodes = EPISODES.filter(([, chance]) => random.chance(chance)).map(([kind, , from, until]) => ({
     at: random.between(from * MINUTE + 1_000, until * MINUTE),
@@ -225,7 +234,8 @@ export function drawScenarios(
     if (random.chance(0.15) || patched) {
       scenario = withPatch(scenario);
     }
-    return { name: `seed ${seed}`, scenario: withBadChange(withStaffRetry(scenario), spoiled) };
+    scenario = withSlowServers(withBadChange(withStaffRetry(scenario), spoiled));
+    return { name: `seed ${seed}`, scenario };
   });
 }
 

@@ -13,7 +13,7 @@ import { blockBoot } from './blocked-boot';
 import { blockDiscovery, rebootWithoutDiscovery } from './discovery-outage';
 import { failInstalls, failInstallsAlone } from './failed-installs';
 import { HOLDS } from './holds';
-import { again, type LivingCluster, type IncidentTarget } from './incident-target';
+import { again, lasting, type LivingCluster, type IncidentTarget } from './incident-target';
 import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { fillProvider, moveToEmptyProvider } from './placement/empty-providers';
@@ -91,11 +91,21 @@ const toProvider =
     }
   };
 
+/** For up to 20 minutes, most or all of the servers' probes time out through their own fault. */
+const slowServers: Happening = (simulation, luck) => {
+  const { clock, faultRates } = simulation.world;
+  const ms = MINUTE * (1 + 19 * luck);
+  faultRates.laggingProbes = again(luck) < 0.5 ? 0.6 : 1;
+  lasting(simulation, ms);
+  clock.after(ms, () => (faultRates.laggingProbes = 0));
+};
+
 /** Incidents that last long, and that `draw-scenarios.ts` draws one by one. */
 const EPISODES = {
   moveToEmptyProvider: toCluster(moveToEmptyProvider),
   fillProvider: toCluster(fillProvider),
   drainProvider,
+  slowServers,
   patchByReplacement,
   badRelease: toCluster(syncBadRelease),
   badPatch: toCluster(syncBadPatch),

@@ -52,6 +52,7 @@ import * as heldData from '../../src/domain/planner/observe/supply/held-data';
 import * as wantedAgain from '../../src/domain/planner/observe/supply/wanted-again';
 import * as serviceGuard from '../../src/domain/planner/disruption/without-service-loss';
 import * as successor from '../../src/domain/planner/observe/supply/observe-successor';
+import * as lag from '../../src/domain/shared/worker-lags';
 
 interface Change {
   readonly module: object;
@@ -357,6 +358,7 @@ export const MUTANTS = {
       },
     },
   ],
+  lagIsSilence: [{ module: lag, by: { ignoreLag: () => ({ contact: 'unreachable' }) } }],
   removalNeverWithdrawn: [{ module: wantedAgain, by: { workersWantedAgain: () => [] } }],
   protectionNeverRefused: [{ module: protectionRequest, by: { decideProtection: () => ({}) } }],
   outageReleasesData: [{ module: heldData, by: { whyDataStays: () => undefined } }],

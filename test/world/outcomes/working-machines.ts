@@ -50,7 +50,8 @@ export class WorkingMachines {
   /** Call it regularly. */
   updateFloors(clusterId: string): void {
     const { database, clock, crashRates, faultRates } = this.world;
-    this.lateAt = crashRates.freezes > 0 || faultRates.slowCalls ? clock.now : this.lateAt;
+    const isLate = crashRates.freezes > 0 || faultRates.slowCalls || faultRates.laggingProbes > 0;
+    this.lateAt = isLate ? clock.now : this.lateAt;
     for (const role of ['control-plane', 'worker'] as const) {
       const sets = database.table('machineSet').find({ where: { clusterId, role } });
       const wanted = sets.reduce((sum, { replicas }) => sum + (replicas as number), 0);

@@ -27,6 +27,7 @@ import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/s
 import type { MachineDisk } from '../../../src/domain/disk/choose-install-disk';
 import { aDisk } from '../../support/a-disk';
 import { talosHas } from '../../../src/domain/version/talos-capabilities';
+import { WorkerLags } from '../../../src/domain/shared/worker-lags';
 
 export const ACTIONS = [
   'ApplyConfig',
@@ -84,6 +85,8 @@ export interface Surroundings {
 export interface FaultRates {
   slowCalls: boolean;
   lostAnswers: number;
+  /** Probes that time out because the server lags. A long deadline saves most of them. */
+  laggingProbes: number;
   /** Upgrades that come back with the old version. */
   rollbacks: number;
   /** Kubernetes components that take minutes to start. */
@@ -109,7 +112,27 @@ export class FakeTalosApi extends TalosMachines {
     super();
   }
 
-  async probe({
+  async probe(target: TalosTarget): Promise<MachineFacts> {
+    await this.travel();
+    const { center, clock, random, faultRates } = this.world;
+    const machine = center.byEndpoint(target.talosEndpoint);
+    // A machine that runs and does not answer drops the packets. Any other refuses the connection.
+    const mayTimeOut = machine?.isUp === true;
+    const isLong = target.hasLongDeadline === true;
+    const lagRate = faultRates.laggingProbes / (isLong ? 4 : 1);
+    if (mayTimeOut && lagRate > 0 && random.chance(lagRate)) {
+      await clock.sleep(TIMEOUT_MS);
+      throw new WorkerLags();
+    }
+    const facts = this.readFacts(target);
+    return {
+      ...facts,
+      ...(mayTimeOut && facts.contact === 'unreachable' && { timedOut: true }),
+      ...(isLong && { hadLongDeadline: true }),
+    };
+  }
+
+  private readFacts({
     talosEndpoint,
     secrets,
     awaitsSlowApi,
@@ -117,8 +140,7 @@ export class FakeTalosApi extends TalosMachines {
     watchesChain,
     konnectivity,
     watchesAgents,
-  }: TalosTarget): Promise<MachineFacts> {
-    await this.travel();
+  }: TalosTarget): MachineFacts {
     const { center, clock, random } = this.world;
     const machine = center.byEndpoint(talosEndpoint);
     if (machine?.answersPlatform !== true) {

@@ -51,6 +51,7 @@ export class World implements Surroundings {
   readonly backups = new Backups(this.clock, this.center, this.database);
   readonly faultRates: FaultRates = {
     slowCalls: false,
+    laggingProbes: 0,
     lostAnswers: 0,
     rollbacks: 0,
     lateParts: 0,
