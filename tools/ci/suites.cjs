@@ -370,6 +370,7 @@ const SUITES = [
       'real-recoveries',
       'real-rotation',
       'security-review',
+      'starved-server',
       'stays-patched',
       'template-changes',
       'tour',
