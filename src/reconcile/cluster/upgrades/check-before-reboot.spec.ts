@@ -49,6 +49,8 @@ test.each<[string, string[], (MachineFacts | Error)[]]>([
     },
   });
   const rows = clusterRows({ cluster: { unprotectedUpgrade: true }, machines: [aMachineRow('a')] });
-  await executeStep(tools, UPGRADE, rows, {} as Lease).catch(({ code }: WorkerLags) => happened.push(code));
+  await executeStep(tools, UPGRADE, rows, {} as Lease).catch((error: unknown) =>
+    happened.push((error as WorkerLags).code),
+  );
   expect(happened).toEqual(expected);
 });
