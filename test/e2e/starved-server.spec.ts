@@ -35,8 +35,8 @@ async function blamed(): Promise<string[]> {
   return rows.map(({ name }) => name);
 }
 
-test('it calls no healthy control plane down and restarts none, and reports one that loses power', async () => {
-  await Promise.all([sync('one', 'xs'), sync('two', 'm'), sync('three', 'm'), sync('dark', 'xs')]);
+test('it calls no healthy control plane down and restarts none, and reports those that lose power or hang', async () => {
+  await Promise.all([sync('one', 'xs'), sync('two', 'm'), sync('dark', 'xs'), sync('hung', 'xs')]);
   await until('all are healthy', READY_MS, async () => (await blamed()).length === 0);
   const pid = installation.pidOf('server')!;
 
@@ -48,15 +48,19 @@ test('it calls no healthy control plane down and restarts none, and reports one 
   expect([...falseAlarms]).toEqual([]);
 
   const { machines } = (await installation.simulator('GET', '/machines')) as { machines: CloudMachine[] };
-  const dark = machines.find(({ hostname }) => hostname.startsWith('dark-'))!;
-  await installation.simulator('PUT', '/faults', { machine: dark.ref, kind: 'die' });
-  const reported = `SELECT FROM clusters WHERE name = 'dark' AND verdict ->> 'status' <> 'available'`;
-  let isReported = false;
-  for (let round = 0; round < 2 * STARVED_ROUNDS && !isReported; round += 1) {
-    const [, rows] = await Promise.all([starve(pid), installation.sql(reported)]);
-    isReported = rows.length > 0;
+  for (const [name, kind] of Object.entries({ dark: 'die', hung: 'hang' })) {
+    const machine = machines.find(({ hostname }) => hostname.startsWith(`${name}-`))!;
+    await installation.simulator('PUT', '/faults', { machine: machine.ref, kind });
   }
-  expect([isReported, await blamed()]).toEqual([true, ['dark']]);
-  const repairs = `SELECT target FROM step_journal WHERE type = 'RepairMachine' AND target NOT LIKE 'dark-%'`;
+  const down = `SELECT name FROM clusters WHERE verdict ->> 'status' <> 'available' ORDER BY name`;
+  let reported: object[] = [];
+  for (let round = 0; round < 3 * STARVED_ROUNDS && reported.length < 2; round += 1) {
+    [, reported] = await Promise.all([starve(pid), installation.sql(down)]);
+  }
+  expect([reported, await blamed()]).toEqual([
+    [{ name: 'dark' }, { name: 'hung' }],
+    ['dark', 'hung'],
+  ]);
+  const repairs = `SELECT target FROM step_journal WHERE type = 'RepairMachine' AND target ~ '^(one|two)-'`;
   expect(await installation.sql(repairs)).toEqual([]);
 });

@@ -468,6 +468,9 @@ describe('reconcile loop', () => {
     const first = await reconcile();
     expect(first).toEqual({ result: 'lagging', failures: 0, since: expect.any(Date), pauses: true });
     expect(await reconcile()).toEqual(first);
+    const observe = jest.spyOn(reconciler, 'observe');
+    await reconcile();
+    expect(observe).toHaveBeenCalledWith(expect.anything(), expect.anything(), expect.any(Number));
 
     reconciler.onObserve = () => Promise.resolve();
     reconciler.plans = [plan({ steps: [step('Probe')] })];

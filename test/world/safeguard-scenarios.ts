@@ -21,7 +21,19 @@ export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
   scenario("A disruption budget blocks the platform's upgrade until it is relaxed", 'blockUpgrade', 0.0009),
   scenario("An operator's retry of the platform's upgrade waits for the window", 'staffRetry', 0.00027),
   scenario("An operator retries the tenant's upgrade after a rollback", 'staffRetry', 0.0009),
-  scenario('Every probe times out for 18 minutes, because the servers lag', 'slowServers', 0.9007),
+  scenario('Every ordinary probe times out for 18 minutes, because the servers lag', 'slowServers', 0.9007),
+  {
+    name: 'A member hangs while every ordinary probe times out, because the servers lag',
+    scenario: {
+      seed: 1,
+      lagMs: 5_000,
+      clusters: [{ size: 'm', workers: 0 }],
+      incidents: [
+        { at: 660_000, kind: 'slowServers', luck: 0.9007 },
+        { at: 700_000, kind: 'hangMachine', luck: 0.1 },
+      ],
+    },
+  },
   scenario("A pool's class changes", 'rollPool', 0.00001),
   scenario('A pool gives way to another, against a budget', 'rollPool', 0.0007),
   scenario("A pool's class changes without a surge, against a budget", 'rollPool', 0.0008),

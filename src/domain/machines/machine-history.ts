@@ -153,6 +153,10 @@ export function remember(
   };
 }
 
+/** Quorate probed for `unplannedMs` without being able to act. That is a break too, after which work gets more time. */
+export const afterUnplannedTime = (history: MachineHistory, unplannedMs: number, at: Date): MachineHistory =>
+  unplannedMs > MAX_PROBE_GAP_MS ? { ...history, resumedAt: at } : history;
+
 function rememberLongProbe(history: MachineHistory, facts: MachineFacts, at: Date): MachineHistory {
   const longProbeAt = facts.hadLongDeadline === true ? at : history.longProbeAt;
   return longProbeAt === undefined ? {} : { longProbeAt };

@@ -1,13 +1,15 @@
-import { request, type Agent, type RequestOptions } from 'node:https';
+import { request, type Agent } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { contextOf, type ClientIdentity } from '../talos/connection/talos-connection';
-import { MachineAgent } from './machine-agent';
+import { MachineAgent, type MachineRequestOptions } from './machine-agent';
 
 export interface KubernetesTarget {
   readonly host: string;
   readonly port: number;
   /** The client identity, including the CA of the Kubernetes API. */
   readonly identity: ClientIdentity;
+  /** How long a new connection may take, if longer than usual. */
+  readonly connectMs?: number | undefined;
 }
 
 export interface KubernetesResponse {
@@ -49,9 +51,15 @@ function agentOf(identity: ClientIdentity): Agent {
   return agent;
 }
 
-export const connectionTo = ({ host, port, identity }: KubernetesTarget): RequestOptions => ({
+export const connectionTo = ({
   host,
   port,
+  identity,
+  connectMs,
+}: KubernetesTarget): MachineRequestOptions => ({
+  host,
+  port,
+  connectMs,
   agent: agentOf(identity),
   servername: SERVICE_NAME,
   checkServerIdentity: (_: string, certificate: PeerCertificate) =>

@@ -5,13 +5,20 @@ import { dialMachine } from '../../platform/network/machine-dialer';
 
 const CONNECT_MS = 5_000;
 
+export interface MachineRequestOptions extends RequestOptions {
+  readonly connectMs?: number | undefined;
+}
+
 /** An HTTPS agent that connects through the machine dialer. A destroyed request reports its error only once it is connected. */
 export class MachineAgent extends Agent {
   override createConnection(
-    options: RequestOptions,
+    options: MachineRequestOptions,
     done: (error: Error | null, socket: Duplex) => void,
   ): undefined {
-    dialMachine({ host: options.host ?? '', port: Number(options.port) }, CONNECT_MS).then(
+    dialMachine(
+      { host: options.host ?? '', port: Number(options.port) },
+      options.connectMs ?? CONNECT_MS,
+    ).then(
       (socket) => done(null, connect({ ...(options as ConnectionOptions), socket })),
       done as (error: unknown) => void,
     );

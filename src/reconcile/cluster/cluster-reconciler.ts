@@ -35,7 +35,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     private readonly watches?: MachineWatches,
   ) {}
 
-  async observe(id: string, lease: Lease): Promise<ObservedCluster | undefined> {
+  async observe(id: string, lease: Lease, unobservedMs?: number): Promise<ObservedCluster | undefined> {
     const { store, secrets, settings, now } = this.tools;
     const stored = await store.load(id);
     if (stored === undefined) {
@@ -49,6 +49,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       now,
       secrets: bundle,
       outageLimitMs: settings.outageLimitMs,
+      unobservedMs,
     });
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);

@@ -10,6 +10,8 @@ export type Acquisition =
       readonly takenOver: boolean;
       /** The delay set by the previous reconcile, in milliseconds. A hint shortens it. */
       readonly waitedMs: number;
+      /** For how long every reconcile has observed nothing, because its worker lagged. */
+      readonly unobservedMs: number | undefined;
     }
   /** Another worker holds the lease. On release it notices any hint that arrived meanwhile. */
   | { readonly is: 'busy' }

@@ -130,7 +130,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
         await journal.abandonOlder(lease);
       }
       for (let round = 0; round < this.options.maxRounds; round += 1) {
-        const snapshot = await reconciler.observe(lease.id, lease);
+        const snapshot = await reconciler.observe(lease.id, lease, acquired.unobservedMs);
         hasObserved = true;
         if (snapshot === undefined) {
           return { is: 'gone' };

@@ -7,9 +7,10 @@ export interface Reconciler<Snapshot, S extends Step = Step> {
   readonly kind: 'cluster';
   /**
    * Reads a snapshot of everything the planner needs. Returns undefined if the object was deleted.
+   * @param unobservedMs for how long every earlier attempt has ended with `WorkerLags`.
    * @throws WorkerLags if a part of it is missing, because nothing is planned on older evidence.
    */
-  observe(id: string, lease: Lease): Promise<Snapshot | undefined>;
+  observe(id: string, lease: Lease, unobservedMs?: number): Promise<Snapshot | undefined>;
   /** Planning must be a pure function of the snapshot. */
   plan(snapshot: Snapshot): Plan<S>;
   /** Milliseconds, at most `limitMs`, until time alone would change a plan that has no steps. Pure. */

@@ -45,7 +45,9 @@ export class MemoryLeases extends LeaseRepository {
       const waitedMs = finishedAt === null ? 0 : (row['dueAt'] as Date).getTime() - finishedAt.getTime();
       const failures = row['failures'] as number;
       const takenOver = row['owner'] !== null;
-      return { is: 'acquired', lease, failures, takenOver, waitedMs };
+      const since = row['unobservedSince'] as Date | null;
+      const unobservedMs = since === null ? undefined : Date.now() - since.getTime();
+      return { is: 'acquired', lease, failures, takenOver, waitedMs, unobservedMs };
     });
   }
 
@@ -55,7 +57,7 @@ export class MemoryLeases extends LeaseRepository {
     );
   }
 
-  release(lease: Lease, { dueInMs, failures, lastError }: Release): Promise<number> {
+  release(lease: Lease, { dueInMs, failures, lastError, isUnobserved }: Release): Promise<number> {
     return this.database.transaction(async () => {
       const [row] = this.keys.find({ where: held(lease) });
       if (row === undefined) {
@@ -64,7 +66,14 @@ export class MemoryLeases extends LeaseRepository {
       const isHinted = (row['dueAt'] as Date) > (row['startedAt'] as Date);
       const dueAt = isHinted ? (row['dueAt'] as Date) : after(dueInMs);
       const free = { owner: null, leaseExpiresAt: null, finishedAt: new Date() };
-      this.keys.change(held(lease), { ...free, failures, lastError: lastError ?? null, dueAt });
+      const unobservedSince = isUnobserved === true ? (row['unobservedSince'] ?? row['startedAt']) : null;
+      this.keys.change(held(lease), {
+        ...free,
+        failures,
+        lastError: lastError ?? null,
+        dueAt,
+        unobservedSince,
+      });
       return dueAt.getTime() - Date.now();
     });
   }

@@ -114,20 +114,18 @@ export class FakeTalosApi extends TalosMachines {
 
   async probe(target: TalosTarget): Promise<MachineFacts> {
     await this.travel();
-    const { center, clock, random, faultRates } = this.world;
-    const machine = center.byEndpoint(target.talosEndpoint);
-    // A machine that runs and does not answer drops the packets. Any other refuses the connection.
-    const mayTimeOut = machine?.isUp === true;
+    const { clock, random, faultRates } = this.world;
     const isLong = target.hasLongDeadline === true;
     const lagRate = faultRates.laggingProbes / (isLong ? 4 : 1);
-    if (mayTimeOut && lagRate > 0 && random.chance(lagRate)) {
+    if (lagRate > 0 && random.chance(lagRate)) {
       await clock.sleep(TIMEOUT_MS);
       throw new WorkerLags();
     }
     const facts = this.readFacts(target);
     return {
       ...facts,
-      ...(mayTimeOut && facts.contact === 'unreachable' && { timedOut: true }),
+      // A machine that is down drops the packets.
+      ...(facts.contact === 'unreachable' && { timedOut: true }),
       ...(isLong && { hadLongDeadline: true }),
     };
   }

@@ -31,7 +31,8 @@ const ACQUIRE = `
       due_at = now(), started_at = now(), finished_at = NULL
   FROM free JOIN wanted USING (key) WHERE k.key = free.key
   RETURNING k.key, k.fence, k.tenant_id, k.failures, free.owner IS NOT NULL AS taken_over,
-            coalesce(free.waited_ms, 0) AS waited_ms`;
+            coalesce(free.waited_ms, 0) AS waited_ms,
+            extract(epoch FROM now() - k.unobserved_since)::float8 * 1000 AS unobserved_ms`;
 
 const WHY_NOT = `
   SELECT owner IS NOT NULL AND lease_expires_at >= now() AS busy,
@@ -89,6 +90,7 @@ interface AcquiredRow {
   failures: number;
   taken_over: boolean;
   waited_ms: number;
+  unobserved_ms: number | null;
 }
 
 interface Wanted {
@@ -118,7 +120,14 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
     const id = key.slice(key.indexOf(':') + 1);
     const lease = { key, id, tenantId: row.tenant_id, owner, fence: BigInt(row.fence) };
     const { failures, taken_over: takenOver, waited_ms: waitedMs } = row;
-    return { is: 'acquired', lease, failures, takenOver, waitedMs };
+    return {
+      is: 'acquired',
+      lease,
+      failures,
+      takenOver,
+      waitedMs,
+      unobservedMs: row.unobserved_ms ?? undefined,
+    };
   }
 
   async extend(lease: Lease, leaseMs: number): Promise<boolean> {

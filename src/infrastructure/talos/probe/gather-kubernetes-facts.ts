@@ -15,14 +15,25 @@ import type { ClientIdentity } from '../connection/talos-connection';
 import { findLeaderless } from './find-leaderless';
 import type { OfferedPods } from './gather-components';
 
+/** A long deadline also covers the connection, whose own timeout would otherwise look like an answer. */
+export const apiServerOf = (
+  { kubernetesEndpoint, hasLongDeadline }: ConfiguredTarget,
+  identity: ClientIdentity,
+  deadline: number,
+): KubernetesTarget => ({
+  ...splitEndpoint(kubernetesEndpoint),
+  identity,
+  ...(hasLongDeadline === true && { connectMs: deadline - Date.now() }),
+});
+
 export async function kubernetesFacts(
   offered: Promise<OfferedPods>,
   target: ConfiguredTarget,
   identity: ClientIdentity,
   deadline: number,
 ): Promise<Partial<MachineFacts>> {
-  const { kubernetesEndpoint, konnectivity, hasWorkers, watchesAgents } = target;
-  const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
+  const { konnectivity, hasWorkers, watchesAgents } = target;
+  const asked = apiServerOf(target, identity, deadline);
   const [kubernetesReady, agents, networkAddons, agentPods] = await Promise.all([
     isKubernetesReady(asked, deadline),
     konnectivity === true ? countKonnectivityAgents(asked, deadline) : undefined,

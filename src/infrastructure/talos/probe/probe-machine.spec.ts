@@ -304,6 +304,14 @@ describe("a probe's timeout", () => {
     expect([outcome, sockets.length]).toEqual([expect.any(WorkerLags), 1]);
   });
 
+  it('does not call a machine slow that never answers within a long deadline', async () => {
+    const late = createServer((socket) => void setTimeout(700).then(() => socket.destroy()));
+    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 1000 });
+    const facts = await hasty.probe({ ...target(`127.0.0.1:${await listen(late)}`), hasLongDeadline: true });
+    open.push(late, hasty);
+    expect([facts.contact, facts.answeredLate]).toEqual(['unreachable', undefined]);
+  });
+
   it('misses a slow API server, which a long deadline finds ready', async () => {
     const api = await kubernetesApi(secrets, 'ok', 200, () => setTimeout(1_200));
     const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 1000 });

@@ -17,7 +17,7 @@ import {
   maintenanceVersion,
 } from './gather-machine-facts';
 import { listOfferedPods, runningContainers, staticPodSpecs } from './gather-components';
-import { kubernetesFacts } from './gather-kubernetes-facts';
+import { apiServerOf, kubernetesFacts } from './gather-kubernetes-facts';
 import { inspectTls } from './inspect-tls';
 import { listContainers } from './list-containers';
 import { readLog } from '../read-log';
@@ -58,7 +58,10 @@ export async function probeMachine(
     }
     return { contact: 'unreachable', error: messageOf(error) };
   });
-  return withLinkState(target, { ...facts, ...timer.facts });
+  // A connection that fails late is no answer.
+  const { answeredLate, ...timing } = timer.facts;
+  const isSlow = answeredLate === true && timing.timedOut !== true && facts.contact !== 'unreachable';
+  return withLinkState(target, { ...facts, ...timing, ...(isSlow && { answeredLate }) });
 }
 
 async function withLinkState({ talosEndpoint }: TalosTarget, facts: MachineFacts): Promise<MachineFacts> {
@@ -106,18 +109,21 @@ async function probe(
 
 /** A machine whose Talos API hangs may still serve Kubernetes. */
 async function signOfLife(
-  { role, kubernetesEndpoint, secrets, awaitsSlowApi }: ConfiguredTarget,
+  target: ConfiguredTarget,
   timer: CallTimer,
   identities: ClientIdentities,
 ): Promise<Pick<MachineFacts, 'kubernetesAnswers' | 'kubernetesServes'>> {
-  if (role !== 'control-plane') {
+  if (target.role !== 'control-plane') {
     return {};
   }
-  const identity = await identities.kubernetesAdmin(secrets);
-  const asked = { ...splitEndpoint(kubernetesEndpoint), identity };
+  const identity = await identities.kubernetesAdmin(target.secrets);
+  const ask = (deadline: number): Promise<[boolean, boolean]> => {
+    const asked = apiServerOf(target, identity, deadline);
+    return Promise.all([doesKubernetesAnswer(asked, deadline), isKubernetesReady(asked, deadline)]);
+  };
   const [answers, serves] = await timer.run(
-    (deadline) => Promise.all([doesKubernetesAnswer(asked, deadline), isKubernetesReady(asked, deadline)]),
-    awaitsSlowApi === true ? SLOW_API_TIMEOUTS : DIAGNOSIS_SHARE,
+    ask,
+    target.awaitsSlowApi === true ? SLOW_API_TIMEOUTS : DIAGNOSIS_SHARE,
   );
   return {
     ...((answers || serves) && { kubernetesAnswers: true }),

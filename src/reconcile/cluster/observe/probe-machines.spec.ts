@@ -10,7 +10,6 @@ import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/health/unhea
 import { probeMachines, type ProbeTerms } from './probe-machines';
 import { WorkerLags } from '../../../domain/shared/worker-lags';
 import type { TalosTarget } from '../../ports/talos-machines';
-import type { MachineRow } from '../cluster-rows';
 
 const NOW = new Date('2026-01-01T00:00:00Z');
 
@@ -55,29 +54,59 @@ test.each([
   },
 );
 
-describe('while this process lags, and a answers only within a long deadline', () => {
-  const SILENT = { contact: 'unreachable' } as const;
-  const worked = { history: { healthyAt: T0 } };
+describe('while this process lags, a answers only within a long deadline, and b', () => {
+  const REFUSED = { contact: 'unreachable' } as const;
+  const machines = ['a', 'b'].map((name) =>
+    aMachineRow(name, { talosEndpoint: name, factsAt: later(-30_000) }),
+  );
 
-  test.each<[string, string[], Partial<MachineRow>, MachineFacts | undefined]>([
-    ['does not answer in time either', [], worked, undefined],
-    ['refuses the connection', ['a', 'b'], worked, SILENT],
-    ['is missing from its inventory', ['a', 'b'], { ...worked, unlisted: true }, undefined],
-    ['timed out while the process kept up', ['b'], worked, { ...SILENT, timedOut: true }],
-    ['refuses it in its first boot', ['b'], {}, SILENT],
-  ])('and b %s, the probes of %j count', async (_, counted, values, ofB) => {
+  async function probeBoth(refuses: boolean, unobservedMs?: number) {
+    let now = T0;
+    const probed: string[] = [];
     const probe = async ({ talosEndpoint, hasLongDeadline }: TalosTarget): Promise<MachineFacts> => {
-      const facts = hasLongDeadline ? { contact: 'configured' as const } : talosEndpoint === 'b' && ofB;
-      return facts || Promise.reject(new WorkerLags());
+      probed.push(talosEndpoint);
+      if (talosEndpoint === 'b' && refuses) {
+        return REFUSED;
+      }
+      if (hasLongDeadline !== true) {
+        throw new WorkerLags();
+      }
+      if (talosEndpoint === 'a') {
+        return { contact: 'configured' };
+      }
+      await new Promise((resolve) => setImmediate(resolve));
+      now = later(35_000);
+      return { ...REFUSED, timedOut: true };
     };
-    const machines = [aMachineRow('a', worked), aMachineRow('b', { ...values, talosEndpoint: 'b' })];
-    const terms = { now: () => NOW, secrets: undefined };
-    const { seen, isComplete } = await probeMachines(
-      stepTools({ talos: { probe } }),
-      clusterRows({ machines }),
-      terms,
-    );
-    expect([seen.map(({ machineId }) => machineId), isComplete]).toEqual([counted, counted.length === 2]);
+    const terms = { now: () => now, secrets: undefined, unobservedMs };
+    return {
+      probed,
+      ...(await probeMachines(stepTools({ talos: { probe } }), clusterRows({ machines }), terms)),
+    };
+  }
+
+  test('drops the packets: no probe counts, and none is repeated', async () => {
+    expect(await probeBoth(false)).toEqual({ probed: ['a', 'b'], seen: [], isComplete: false });
+  });
+
+  test('refuses the connection: that counts', async () => {
+    expect(await probeBoth(true)).toMatchObject({ seen: [{ machineId: 'b' }], isComplete: false });
+  });
+
+  test('drops the packets in the next reconcile too: both count, and a is probed again after b', async () => {
+    expect(await probeBoth(false, 1_000)).toMatchObject({
+      probed: ['a', 'b', 'a'],
+      seen: [{ at: later(35_000) }, { facts: { timedOut: true } }],
+      isComplete: true,
+    });
+  });
+
+  test.each([
+    [60_000, undefined],
+    [120_000, T0],
+  ])('refuses after %i ms without a plan: the time limits restart at %s', async (ms, resumedAt) => {
+    const { seen } = await probeBoth(true, ms);
+    expect(seen.map(({ history }) => history.resumedAt)).toEqual([resumedAt, resumedAt]);
   });
 });
 

@@ -1,7 +1,7 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
-import { needsLongDeadline, showsTrouble } from '../../../domain/machines/long-probes';
-import { remember } from '../../../domain/machines/machine-history';
+import { needsLongDeadline } from '../../../domain/machines/long-probes';
+import { afterUnplannedTime, remember } from '../../../domain/machines/machine-history';
 import { isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
@@ -19,11 +19,16 @@ import { probeTargetsOf, roleOf, workersOf } from './probe-targets';
 /** Kubernetes takes this long to mark a silent Node NotReady, so an earlier Ready status proves nothing. */
 const SILENT_MS = 60_000;
 
+/** About as long as an ordinary probe of a silent machine takes. */
+const SAME_ROUND_MS = 5_000;
+
 export interface ProbeTerms {
   readonly now: () => Date;
   readonly secrets: SecretsBundle | undefined;
   /** How long an outage takes to be confirmed; undefined for the default. */
   readonly outageLimitMs?: number | undefined;
+  /** For how long every reconcile has missed a probe. All machines then get a long deadline. */
+  readonly unobservedMs?: number | undefined;
 }
 
 /** A probe's result, with the machine as it was known before. */
@@ -50,17 +55,20 @@ export async function probeMachines(
   terms: ProbeTerms,
 ): Promise<ProbeResults> {
   const probes = new Probes(tools.talos, rows, terms);
-  const due = dueMachines(rows, terms.now());
+  const isLong = (machine: MachineRow): boolean =>
+    terms.unobservedMs !== undefined || needsLongDeadline(machine);
+  const long = new Set(dueMachines(rows, terms.now()).filter(isLong));
   // The long probes go first, so that the others' facts do not age meanwhile.
-  await probes.run(due.filter(needsLongDeadline), { hasLongDeadline: true });
-  await probes.run(due.filter((machine) => !needsLongDeadline(machine)));
-  if (probes.missed.size > 0 && probes.machines().some((m) => showsTrouble(m, roleOf(rows, m)))) {
-    await probes.run([...probes.missed], { hasLongDeadline: true });
-  }
+  await probes.run([...long], isLong);
+  const others = dueMachines(rows, terms.now()).filter((machine) => !long.has(machine));
+  await probes.run([...others, ...probes.olderThan(SAME_ROUND_MS)], isLong);
   // etcd member lists can differ if membership changed between two probes, so probe once more.
   const machines = probes.machines();
-  if (probes.missed.size === 0 && doMembersDisagree(machines)) {
-    await probes.run(machines.filter((m) => !m.gone && m.facts?.etcd));
+  if (probes.isComplete && doMembersDisagree(machines)) {
+    await probes.run(
+      machines.filter((m) => !m.gone && m.facts?.etcd),
+      isLong,
+    );
   }
   return probes.finish(tools.nodes);
 }
@@ -73,14 +81,14 @@ export async function probeLong(
   terms: ProbeTerms,
 ): Promise<ProbeResults> {
   const probes = new Probes(tools.talos, rows, terms);
-  await probes.run([machine], { hasLongDeadline: true });
+  await probes.run([machine], () => true);
   return probes.finish(tools.nodes);
 }
 
 /** Collects the latest probe of each machine. */
 class Probes {
-  /** The machines whose latest probe gave nothing. */
-  readonly missed = new Set<MachineRow>();
+  /** The IDs of the machines whose latest probe gave nothing. */
+  private readonly missed = new Set<string>();
   private readonly latest = new Map<string, Probe>();
   private readonly targetOf: ReturnType<typeof probeTargetsOf>;
 
@@ -92,23 +100,28 @@ class Probes {
     this.targetOf = probeTargetsOf(rows);
   }
 
-  async run(
-    machines: readonly MachineRow[],
-    deadline: { readonly hasLongDeadline?: true } = {},
-  ): Promise<void> {
-    const { now, secrets, outageLimitMs } = this.terms;
+  get isComplete(): boolean {
+    return this.missed.size === 0;
+  }
+
+  async run(machines: readonly MachineRow[], isLong: (machine: MachineRow) => boolean): Promise<void> {
+    const { now, secrets, outageLimitMs, unobservedMs = 0 } = this.terms;
     const probe = async (machine: MachineRow): Promise<void> => {
-      const target = { ...this.targetOf(machine, now()), ...deadline, ...(secrets && { secrets }) };
+      const target = {
+        ...this.targetOf(machine, now()),
+        ...(isLong(machine) && { hasLongDeadline: true }),
+        ...(secrets && { secrets }),
+      };
       const found = await this.talos.probe(target).catch(ignoreLag);
       if (found === undefined) {
-        this.missed.add(machine);
+        this.missed.add(machine.id);
         return;
       }
       const { role } = target;
       const facts = refuseImpostor(machine.id, found);
       const at = now();
-      const history = remember(machine, facts, role, at, outageLimitMs);
-      this.missed.delete(machine);
+      const history = afterUnplannedTime(remember(machine, facts, role, at, outageLimitMs), unobservedMs, at);
+      this.missed.delete(machine.id);
       this.latest.set(machine.id, { machineId: machine.id, machine, role, facts, history, at });
     };
     await Promise.all(machines.map(probe));
@@ -116,7 +129,17 @@ class Probes {
 
   async finish(nodes: ClusterNodes): Promise<ProbeResults> {
     const seen = await withNodeReadiness(nodes, this.rows, this.results(), this.terms);
-    return { seen, isComplete: this.missed.size === 0 };
+    return { seen, isComplete: this.isComplete };
+  }
+
+  /** The machines that answered in time, but more than `ms` ago. */
+  olderThan(ms: number): MachineRow[] {
+    const nowMs = this.terms.now().getTime();
+    return this.results()
+      .filter(
+        ({ at, facts }) => nowMs - at.getTime() > ms && (facts.timedOut ?? facts.answeredLate) === undefined,
+      )
+      .map(({ machine }) => machine);
   }
 
   private results(): Probe[] {
@@ -153,7 +176,7 @@ function withNodeReadiness(
   nodes: ClusterNodes,
   before: ClusterRows,
   seen: readonly Probe[],
-  { secrets, outageLimitMs }: ProbeTerms,
+  { secrets, outageLimitMs, unobservedMs = 0 }: ProbeTerms,
 ): Promise<SeenFacts[]> {
   const { machines } = withFacts(before, seen);
   const peer = machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
@@ -180,7 +203,8 @@ function withNodeReadiness(
       }
       // The history needs Kubernetes's answer too, or it would never confirm the outage of a dead machine's Node.
       const complete = { ...facts, nodeReady };
-      return { ...one, facts: complete, history: remember(machine, complete, role, at, outageLimitMs) };
+      const remembered = remember(machine, complete, role, at, outageLimitMs);
+      return { ...one, facts: complete, history: afterUnplannedTime(remembered, unobservedMs, at) };
     }),
   );
 }
