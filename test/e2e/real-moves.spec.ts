@@ -32,6 +32,9 @@ startSites(() => startRealInstallation());
 beforeAll(async () => {
   await Promise.all([addProvider('rack-2'), addProvider('rack-3'), sync('shop', 'xs', { talos: 'v1.13.8' })]);
   writer = await startWriter();
+  // The upgrade of an only member is refused before its first backup.
+  const backedUp = `SELECT FROM clusters WHERE name = 'shop' AND backup ? 'newest'`;
+  await until('a backup exists', STEP_MS, async () => (await installation.sql(backedUp)).length > 0);
 });
 
 test('a sync with a patch release and a flag that crashes the controller manager fails, and leaves working controllers', async () => {
