@@ -86,7 +86,6 @@ describe('the audit log', () => {
   });
 
   test('detects truncation by the chain head, and a rewritten log by an earlier export', async () => {
-    await api.app.get(DenialLog).write(); // nothing is added by itself while the trail is tampered with
     const { end } = linesOf(await get('audit:export')).at(-1) as { end: { seq: number; hash: string } };
     const anchor = `audit:verify?seq=${end.seq}&hash=${end.hash}`;
     expect((await get(anchor)).body).toMatchObject({ intact: true, rows: end.seq });

@@ -2,7 +2,6 @@
 import { Client } from 'pg';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
-import { DenialLog } from '../../src/modules/access/denial-log';
 import { CreateLogin, CreateLoginHandler } from '../../src/modules/identity/create-login.command';
 import { AgentRegistration } from '../../src/modules/providers/agents/agent-registration';
 import { ProviderAgentRepository } from '../../src/modules/providers/agents/provider-agent.repository';
@@ -44,8 +43,6 @@ beforeAll(async () => {
   world = await createLinkFixture();
   ({ api } = world);
   const { app } = api;
-  // Its writes would look like those of a request that waits.
-  await app.get(DenialLog).stop();
   staffToken = await api.token('platform', 'platform-admin');
   directory = new ProviderRepository(app.get(SystemPrisma));
   const ca = app.get(ProviderCa);

@@ -368,23 +368,24 @@ describe('the last address', () => {
   test('goes to the waiting tenant if the server of the first dies before its commit', async () => {
     const blocker = await connectAdmin(api.database);
     cleanups.push(() => blocker.end());
-    /** Waits for a sync that `pid` blocks, and returns the ID of its database process. */
-    const blockedBy = async (pid: number): Promise<number> => {
-      const blocked = `SELECT pid FROM pg_stat_activity
-                       WHERE backend_type = 'client backend' AND wait_event <> 'extend' AND $1 = ANY (pg_blocking_pids(pid))`;
-      return poll('a sync waits', async () => (await sql.query(blocked, [pid])).rows[0]?.pid, {
+    /** Waits for another sync that is blocked, and returns the ID of its database process. */
+    const blockedSync = async (except = 0): Promise<number> => {
+      // Only a sync holds an advisory lock here.
+      const blocked = `SELECT pid FROM pg_stat_activity JOIN pg_locks USING (pid)
+                       WHERE datname = current_database() AND locktype = 'advisory' AND granted AND pid <> $1
+                         AND wait_event IN ('relation', 'transactionid', 'tuple')`;
+      return poll('a sync waits', async () => (await sql.query(blocked, [except])).rows[0]?.pid, {
         withinMs: 60_000,
         everyMs: 20,
         retriesErrors: false,
       });
     };
-    const { rows } = await blocker.query('SELECT pg_backend_pid() AS pid');
     // A sync writes its audit row last.
     await blocker.query('BEGIN; LOCK audit_events IN EXCLUSIVE MODE');
     const first = sync('acme', 'shop', 1);
-    const doomed = await blockedBy(rows[0].pid);
+    const doomed = await blockedSync();
     const second = sync('globex', 'mail', 1);
-    await blockedBy(doomed);
+    await blockedSync(doomed);
     // With a timeout, the function returns only when the process has ended.
     const ended = await sql.query('SELECT pg_terminate_backend($1, 60000) AS ended', [doomed]);
     expect(ended.rows).toEqual([{ ended: true }]);

@@ -11,6 +11,7 @@ import {
   ThreadedTemplateRunner,
 } from '../../src/infrastructure/templates/threaded-template-runner';
 import { hashToken } from '../../src/modules/access/api-token';
+import { DenialLog } from '../../src/modules/access/denial-log';
 import {
   KubeconfigIssuer,
   type IssuedKubeconfig,
@@ -135,6 +136,8 @@ export async function startApi(
   });
   countRequests(app.getHttpAdapter().getInstance(), metrics);
   await app.init();
+  // Tests write denials when they need them. A timer's write would look like a request that waits for a test's lock.
+  app.get(DenialLog).start = () => undefined;
   await app.get(Lifecycle).start();
   await app.getHttpAdapter().getInstance().ready();
   return app;
