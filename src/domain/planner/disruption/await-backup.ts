@@ -29,6 +29,15 @@ export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | unde
     ? undefined
     : awaitBackup(snapshot, 'upgrade', new Date(snapshot.now.getTime() - ASK_AGAIN_MS));
 
+/** Gives a backup that the user has waived one attempt, for an upgrade that is safer with it. */
+export function awaitWaivedBackup(snapshot: ClusterSnapshot): Contribution | undefined {
+  const since = new Date(snapshot.now.getTime() - ASK_AGAIN_MS);
+  const hasFailed = (snapshot.cluster.backup?.failures ?? 0) > 0;
+  return hasFailed || hasAttemptTimedOut(snapshot, since)
+    ? undefined
+    : awaitBackup(snapshot, 'upgrade', since);
+}
+
 /** Wraps an upgrade planner, so that a patch upgrade begins with a backup. */
 export const afterPatchBackup =
   (decide: (snapshot: ClusterSnapshot) => Decision) =>

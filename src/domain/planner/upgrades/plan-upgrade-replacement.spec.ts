@@ -66,6 +66,8 @@ function check(...[, given, expected, more]: Row): void {
 const table = (rows: readonly Row[]): void => rows.forEach((row) => test(row[0], () => check(...row)));
 
 const REBOOT = ['UpgradeTalos a'];
+const waived = (state: object): SnapshotBuilder =>
+  due().with({ backup: { failures: 0, ...state }, unprotectedUpgrade: true });
 const HALT = ['GiveUpSuccessor b'];
 
 describe('the only machine', () => {
@@ -84,6 +86,10 @@ describe('the only machine', () => {
       REBOOT,
     ],
     ['reboots without backups', due().with({ spec: specOf({}, 0), unprotectedUpgrade: true }), REBOOT],
+    ['asks for a waived backup, which a replacement needs', waived({}), ['AskForBackup demo']],
+    ['waits for a waived backup for three minutes', waived({ askedAt: ago(170_000) }), []],
+    ['reboots once a waived backup is late', waived({ askedAt: ago(181_000) }), REBOOT],
+    ['reboots once a waived backup has failed', waived({ failures: 1 }), REBOOT],
     ['reboots if it is protected', due().marked('a', { kept: word }), REBOOT],
     ['reboots if the operator has turned replacements off', due(), REBOOT, { upgradesInPlace: true }],
     [

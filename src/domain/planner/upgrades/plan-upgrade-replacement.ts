@@ -4,6 +4,7 @@
  */
 import { MINUTE_MS } from '../../shared/units';
 import { compareVersions, minorsUp } from '../../version/parse-version';
+import { awaitWaivedBackup } from '../disruption/await-backup';
 import { whyNotInstall } from '../disruption/plan-install';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
 import {
@@ -64,7 +65,7 @@ export function beginReplacement(
   const { hostname, facts, upgradeReplacement: earlier } = machine;
   const from = facts?.talosVersion ?? target;
   if (mustNotReboot(snapshot)) {
-    const obstacle = whyNoSuccessor(snapshot, machine);
+    const obstacle = whyNotReplaceable(snapshot, machine) ?? whyUnprotected(snapshot);
     const wait = `Talos ${target} has failed on a new machine, so only another one may bring it, but`;
     return (
       (obstacle === undefined ? begin(snapshot, machine, from, target) : undefined) ??
@@ -72,24 +73,26 @@ export function beginReplacement(
     );
   }
   const isPatch = minorsUp(from, target) === 0 && compareVersions(from, target) < 0;
-  return isPatch && earlier?.target !== target && whyNoSuccessor(snapshot, machine) === undefined
-    ? begin(snapshot, machine, from, target)
-    : undefined;
+  if (!isPatch || earlier?.target === target || whyNotReplaceable(snapshot, machine) !== undefined) {
+    return undefined;
+  }
+  return hasFreshBackup(snapshot) ? begin(snapshot, machine, from, target) : awaitWaivedBackup(snapshot);
 }
 
 /** The only etcd member never reboots into a release that has failed on its successor, not even after a retry. */
 export const mustNotReboot = (snapshot: ClusterSnapshot): boolean =>
   controlPlaneSet(snapshot)?.replicas === 1 && failedRelease(snapshot.cluster)?.onSuccessor === true;
 
-function whyNoSuccessor(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
-  if (!isMachineReady(machine) || machine.awaitsImage === true) {
-    return 'the machine or its image is not ready';
-  }
-  return whyNotBegin(snapshot, machine);
-}
+const whyNotReplaceable = (snapshot: ClusterSnapshot, machine: MachineView): string | undefined =>
+  isMachineReady(machine) && machine.awaitsImage !== true
+    ? whyNotReplace(snapshot, machine)
+    : 'the machine or its image is not ready';
+
+const whyUnprotected = (snapshot: ClusterSnapshot): string | undefined =>
+  hasFreshBackup(snapshot) ? undefined : 'there is no recent backup';
 
 export const whyNotBegin = (snapshot: ClusterSnapshot, machine: MachineView): string | undefined =>
-  whyNotReplace(snapshot, machine) ?? (hasFreshBackup(snapshot) ? undefined : 'there is no recent backup');
+  whyNotReplace(snapshot, machine) ?? whyUnprotected(snapshot);
 
 export const MAY_HOLD_VOLUME = 'its Node may have a claimed local volume';
 
