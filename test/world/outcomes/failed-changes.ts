@@ -87,10 +87,8 @@ export class FailedChanges {
     return machine.lastFaultAt < since && givenUpAfterMs >= (wasGivenUp ? 10 * MINUTE : FAILED_AFTER_MS);
   }
 
-  /** A machine that is lost with its site while it may still be starting shows nothing about its release. */
   private wasSeenFailing({ machine, since }: Trial): boolean {
-    const wasCutShort = machine.isAbandoned && machine.lastFaultAt - since < 10 * MINUTE;
-    return !wasCutShort && (machine.wipedAt ?? this.world.clock.now) - since >= MINUTE;
+    return (machine.wipedAt ?? this.world.clock.now) - since >= MINUTE;
   }
 
   private checkRelease(machine: Machine, version: string, verb: string): void {

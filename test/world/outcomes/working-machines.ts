@@ -16,7 +16,7 @@ const REMOVALS: readonly Action['kind'][] = ['LeaveEtcd', 'Reset', 'ShutDown', '
 type Role = 'control-plane' | 'worker';
 
 export class WorkingMachines {
-  /** By cluster and role, the smallest size that was wanted since the wanted machines last worked, and no others. */
+  /** By cluster and component, the smallest size that was wanted since it last worked on the wanted machines, and no others. */
   private readonly floors = new Map<string, number>();
   private readonly givenUp = new Set<Machine>();
   /** When servers could last be slow or suspended. */
@@ -56,19 +56,20 @@ export class WorkingMachines {
       const sets = database.table('machineSet').find({ where: { clusterId, role } });
       const wanted = sets.reduce((sum, { replicas }) => sum + (replicas as number), 0);
       const machines = this.machinesOf(clusterId, role);
-      const components = role === 'worker' ? (['node'] as const) : STATIC_PODS;
-      const isReached =
-        machines.length === wanted &&
-        machines.every(({ service }) => components.every((one) => service.worksSince(one, clock.now))) &&
-        sets.every(({ id, replicas }) => this.countIn(id, machines) === replicas);
-      const key = `${clusterId} ${role}`;
-      this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
+      const isComplete = machines.length === wanted && !machines.some((one) => this.isOnItsWayOut(one));
+      for (const component of role === 'worker' ? (['node'] as const) : STATIC_PODS) {
+        const key = `${clusterId} ${component}`;
+        const isReached =
+          isComplete && machines.every(({ service }) => service.worksSince(component, clock.now));
+        this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
+      }
     }
   }
 
-  private countIn(machineSetId: unknown, machines: readonly Machine[]): number {
-    const rows = this.world.database.table('machine').find({ where: { machineSetId } });
-    return machines.filter(({ id }) => rows.some((row) => row['id'] === id)).length;
+  /** While such a machine makes up the number, the change that wants that number has not been completed. */
+  private isOnItsWayOut({ requestId }: Machine): boolean {
+    const { rows } = this.world.database.table('machineRequest');
+    return rows.some(({ id, deprovisionRequestedAt }) => id === requestId && deprovisionRequestedAt !== null);
   }
 
   /** Quorate can be expected to know what happened before this time. */
@@ -85,16 +86,18 @@ export class WorkingMachines {
     // A machine may have come up since the last regular sample.
     this.machinesOf(clusterId, config.role).forEach((one) => one.sample(this.world.center.etcdOf(one)));
     this.updateFloors(clusterId);
-    const floor = this.floors.get(`${clusterId} ${config.role}`) ?? 0;
+    const floorOf = (component: ServiceComponent): number =>
+      this.floors.get(`${clusterId} ${component}`) ?? 0;
     const lost = SERVICE_COMPONENTS.find(
-      (component) => this.isKnownToWork(machine, component) && this.countOthers(machine, component) < floor,
+      (component) =>
+        this.isKnownToWork(machine, component) && this.countOthers(machine, component) < floorOf(component),
     );
     if (config.role === 'worker') {
       this.givenUp.add(machine);
     }
     if (lost !== undefined && !this.isException(machine)) {
       this.world.break(
-        `keepsWorkingMachines: ${what} takes ${ref} away, whose ${lost} works, and leaves ${this.countOthers(machine, lost)} of ${floor}`,
+        `keepsWorkingMachines: ${what} takes ${ref} away, whose ${lost} works, and leaves ${this.countOthers(machine, lost)} of ${floorOf(lost)}`,
       );
     }
   }
