@@ -14,6 +14,8 @@ const { PgLeaseRepository } = require('../dist/infrastructure/prisma/reconcile/r
 const { PgStepJournal } = require('../dist/infrastructure/prisma/reconcile/pg-step-journal.js');
 const { Metrics } = require('../dist/platform/metrics/metrics.js');
 const { ReconcileLoop, LOOP_DEFAULTS } = require('../dist/reconcile/runtime/reconcile-loop.js');
+const { PgQueuePlaces } = require('../dist/infrastructure/prisma/reconcile/queue-places.js');
+const { BulkLimit, EVENT_LOOP } = require('../dist/reconcile/runtime/bulk-limit.js');
 const { ReconcileWorker } = require('../dist/reconcile/runtime/reconcile-worker.js');
 
 const TENANTS = 20;
@@ -63,7 +65,8 @@ async function passes(connect, systemUrl, admin, count) {
   const pool = new ReconcilePool({ url: systemUrl, poolSize: 8 });
   const leases = new PgLeaseRepository(pool);
   const queue = new BullmqReconcileQueue(await connect(), {
-    concurrency: CONCURRENCY * 2,
+    concurrency: CONCURRENCY,
+    places: new PgQueuePlaces(pool),
     log,
     name: `passes-${v7()}`,
   });
@@ -95,7 +98,8 @@ async function passes(connect, systemUrl, admin, count) {
       return result;
     },
   };
-  const worker = new ReconcileWorker({ queue, leases, loop: counted, log }, CONCURRENCY);
+  const bulk = new BulkLimit(CONCURRENCY, EVENT_LOOP);
+  const worker = new ReconcileWorker({ queue, leases, loop: counted, bulk, log, clock: EVENT_LOOP.now });
   await admin.query('TRUNCATE reconcile_keys');
   const keys = Array.from({ length: count }, () => `cluster:${v7()}`);
   const tenants = Array.from({ length: TENANTS }, () => v7());

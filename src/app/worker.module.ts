@@ -19,6 +19,7 @@ import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
 import { PgStepJournal } from '../infrastructure/prisma/reconcile/pg-step-journal';
 import { PrismaFencedWrites } from '../infrastructure/prisma/reconcile/reconcile-fenced-writes';
+import { PgQueuePlaces } from '../infrastructure/prisma/reconcile/queue-places';
 import { ReconcileLeader } from '../infrastructure/prisma/reconcile/reconcile-leader';
 import { PgLeaseRepository } from '../infrastructure/prisma/reconcile/reconcile-leases';
 import { ReconcilePool } from '../infrastructure/prisma/reconcile/reconcile-pool';
@@ -46,11 +47,12 @@ import { DatabaseCheck } from '../reconcile/backup/database-check';
 import { JournalWriter } from '../reconcile/backup/journal-writer';
 import { ClusterReconciler } from '../reconcile/cluster/cluster-reconciler';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
-import { BurstLimit, EVENT_LOOP } from '../reconcile/runtime/burst-limit';
+import { BulkLimit, EVENT_LOOP } from '../reconcile/runtime/bulk-limit';
 import { IdleWatch } from '../reconcile/runtime/idle-watch';
 import { reasonOf } from '../reconcile/runtime/reason-of';
 import { LOOP_DEFAULTS, PollLimit, ReconcileLoop } from '../reconcile/runtime/reconcile-loop';
 import { ReconcileLog } from '../reconcile/runtime/reconcile-metrics';
+import { WORK_CLASSES } from '../reconcile/runtime/reconcile-queue';
 import { ReconcileWorker } from '../reconcile/runtime/reconcile-worker';
 import { AuditWorkerModule } from './audit-worker.module';
 import { BACKUP_TOOLS, BackupWorkerModule } from './backup-worker.module';
@@ -75,12 +77,13 @@ const providers = [
       (client) => client.on('error', () => check.suspect()),
     ),
   ),
-  provide(BullmqReconcileQueue, [Config, ReconcileLog], async (config, log) => {
-    const { DATABASE_POOL, WORKER_CONCURRENCY } = config.values;
-    // The queue's listener keeps one connection.
-    const connection = await connectQueue(config, DATABASE_POOL + 1);
-    return new BullmqReconcileQueue(connection, { concurrency: WORKER_CONCURRENCY * 2, log });
+  provide(BullmqReconcileQueue, [Config, ReconcilePool, ReconcileLog], async (config, pool, log) => {
+    const { DATABASE_POOL, WORKER_CONCURRENCY: concurrency } = config.values;
+    // Each queue's listener keeps one connection.
+    const connection = await connectQueue(config, DATABASE_POOL + WORK_CLASSES.length);
+    return new BullmqReconcileQueue(connection, { concurrency, places: new PgQueuePlaces(pool), log });
   }),
+  provide(BulkLimit, [Config], ({ values }) => new BulkLimit(values.WORKER_CONCURRENCY, EVENT_LOOP)),
   provide(PgLeaseRepository, [ReconcilePool], (pool) => new PgLeaseRepository(pool)),
   provide(PgStepJournal, [ReconcilePool, DatabaseCheck], (pool, check) => new PgStepJournal(pool, check)),
   provide(WorkerStandby, [ReconcilePool, ReconcileLog], (pool, log) => new WorkerStandby(pool, log)),
@@ -97,8 +100,9 @@ const providers = [
       JournalWriter,
       StoredPlatformConfigs,
       SecretRepository,
+      BulkLimit,
     ],
-    ({ values }, prisma, secrets, identities, talos, backups, journal, platformConfigs, stored) => {
+    ({ values }, prisma, secrets, identities, talos, backups, journal, platformConfigs, stored, bulk) => {
       const { DISCOVERY_URL } = values;
       const tools = {
         store: new PrismaClusterStateRepository(prisma, new PrismaFencedWrites(prisma)),
@@ -116,7 +120,7 @@ const providers = [
         now,
         ...(backups && { backups, journal }),
       };
-      return new ClusterReconciler(tools, new GrpcMachineWatches(identities));
+      return new ClusterReconciler(tools, new GrpcMachineWatches(identities), bulk);
     },
   ),
   provide(
@@ -136,14 +140,14 @@ const providers = [
       Metrics,
       ReconcileLog,
       PollLimit,
+      BulkLimit,
     ],
-    ({ values }, reconciler, leases, journal, queue, idle, metrics, log, { longestPollMs }) => {
+    ({ values }, reconciler, leases, journal, queue, idle, metrics, log, { longestPollMs }, bulk) => {
       const loop = new ReconcileLoop(
         { reconciler, leases, journal, queue, metrics, log, now, jitter: Math.random, idle },
         { owner: values.WORKER_NAME ?? newId(), ...LOOP_DEFAULTS, longestPollMs },
       );
-      const bursts = new BurstLimit(EVENT_LOOP);
-      return new ReconcileWorker({ queue, leases, loop, log, bursts }, values.WORKER_CONCURRENCY);
+      return new ReconcileWorker({ queue, leases, loop, bulk, log, clock: EVENT_LOOP.now });
     },
   ),
   provide(
@@ -209,6 +213,7 @@ export class WorkerModule implements OnModuleInit {
     private readonly leader: ReconcileLeader,
     private readonly standby: WorkerStandby,
     private readonly worker: ReconcileWorker,
+    private readonly bulk: BulkLimit,
     private readonly idle: IdleWatch,
     private readonly breakers: BreakerMonitor,
     private readonly jobs: PeriodicJobs,
@@ -228,6 +233,11 @@ export class WorkerModule implements OnModuleInit {
       'service_account_keys_ready',
       'Pregenerated service-account keys available.',
       () => keys.available,
+    );
+    metrics.readGauge(
+      'bulk_slots',
+      'Creations, upgrades and deletions that this worker reconciles at once.',
+      () => this.bulk.slots,
     );
     exposeFleet(metrics, this.fleet);
     exposeBreakers(metrics, this.breakerStore);

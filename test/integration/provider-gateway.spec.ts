@@ -127,6 +127,27 @@ describe('the offered work', () => {
     expect(work.map((w) => w.requestId)).toEqual([others[0], crowd[0], others[1], crowd[1], crowd[2]]);
   });
 
+  it("offers a repair before older creations, and a creation after another tenant's first repairs", async () => {
+    const [creating, repairing] = [newId(), newId()];
+    const creations = [];
+    const repairs = [];
+    for (let n = 0; n < 2; n++) {
+      creations.push(await world.request(provider, { ordered_by: creating }));
+    }
+    for (let n = 0; n < 5; n++) {
+      const id = await world.request(provider, { ordered_by: repairing });
+      await world.sql(`UPDATE machine_requests SET spec = spec || '{"isRepair": true}' WHERE id = $1`, [id]);
+      repairs.push(id);
+    }
+    const { work } = await agent.call('pollMachineRequests', { waitSeconds: 0, maxRequests: 7 });
+    expect(work.map((w) => w.requestId)).toEqual([
+      ...repairs.slice(0, 3),
+      creations[0],
+      ...repairs.slice(3),
+      creations[1],
+    ]);
+  });
+
   it('alternates between clusters for requests without a recorded tenant', async () => {
     const of = (cluster: string) => world.request(provider, { cluster_id: cluster });
     const large = newId();

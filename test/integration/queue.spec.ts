@@ -5,6 +5,7 @@ import type { BullmqReconcileQueue } from '../../src/infrastructure/bullmq/bullm
 import { dueKeys } from '../../src/infrastructure/prisma/reconcile/reconcile-sweep';
 import { newId } from '../../src/platform/ids';
 import { within } from '../../src/platform/within';
+import { BulkLimit } from '../../src/reconcile/runtime/bulk-limit';
 import { ReconcileWorker } from '../../src/reconcile/runtime/reconcile-worker';
 import {
   createReconcileFixture,
@@ -12,6 +13,7 @@ import {
   FakeReconciler,
   plan,
   silent,
+  step,
   type ReconcileFixture,
 } from '../support/reconcile-fixture';
 
@@ -28,26 +30,31 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
   afterAll(() => world.close());
 
   it('settles every hint that is sent while the queue stops', async () => {
+    const tenant = await world.tenant();
+    const keys = [(await world.cluster(tenant)).key, (await world.cluster(tenant)).key];
     for (let round = 0; round < 5; round++) {
       const queue = await world.queue();
       await queue.ping();
-      const hints = Promise.allSettled(Array.from({ length: 40 }, () => queue.enqueue([newId(), newId()])));
+      const hints = Promise.allSettled(Array.from({ length: 40 }, () => queue.enqueue(keys)));
       await queue.stop();
       await expect(within(20_000, hints)).resolves.toHaveLength(40);
     }
   });
 
-  /** A replica: worker, loop and queue. */
+  /** A replica: worker, loop and queue. Its clock stands still until the test moves it. */
   async function replica(
     queue: BullmqReconcileQueue,
     slots = 4,
     reconciler = new FakeReconciler(),
-    quietMs?: number,
+    owner?: string,
   ) {
-    const loop = world.loop({ reconciler, queue });
-    const worker = new ReconcileWorker({ queue, leases: world.leases, loop, log: silent }, slots, quietMs);
-    await worker.start();
-    return { reconciler, worker };
+    const time = { now: 0, active: 0 };
+    const clock = () => time.now;
+    const bulk = new BulkLimit(slots, { now: clock, activeMs: () => time.active });
+    const loop = world.loop({ reconciler, queue }, owner === undefined ? {} : { owner });
+    const worker = new ReconcileWorker({ queue, leases: world.leases, loop, bulk, log: silent, clock });
+    await worker.start(owner);
+    return { reconciler, worker, time };
   }
 
   const makeDue = (key: string) =>
@@ -157,10 +164,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
         async () => (await world.keyRow(key))?.owner === 'slot',
       );
       const queue = await world.queue(4, name);
-      const reconciler = new FakeReconciler();
-      const loop = world.loop({ reconciler, queue }, { owner: 'slot' });
-      const successor = new ReconcileWorker({ queue, leases: world.leases, loop, log: silent }, 4);
-      await successor.start('slot');
+      const { reconciler } = await replica(queue, 4, undefined, 'slot');
       await eventually('the pass', () => reconciler.observed.includes(id), 5_000);
     } finally {
       buried.abort();
@@ -196,42 +200,107 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     expect(due.slice(2).every((other) => crowded.has(other))).toBe(true);
   });
 
-  test("one tenant's backlog blocks no other tenant, and uses all slots when alone", async () => {
-    const crowd = await world.tenant();
-    const single = await world.tenant();
-    const crowded = await Promise.all(Array.from({ length: 40 }, () => world.cluster(crowd)));
-    const guest = await world.cluster(single);
-    const ids = new Set(crowded.map((cluster) => cluster.id));
-    const queue = await world.queue(4);
-    const reconciler = new FakeReconciler();
-    const waiting: (() => void)[] = [];
-    const inside = new Set<string>();
-    let open = false;
-    reconciler.onObserve = async (id) => {
-      inside.add(id);
-      if (!open && ids.has(id)) {
-        await new Promise<void>((go) => waiting.push(go));
-      }
-      inside.delete(id);
+  describe('under load', () => {
+    const gates = new Map<string, () => void>();
+    let reconciler: FakeReconciler;
+    let held: Set<string>;
+    const letGo = (id: string) => {
+      held.delete(id);
+      gates.get(id)?.();
     };
-    await queue.enqueue(crowded.map((cluster) => cluster.key));
-    await queue.enqueue([guest.key]);
-    // The clock stands still, so that a slow queue does not count as an empty one.
-    const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
-    try {
-      await replica(queue, 4, reconciler, 50);
-      // Nothing of the crowd ends, so only a slot that it may not take can run the guest.
-      await eventually('the guest', () => reconciler.observed.includes(guest.id));
-      clock.mockRestore();
-      await eventually('all four slots', () => inside.size === 4);
-    } finally {
-      clock.mockRestore();
-      open = true; // or the worker could not be closed
-      waiting.forEach((go) => go());
+    beforeEach(() => {
+      held = new Set();
+      reconciler = new FakeReconciler();
+      reconciler.onObserve = (id) =>
+        held.has(id) ? new Promise((go) => gates.set(id, go)) : Promise.resolve();
+    });
+    afterEach(() => [...held].forEach(letGo));
+
+    /** A new tenant's clusters, the oldest work first. */
+    async function clusters(count: number, urgency = 'urgent') {
+      const tenant = await world.tenant();
+      const made = [];
+      for (let n = 0; n < count; n += 1) {
+        const cluster = await world.cluster(tenant);
+        await world.sql(
+          `UPDATE reconcile_keys SET urgency = $2, bulk_since = now(), started_at = now() - interval '1 second' WHERE key = $1`,
+          [cluster.key, urgency],
+        );
+        made.push(cluster);
+      }
+      return { ids: made.map(({ id }) => id), keys: made.map(({ key }) => key) };
     }
-    await eventually('the whole crowd', () =>
-      crowded.every((cluster) => reconciler.observed.includes(cluster.id)),
+    const observed = (count: number) =>
+      eventually(`${count} reconciles`, () => reconciler.observed.length >= count);
+
+    test.each(['urgent', 'bulk'])(
+      "in %s work, a tenant's oldest key goes first, and then another tenant's that was enqueued last",
+      async (urgency) => {
+        const [crowd, guest] = [await clusters(8, urgency), await clusters(1, urgency)];
+        const queue = await world.queue(1);
+        await queue.enqueue(crowd.keys.toReversed());
+        await queue.enqueue(guest.keys);
+        await replica(queue, 1, reconciler);
+        await observed(9);
+        expect(reconciler.observed.slice(0, 3)).toEqual([crowd.ids[0], guest.ids[0], crowd.ids[1]]);
+      },
     );
+
+    test.each([
+      ['bulk', 'urgent'],
+      ['urgent', 'bulk'],
+    ])('%s work that fills its slots holds up no %s work', async (full, other) => {
+      const [crowd, guest] = [await clusters(4, full), await clusters(1, other)];
+      held = new Set(crowd.ids);
+      const queue = await world.queue(2);
+      await replica(queue, 2, reconciler);
+      await queue.enqueue(crowd.keys);
+      await observed(2);
+      await queue.enqueue(guest.keys);
+      await observed(3);
+      expect(reconciler.observed.slice(2)).toEqual(guest.ids);
+    });
+
+    test("a reconcile that has waited for three seconds frees its slot for another tenant's", async () => {
+      const [broken, guest] = [await clusters(1), await clusters(1)];
+      held = new Set(broken.ids);
+      const queue = await world.queue(1);
+      const { time } = await replica(queue, 1, reconciler);
+      await queue.enqueue([...broken.keys, ...guest.keys]);
+      await observed(1);
+      time.now += 3_000;
+      await observed(2);
+      expect(reconciler.observed).toEqual([...broken.ids, ...guest.ids]);
+    });
+
+    test('bulk steps of an urgent reconcile wait for a bulk slot, and the cluster is checked meanwhile', async () => {
+      const [crowd, running] = [await clusters(1, 'bulk'), await clusters(1)];
+      held = new Set(crowd.ids);
+      const queue = await world.queue(1);
+      await replica(queue, 1, reconciler);
+      await queue.enqueue(crowd.keys);
+      await observed(1);
+      const upgrade = plan({ steps: [step('Upgrade')], urgency: 'bulk-with-checks' });
+      reconciler.plans = [upgrade, upgrade, plan(), upgrade];
+      const isQueued = (fence: number) => async () =>
+        (
+          await world.sql(
+            `SELECT FROM reconcile_keys WHERE key = ANY($1) AND queued_since IS NOT NULL AND owner IS NULL AND fence = $2`,
+            [running.keys, fence],
+          )
+        ).length === 1;
+      await queue.enqueue(running.keys);
+      await eventually('the upgrade is queued', isQueued(1));
+      await world.sql(
+        `UPDATE reconcile_keys SET started_at = now() - interval '1 minute' WHERE key = ANY($1)`,
+        [running.keys],
+      );
+      await queue.enqueue(running.keys);
+      await eventually('it is checked, and queued again', isQueued(2));
+      expect(reconciler.executed).toEqual([]);
+      crowd.ids.forEach(letGo);
+      await eventually('the upgrade', () => reconciler.executed.length === 1);
+    });
   });
 
   test('stopping a worker waits for the running reconcile', async () => {

@@ -470,7 +470,10 @@ describe('reconcile loop', () => {
     expect(await reconcile()).toEqual(first);
     const observe = jest.spyOn(reconciler, 'observe');
     await reconcile();
-    expect(observe).toHaveBeenCalledWith(expect.anything(), expect.anything(), expect.any(Number));
+    expect(observe).toHaveBeenCalledWith(expect.anything(), expect.anything(), {
+      unobservedMs: expect.any(Number),
+      queuedMs: expect.any(Number),
+    });
 
     reconciler.onObserve = () => Promise.resolve();
     reconciler.plans = [plan({ steps: [step('Probe')] })];

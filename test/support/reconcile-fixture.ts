@@ -21,6 +21,7 @@ import type { ReconcileLog } from '../../src/reconcile/runtime/reconcile-metrics
 import type { Reconciler } from '../../src/reconcile/runtime/reconciler';
 import { createTestDatabase } from './database';
 import { poll, type Probe } from './poll';
+import { PgQueuePlaces } from '../../src/infrastructure/prisma/reconcile/queue-places';
 
 export const silent: ReconcileLog = { debug() {}, info() {}, warn() {}, error() {} };
 
@@ -162,6 +163,7 @@ export async function createReconcileFixture() {
       });
       const queue = new BullmqReconcileQueue(connection, {
         concurrency,
+        places: new PgQueuePlaces(pool),
         log: silent,
         name,
         ...(lockMs ? { lockMs } : {}),

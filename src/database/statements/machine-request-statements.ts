@@ -14,12 +14,19 @@ export const OPEN = Prisma.sql`(phase <> 'Provisioned' OR gate_opened_at IS NOT 
 
 export const HELD = Prisma.sql`(lease_holder IS NOT NULL AND lease_expires_at > now())`;
 
+/** Whether a request belongs to a set that has had machines and still wants some, unlike one of a creation or deletion. */
+const IS_URGENT = Prisma.sql`CASE WHEN deprovision_requested_at IS NULL
+  THEN spec ->> 'isRepair' IS NOT NULL OR rejoin_asked_at IS NOT NULL
+  ELSE only_if_stopped OR EXISTS (
+    SELECT FROM machine_requests p WHERE p.request_set_id = machine_requests.request_set_id AND p.deprovision_requested_at IS NULL)
+  END`;
+
 /**
- * Orders machine requests fairly across tenants, so that a large order does not block a small one. Requests from
- * earlier releases have no tenant recorded, and are grouped by cluster.
+ * Orders machine requests fairly across tenants, so that a large order does not block a small one. Urgent ones get four
+ * times as many turns as the others. Requests from earlier releases have no tenant recorded, and are grouped by cluster.
  */
-export const FAIR_ORDER = Prisma.sql`
-  row_number() OVER (PARTITION BY coalesce(ordered_by, cluster_id) ORDER BY ${HELD} IS TRUE DESC, id)`;
+export const FAIR_ORDER = Prisma.sql`CASE WHEN ${IS_URGENT} THEN 1 ELSE 4 END *
+  row_number() OVER (PARTITION BY coalesce(ordered_by, cluster_id), ${IS_URGENT} ORDER BY ${HELD} IS TRUE DESC, id)`;
 
 export const ACTION = Prisma.sql`CASE WHEN deprovision_requested_at IS NULL THEN 'provision' ELSE 'deprovision' END`;
 
@@ -28,6 +35,7 @@ export const CLAIM = Prisma.sql`
   phase = CASE WHEN deprovision_requested_at IS NOT NULL THEN 'Deprovisioning'
                WHEN phase = 'Provisioning' THEN 'Provisioning' ELSE 'Claimed' END,
   attempt = CASE WHEN deprovision_requested_at IS NOT NULL AND phase <> 'Deprovisioning' THEN 1 ELSE attempt + 1 END,
+  first_claimed_at = CASE WHEN phase = 'Pending' THEN coalesce(first_claimed_at, now()) ELSE first_claimed_at END,
   fencing_token = fencing_token + 1, next_attempt_at = NULL, step = NULL, updated_at = now(), version = version + 1`;
 
 export const inMs = (ms: number): Prisma.Sql => Prisma.sql`now() + ${ms}::float8 * interval '1 millisecond'`;

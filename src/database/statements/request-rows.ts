@@ -114,6 +114,7 @@ function requestOf(
     neverClaimed: r.fencingToken === 0n,
     givenUp: r.phase === 'Failed' && r.nextAttemptAt === null,
     outdated,
+    ...given('firstClaimedAt', r.firstClaimedAt),
     ...given('machineId', r.machineId),
     ...given('offeredClass', r.offeredClass),
     ...given('deprovisionRequestedAt', r.deprovisionRequestedAt),

@@ -153,9 +153,19 @@ export function remember(
   };
 }
 
-/** Quorate probed for `unplannedMs` without being able to act. That is a break too, after which work gets more time. */
-export const afterUnplannedTime = (history: MachineHistory, unplannedMs: number, at: Date): MachineHistory =>
-  unplannedMs > MAX_PROBE_GAP_MS ? { ...history, resumedAt: at } : history;
+/** Longer than a lost hint delays a reconcile. */
+const LONG_QUEUE_MS = 15_000;
+
+/** Quorate could not act for a while, because it lagged or had no slot. That is a break too, after which work gets more time. */
+export const afterUnplannedTime = (
+  history: MachineHistory,
+  {
+    unobservedMs = 0,
+    queuedMs = 0,
+  }: { readonly unobservedMs?: number | undefined; readonly queuedMs?: number | undefined },
+  at: Date,
+): MachineHistory =>
+  unobservedMs > MAX_PROBE_GAP_MS || queuedMs > LONG_QUEUE_MS ? { ...history, resumedAt: at } : history;
 
 function rememberLongProbe(history: MachineHistory, facts: MachineFacts, at: Date): MachineHistory {
   const longProbeAt = facts.hadLongDeadline === true ? at : history.longProbeAt;

@@ -254,6 +254,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     phase: WORD,
     createdAt: VALUE,
     neverClaimed: VALUE,
+    firstClaimedAt: VALUE,
     machineId: NAME,
     className: NAME,
     offeredClass: NAME,

@@ -7,7 +7,7 @@ import {
 } from '../../modules/installation/installation-state';
 import { within } from '../../platform/within';
 import { COLLECTION_QUEUE } from './bullmq-collection-queue';
-import { RECONCILE_QUEUE } from './bullmq-reconcile-queue';
+import { queueNameOf } from './bullmq-reconcile-queue';
 import { jobsOf, PERIODIC_QUEUE } from './periodic-jobs';
 import { connectQueues, type QueueConnectionOptions } from './queue-connection';
 
@@ -17,7 +17,12 @@ type AnyQueue = Queue<object, void, string, object, void, string, IQueueBackend>
 const LIMIT_MS = 10_000;
 
 export class BullmqQueueReader extends QueueReader {
-  readonly names = { reconcile: RECONCILE_QUEUE, collection: COLLECTION_QUEUE, periodic: PERIODIC_QUEUE };
+  readonly names = {
+    reconcile: queueNameOf('urgent'),
+    bulk: queueNameOf('bulk'),
+    collection: COLLECTION_QUEUE,
+    periodic: PERIODIC_QUEUE,
+  };
 
   constructor(private readonly options: QueueConnectionOptions) {
     super();
@@ -31,7 +36,7 @@ export class BullmqQueueReader extends QueueReader {
       return queue.on('error', () => undefined);
     };
     const periodic = open(PERIODIC_QUEUE);
-    const queues = [open(RECONCILE_QUEUE), open(COLLECTION_QUEUE), periodic];
+    const queues = [open(this.names.reconcile), open(this.names.bulk), open(COLLECTION_QUEUE), periodic];
     try {
       const [schedulers, counts] = await within(
         LIMIT_MS,
@@ -55,6 +60,7 @@ export class BullmqQueueReader extends QueueReader {
 }
 
 async function countJobs(queue: AnyQueue): Promise<[string, JobCounts]> {
-  const { waiting = 0, active = 0, delayed = 0 } = await queue.getJobCounts('waiting', 'active', 'delayed');
-  return [queue.name, { waiting, active, delayed }];
+  const counts = await queue.getJobCounts('waiting', 'prioritized', 'active', 'delayed');
+  const { waiting = 0, prioritized = 0, active = 0, delayed = 0 } = counts;
+  return [queue.name, { waiting: waiting + prioritized, active, delayed }];
 }

@@ -1,11 +1,19 @@
 import { Queue, Worker, type IQueueBackend, type Job, type JobsOptions } from 'bullmq';
 import { z } from 'zod';
-import { ReconcileQueue } from '../../reconcile/runtime/reconcile-queue';
+import {
+  ReconcileQueue,
+  WORK_CLASSES,
+  type QueuePlaces,
+  type WorkClass,
+} from '../../reconcile/runtime/reconcile-queue';
 import { within } from '../../platform/within';
 import type { ReconcileLog } from '../../reconcile/runtime/reconcile-metrics';
 import type { QueueConnection } from './queue-connection';
 
-export const RECONCILE_QUEUE = 'reconcile';
+const RECONCILE_QUEUE = 'reconcile';
+
+export const queueNameOf = (workClass: WorkClass, name = RECONCILE_QUEUE): string =>
+  workClass === 'urgent' ? name : `${name}-bulk`;
 
 const Payload = z.object({ key: z.string().max(200) });
 type Payload = z.output<typeof Payload>;
@@ -15,25 +23,43 @@ type HintWorker = Worker<Payload, void, string, IQueueBackend>;
 /** One attempt, with no job history: failures and backoff are stored in the key's database row. */
 const ONCE: JobsOptions = { attempts: 1, removeOnComplete: true, removeOnFail: true };
 
+interface Placed {
+  readonly key: string;
+  readonly workClass: WorkClass;
+  readonly priority: number;
+}
+
+/** Each doubling of the turn is one priority, so a key that moves up gets few additional jobs. 0 goes first. */
+const priorityOf = (turn: number): number => Math.ceil(Math.log2(turn + 1));
+
+/** A waiting job keeps its priority, so a hint with another one must not be deduplicated with it. */
+const hintIdOf = ({ key, priority }: Placed): string => `${key}:${priority}`;
+
 /** With keepLastIfActive, a hint during a reconcile causes exactly one more, right after it. */
-const reconcileJob = (key: string) => ({
+const hintJob = (placed: Placed) => ({
   name: 'hint',
-  data: { key },
-  opts: { ...ONCE, deduplication: { id: key, keepLastIfActive: true } },
+  data: { key: placed.key },
+  opts: {
+    ...ONCE,
+    priority: placed.priority,
+    deduplication: { id: hintIdOf(placed), keepLastIfActive: true },
+  },
 });
 
 /** A wake-up is a separate job that the next one replaces. Do not use moveToDelayed, which drops hints. */
-const wakeJob = (key: string, delay: number) => ({
+const wakeJob = ({ key, priority }: Placed, delay: number) => ({
   name: 'wake',
   data: { key },
-  opts: { ...ONCE, delay, deduplication: { id: `wake:${key}`, replace: true } },
+  opts: { ...ONCE, delay, priority, deduplication: { id: `wake:${key}`, replace: true } },
 });
 
 /** Calls to a queue that is down may never end. */
 const DRAIN_MS = 5_000;
 
 export interface BullmqReconcileQueueOptions {
+  /** The slots of each class. */
   readonly concurrency: number;
+  readonly places: QueuePlaces;
   readonly log: ReconcileLog;
   /** The job lock duration. A dead worker's jobs run again after it. */
   readonly lockMs?: number;
@@ -42,9 +68,8 @@ export interface BullmqReconcileQueueOptions {
 }
 
 export class BullmqReconcileQueue extends ReconcileQueue {
-  private readonly queue: HintQueue;
-  private readonly name: string;
-  private worker: HintWorker | undefined;
+  private readonly queues: Readonly<Record<WorkClass, HintQueue>>;
+  private readonly workers = new Map<WorkClass, HintWorker>();
   private readonly calls = new Set<Promise<unknown>>();
   private isStopped = false;
 
@@ -53,70 +78,111 @@ export class BullmqReconcileQueue extends ReconcileQueue {
     private readonly options: BullmqReconcileQueueOptions,
   ) {
     super();
-    this.name = options.name ?? RECONCILE_QUEUE;
-    this.queue = new Queue(this.name, { connection: connection.producer }, connection.backend);
-    this.queue.on('error', (error) => this.unwell(error));
+    const open = (workClass: WorkClass): HintQueue => {
+      const name = queueNameOf(workClass, options.name);
+      const queue: HintQueue = new Queue(name, { connection: connection.producer }, connection.backend);
+      return queue.on('error', (error) => this.unwell(name, error));
+    };
+    this.queues = { urgent: open('urgent'), bulk: open('bulk') };
   }
 
-  async enqueue(keys: readonly string[]): Promise<void> {
-    const [key] = keys;
-    if (keys.length === 1 && key !== undefined) {
-      const { name, data, opts } = reconcileJob(key);
-      await this.send((queue) => queue.add(name, data, opts));
-    } else if (keys.length > 1) {
-      await this.send((queue) => queue.addBulk(keys.map(reconcileJob)));
+  enqueue(keys: readonly string[]): Promise<void> {
+    return this.send(async () => this.addHints(await this.place(keys)));
+  }
+
+  forceHint(keys: readonly string[]): Promise<void> {
+    return this.send(async () => {
+      const placed = await this.place(keys);
+      await Promise.all(
+        placed.map((one) => this.queues[one.workClass].removeDeduplicationKey(hintIdOf(one))),
+      );
+      await this.addHints(placed);
+    });
+  }
+
+  wake(key: string, at: Date): Promise<void> {
+    return this.send(async () => {
+      for (const placed of await this.place([key])) {
+        const { name, data, opts } = wakeJob(placed, Math.max(0, at.getTime() - Date.now()));
+        await this.queues[placed.workClass].add(name, data, opts);
+      }
+    });
+  }
+
+  async start(consume: (key: string, workClass: WorkClass) => Promise<void>): Promise<void> {
+    const { lockMs: lockDuration = 30_000, concurrency } = this.options;
+    for (const workClass of WORK_CLASSES) {
+      const { name } = this.queues[workClass];
+      const worker: HintWorker = new Worker(
+        name,
+        (job: Job<Payload, void>) => this.process(job, (key) => consume(key, workClass)),
+        {
+          connection: this.connection.worker,
+          concurrency,
+          lockDuration,
+          stalledInterval: lockDuration,
+          // The fallback poll interval of an idle worker, in seconds.
+          drainDelay: 30,
+        },
+        this.connection.backend,
+      );
+      worker.on('error', (error) => this.unwell(name, error));
+      this.workers.set(workClass, worker);
+      await worker.waitUntilReady();
     }
   }
 
-  async forceHint(keys: readonly string[]): Promise<void> {
-    await this.send((queue) => Promise.all(keys.map((key) => queue.removeDeduplicationKey(key))));
-    await this.enqueue(keys);
-  }
-
-  async wake(key: string, at: Date): Promise<void> {
-    const { name, data, opts } = wakeJob(key, Math.max(0, at.getTime() - Date.now()));
-    await this.send((queue) => queue.add(name, data, opts));
-  }
-
-  async start(consume: (key: string) => Promise<void>): Promise<void> {
-    const lockDuration = this.options.lockMs ?? 30_000;
-    const worker: HintWorker = new Worker(
-      this.name,
-      (job: Job<Payload, void>) => this.process(job, consume),
-      {
-        connection: this.connection.worker,
-        concurrency: this.options.concurrency,
-        lockDuration,
-        stalledInterval: lockDuration,
-        // The fallback poll interval of an idle worker, in seconds.
-        drainDelay: 30,
-      },
-      this.connection.backend,
-    );
-    worker.on('error', (error) => this.unwell(error));
-    this.worker = worker;
-    await worker.waitUntilReady();
+  limitBulk(slots: number): void {
+    const worker = this.workers.get('bulk');
+    if (worker !== undefined) {
+      worker.concurrency = slots;
+    }
   }
 
   /** The readiness check: rejects if the queue does not respond. */
-  async ping(): Promise<void> {
-    await this.send((queue) => queue.getWaitingCount());
+  ping(): Promise<void> {
+    return this.send(() => this.queues.urgent.getWaitingCount());
+  }
+
+  async stopConsuming(): Promise<void> {
+    await Promise.all([...this.workers.values()].map((worker) => worker.close()));
   }
 
   async stop(): Promise<void> {
-    await this.worker?.close();
+    await this.stopConsuming();
     this.isStopped = true;
     await within(DRAIN_MS, Promise.allSettled(this.calls)).catch(() => undefined);
-    await this.queue.close();
+    await Promise.all(Object.values(this.queues).map((queue) => queue.close()));
     await this.connection.close();
   }
 
+  /** Leaves out the keys that no longer exist. */
+  private async place(keys: readonly string[]): Promise<Placed[]> {
+    const places = await Promise.all(keys.map((key) => this.options.places.placeOf(key)));
+    return keys.flatMap((key, index) => {
+      const place = places[index];
+      return place === undefined ? [] : { key, workClass: place.workClass, priority: priorityOf(place.turn) };
+    });
+  }
+
+  private async addHints(placed: readonly Placed[]): Promise<void> {
+    for (const workClass of WORK_CLASSES) {
+      const jobs = placed.filter((one) => one.workClass === workClass).map(hintJob);
+      const [first] = jobs;
+      if (jobs.length > 1) {
+        await this.queues[workClass].addBulk(jobs);
+      } else if (first !== undefined) {
+        await this.queues[workClass].add(first.name, first.data, first.opts);
+      }
+    }
+  }
+
   /** On PostgreSQL, a call that overlaps the closing of the queue never settles. So `stop` waits, and later calls fail. */
-  private async send(call: (queue: HintQueue) => Promise<unknown>): Promise<void> {
+  private async send(call: () => Promise<unknown>): Promise<void> {
     if (this.isStopped) {
       throw new Error('the reconcile queue has stopped');
     }
-    const sent = call(this.queue);
+    const sent = call();
     this.calls.add(sent);
     await sent.finally(() => this.calls.delete(sent));
   }
@@ -130,7 +196,7 @@ export class BullmqReconcileQueue extends ReconcileQueue {
     await consume(key);
   }
 
-  private unwell(error: Error): void {
-    this.options.log.warn({ queue: this.name, error: error.message }, 'queue connection error');
+  private unwell(queue: string, error: Error): void {
+    this.options.log.warn({ queue, error: error.message }, 'queue connection error');
   }
 }

@@ -32,6 +32,6 @@ export interface QueueContents {
 
 /** The workers' queues, in Redis or PostgreSQL. */
 export abstract class QueueReader {
-  abstract readonly names: Readonly<Record<'reconcile' | 'collection' | 'periodic', string>>;
+  abstract readonly names: Readonly<Record<'reconcile' | 'bulk' | 'collection' | 'periodic', string>>;
   abstract read(): Promise<QueueContents>;
 }

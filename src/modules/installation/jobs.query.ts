@@ -26,7 +26,7 @@ export class ListJobsHandler implements IQueryHandler<ListJobs> {
       this.runs.list(),
       this.runs.ofReconciles(),
     ]);
-    const { reconcile, collection, periodic } = this.queues.names;
+    const { reconcile, bulk, collection, periodic } = this.queues.names;
     const names = [...new Set([...schedules.map(({ name }) => name), ...stored.keys()])]
       .filter((name) => name !== collection)
       .sort();
@@ -43,6 +43,7 @@ export class ListJobsHandler implements IQueryHandler<ListJobs> {
         queue(reconcile, ofReconciles),
         queue(collection, runsOf(collection)),
         queue(periodic, latestOf(names.map(runsOf))),
+        queue(bulk, ofReconciles),
       ],
       jobs: names.map((name) => {
         const { everyMs, nextAt = null } = schedules.find((one) => one.name === name) ?? {};

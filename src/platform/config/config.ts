@@ -157,7 +157,9 @@ export const ConfigSchema = z.object({
     .min(1)
     .max(200)
     .default(16)
-    .describe('Concurrent reconciles per worker process, 1 to 200.'),
+    .describe(
+      'Concurrent reconciles per worker process, 1 to 200. Running clusters get this many, and creations, upgrades and deletions up to as many again. Reconciles that only wait for a machine do not count.',
+    ),
   KEY_POOL_SIZE: z.coerce
     .number()
     .int()

@@ -6,16 +6,17 @@ import { failingCondition } from '../../domain/planner/status/failing-condition'
 import { lookAhead } from '../../domain/planner/status/look-ahead';
 import { planCluster } from '../../domain/planner/plan-cluster';
 import type { MachineWatches } from '../ports/machine-watches';
+import type { BulkLimit } from '../runtime/bulk-limit';
 import { areAllHealthy, type ObjectWatch } from '../runtime/idle-watch';
 import type { Lease } from '../runtime/lease';
-import type { Reconciler } from '../runtime/reconciler';
+import type { Delays, Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
 import { withDrift } from './backups/find-drift';
 import type { ClusterRow, ClusterRows } from './cluster-rows';
 import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
-import { probeMachines, withFacts } from './observe/probe-machines';
+import { hasNewTimeout, probeMachines, withFacts } from './observe/probe-machines';
 import { agentNodeOf, servingNodesOf } from './observe/probe-targets';
 import { WorkerLags } from '../../domain/shared/worker-lags';
 import { findSet, targetOf } from './step-target';
@@ -33,9 +34,10 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
   constructor(
     private readonly tools: StepTools,
     private readonly watches?: MachineWatches,
+    private readonly bulk?: Pick<BulkLimit, 'noteTimeout'>,
   ) {}
 
-  async observe(id: string, lease: Lease, unobservedMs?: number): Promise<ObservedCluster | undefined> {
+  async observe(id: string, lease: Lease, delays: Delays = {}): Promise<ObservedCluster | undefined> {
     const { store, secrets, settings, now } = this.tools;
     const stored = await store.load(id);
     if (stored === undefined) {
@@ -49,8 +51,11 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       now,
       secrets: bundle,
       outageLimitMs: settings.outageLimitMs,
-      unobservedMs,
+      ...delays,
     });
+    if (hasNewTimeout(loaded, seen)) {
+      this.bulk?.noteTimeout(lease.tenantId);
+    }
     if (seen.length > 0) {
       await store.writeFacts(lease, seen);
     }

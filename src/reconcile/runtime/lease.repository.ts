@@ -1,3 +1,4 @@
+import type { Urgency } from '../../domain/planner/model/plan';
 import type { Lease } from './lease';
 
 export type Acquisition =
@@ -12,6 +13,8 @@ export type Acquisition =
       readonly waitedMs: number;
       /** For how long every reconcile has observed nothing, because its worker lagged. */
       readonly unobservedMs: number | undefined;
+      /** For how long its work has waited for a slot. */
+      readonly queuedMs: number;
     }
   /** Another worker holds the lease. On release it notices any hint that arrived meanwhile. */
   | { readonly is: 'busy' }
@@ -27,6 +30,12 @@ export interface Release {
   readonly lastError: string | undefined;
   /** The worker lagged too much to observe the object even once. */
   readonly isUnobserved?: boolean;
+  /** That of the latest plan. If there was none, the key keeps its urgency. */
+  readonly urgency?: Urgency | undefined;
+  /** Its steps still wait for a bulk slot. */
+  readonly isQueued?: boolean;
+  /** Nothing is left to do, so later bulk work queues behind its tenant's other work. */
+  readonly isSettled?: boolean;
 }
 
 /** The `reconcile_keys` table: when each key is due and who holds its lease. Uses the database clock. */
@@ -48,6 +57,4 @@ export abstract class LeaseRepository {
    * @returns all keys that are due now, including those whose jobs it had taken but not started.
    */
   abstract revokeAll(owner: string): Promise<string[]>;
-  /** The key's tenant ID, or undefined if the key does not exist. */
-  abstract tenantOf(key: string): Promise<string | undefined>;
 }

@@ -1,6 +1,6 @@
 /** Runs one reconcile: acquire the lease, repeat (observe, plan, write status, execute steps), release. */
 import { LRUCache } from 'lru-cache';
-import type { Plan, Step } from '../../domain/planner/model/plan';
+import type { Plan, Step, Urgency } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { WorkerLags } from '../../domain/shared/worker-lags';
 import { backoffMs, lagPauseMs, pollIntervalMs, slowResyncMs, type Jitter, type Wait } from './backoff';
@@ -54,7 +54,15 @@ type Outcome =
   | { readonly is: 'requeued'; readonly dueInMs: number }
   | { readonly is: 'failed'; readonly dueInMs: number; readonly error: string }
   | { readonly is: 'lagging'; readonly dueInMs: number; readonly isUnobserved: boolean }
+  | { readonly is: 'queued'; readonly dueInMs: 0 }
   | { readonly is: 'gone' };
+
+/** One reconcile in progress. */
+interface Attempt extends Acquired {
+  readonly takeBulkSlot: () => boolean;
+  /** That of the latest plan. */
+  urgency?: Urgency;
+}
 
 /** Delay before an unfinished reconcile continues. Requeueing frees the slot for other keys. */
 const REQUEUE_MS = 50;
@@ -81,20 +89,24 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     });
   }
 
-  /** Reconciles one key. Failures are recorded in the key's row; throws only if the database is unavailable. */
-  async run(key: string): Promise<ReconcileResult> {
+  /**
+   * Reconciles one key. Failures are recorded in the key's row; throws only if the database is unavailable.
+   * @param takeBulkSlot is asked before bulk steps. If it returns false, the key is queued as bulk work.
+   */
+  async run(key: string, takeBulkSlot = (): boolean => true): Promise<ReconcileResult> {
     const { leases, metrics, reconciler, now } = this.parts;
     const startedAt = now().getTime();
     const acquired = await leases.acquire(key, this.options.owner, this.options.leaseMs);
     if (acquired.is === 'not-due') {
       await this.wakeWhenDue(key, acquired.dueInMs);
     }
-    const result = acquired.is === 'acquired' ? await this.reconcile(acquired) : acquired.is;
+    const result =
+      acquired.is === 'acquired' ? await this.reconcile({ ...acquired, takeBulkSlot }) : acquired.is;
     metrics.reconcileEnded(reconciler.kind, result, (now().getTime() - startedAt) / 1000);
     return result;
   }
 
-  private async reconcile(acquired: Acquired): Promise<ReconcileResult> {
+  private async reconcile(acquired: Attempt): Promise<ReconcileResult> {
     const { lease } = acquired;
     const { leases, log } = this.parts;
     const heartbeat = setInterval(() => {
@@ -116,10 +128,10 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
   }
 
-  private async rounds(acquired: Acquired): Promise<Outcome> {
-    const { lease } = acquired;
+  private async rounds(acquired: Attempt): Promise<Outcome> {
+    const { lease, unobservedMs, queuedMs } = acquired;
     const { reconciler, journal } = this.parts;
-    const failedTargets = this.failedTargets.get(lease.key) ?? new Set();
+    const failedTargets = this.failedTargets.get(lease.key) ?? new Set<string>();
     this.failedTargets.delete(lease.key);
     let journalled = false;
     let hasObserved = false;
@@ -130,12 +142,13 @@ export class ReconcileLoop<Snapshot, S extends Step> {
         await journal.abandonOlder(lease);
       }
       for (let round = 0; round < this.options.maxRounds; round += 1) {
-        const snapshot = await reconciler.observe(lease.id, lease, acquired.unobservedMs);
+        const snapshot = await reconciler.observe(lease.id, lease, { unobservedMs, queuedMs });
         hasObserved = true;
         if (snapshot === undefined) {
           return { is: 'gone' };
         }
         const plan = reconciler.plan(snapshot);
+        acquired.urgency = plan.urgency ?? 'urgent';
         const hasChanged = await reconciler.writeStatus(snapshot, plan, lease);
         if (plan.steps.length === 0) {
           return await this.scheduleNext(plan, snapshot, {
@@ -143,14 +156,12 @@ export class ReconcileLoop<Snapshot, S extends Step> {
             hasChanged: hasChanged || journalled,
           });
         }
+        if (!mayTakeSteps(acquired)) {
+          return { is: 'queued', dueInMs: 0 };
+        }
         journalled = true;
         taken.push(plan.steps.map(({ type, target }) => `${type} ${target}`).join());
-        const failedBefore = ({ target }: S): boolean => failedTargets.has(target);
-        const steps = [
-          ...plan.steps.filter((step) => !failedBefore(step)),
-          ...plan.steps.filter(failedBefore),
-        ];
-        const stale = await this.take(steps, snapshot, lease, staleCodes);
+        const stale = await this.take(failedLast(plan.steps, failedTargets), snapshot, lease, staleCodes);
         if (!stale && plan.steps.some((step) => step.disruptive)) {
           // At most one disruptive step per reconcile. The next reconcile observes its effect.
           return { is: 'requeued', dueInMs: REQUEUE_MS };
@@ -243,7 +254,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     return { is: 'failed', dueInMs, error: reason };
   }
 
-  private async settle(acquired: Acquired, outcome: Outcome): Promise<void> {
+  private async settle(acquired: Attempt, outcome: Outcome): Promise<void> {
     const { leases, jitter, queue, metrics } = this.parts;
     const { lease } = acquired;
     if (outcome.is === 'gone') {
@@ -257,6 +268,9 @@ export class ReconcileLoop<Snapshot, S extends Step> {
           ? slowResyncMs(jitter)
           : Math.min(outcome.dueInMs, this.options.longestPollMs ?? Infinity),
       ...resultOf(outcome, acquired),
+      urgency: acquired.urgency,
+      isQueued: outcome.is === 'queued',
+      isSettled: outcome.is === 'settled',
     });
     if (watched !== undefined) {
       // Start the watch even if a hint arrived meanwhile: the next reconcile replaces it.
@@ -285,12 +299,19 @@ export class ReconcileLoop<Snapshot, S extends Step> {
   }
 }
 
-/** Lag is no failure of the object, and does not show that its failures have ended. */
+const mayTakeSteps = ({ urgency, takeBulkSlot }: Attempt): boolean => urgency === 'urgent' || takeBulkSlot();
+
+const failedLast = <S extends Step>(steps: readonly S[], failedTargets: ReadonlySet<string>): S[] => [
+  ...steps.filter(({ target }) => !failedTargets.has(target)),
+  ...steps.filter(({ target }) => failedTargets.has(target)),
+];
+
+/** Neither lag nor a wait for a slot is a failure of the object, or shows that its failures have ended. */
 function resultOf(outcome: Outcome, { failures }: Acquired): Omit<Release, 'dueInMs'> {
   if (outcome.is === 'lagging') {
     return { failures, lastError: reasonOf(new WorkerLags()), isUnobserved: outcome.isUnobserved };
   }
   return outcome.is === 'failed'
     ? { failures: failures + 1, lastError: outcome.error }
-    : { failures: 0, lastError: undefined };
+    : { failures: outcome.is === 'queued' ? failures : 0, lastError: undefined };
 }

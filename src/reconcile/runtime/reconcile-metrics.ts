@@ -3,6 +3,7 @@ export const RECONCILE_RESULTS = [
   'requeued',
   'failed',
   'lagging',
+  'queued',
   'fenced-out',
   'gone',
   'busy',

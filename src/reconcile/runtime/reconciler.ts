@@ -2,15 +2,22 @@ import type { Plan, Step } from '../../domain/planner/model/plan';
 import type { ObjectWatch } from './idle-watch';
 import type { Lease } from './lease';
 
+/** The time that the object has lost through no fault of its own. */
+export interface Delays {
+  /** For how long every earlier attempt has ended with `WorkerLags`. */
+  readonly unobservedMs?: number | undefined;
+  /** For how long its work has waited for a slot. */
+  readonly queuedMs?: number | undefined;
+}
+
 /** Reconciles one kind of object. The loop calls observe, plan, writeStatus and execute in that order. */
 export interface Reconciler<Snapshot, S extends Step = Step> {
   readonly kind: 'cluster';
   /**
    * Reads a snapshot of everything the planner needs. Returns undefined if the object was deleted.
-   * @param unobservedMs for how long every earlier attempt has ended with `WorkerLags`.
    * @throws WorkerLags if a part of it is missing, because nothing is planned on older evidence.
    */
-  observe(id: string, lease: Lease, unobservedMs?: number): Promise<Snapshot | undefined>;
+  observe(id: string, lease: Lease, delays?: Delays): Promise<Snapshot | undefined>;
   /** Planning must be a pure function of the snapshot. */
   plan(snapshot: Snapshot): Plan<S>;
   /** Milliseconds, at most `limitMs`, until time alone would change a plan that has no steps. Pure. */

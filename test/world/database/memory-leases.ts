@@ -47,7 +47,8 @@ export class MemoryLeases extends LeaseRepository {
       const takenOver = row['owner'] !== null;
       const since = row['unobservedSince'] as Date | null;
       const unobservedMs = since === null ? undefined : Date.now() - since.getTime();
-      return { is: 'acquired', lease, failures, takenOver, waitedMs, unobservedMs };
+      const queuedMs = Date.now() - ((row['queuedSince'] ?? row['dueAt']) as Date).getTime();
+      return { is: 'acquired', lease, failures, takenOver, waitedMs, unobservedMs, queuedMs };
     });
   }
 
@@ -57,7 +58,7 @@ export class MemoryLeases extends LeaseRepository {
     );
   }
 
-  release(lease: Lease, { dueInMs, failures, lastError, isUnobserved }: Release): Promise<number> {
+  release(lease: Lease, { dueInMs, failures, lastError, isUnobserved, isQueued }: Release): Promise<number> {
     return this.database.transaction(async () => {
       const [row] = this.keys.find({ where: held(lease) });
       if (row === undefined) {
@@ -73,6 +74,7 @@ export class MemoryLeases extends LeaseRepository {
         lastError: lastError ?? null,
         dueAt,
         unobservedSince,
+        queuedSince: isQueued === true ? (row['queuedSince'] ?? row['startedAt']) : null,
       });
       return dueAt.getTime() - Date.now();
     });
@@ -87,10 +89,6 @@ export class MemoryLeases extends LeaseRepository {
       this.keys.change({ owner }, { fence: { increment: 1 }, leaseExpiresAt: new Date(0) }),
     );
     return this.due();
-  }
-
-  async tenantOf(key: string): Promise<string | undefined> {
-    return this.keys.find({ where: { key } })[0]?.['tenantId'] as string | undefined;
   }
 
   /** What the sweep finds. */

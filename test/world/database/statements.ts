@@ -241,6 +241,7 @@ function claim(
       leaseExpiresAt: fromNow(msOf(expires)),
       phase: nextPhase(phase, action, 'claim'),
       attempt: isNewEnd ? 1 : { increment: 1 },
+      firstClaimedAt: row['firstClaimedAt'] ?? (phase === 'Pending' ? new Date() : null),
       fencingToken: { increment: 1 },
       nextAttemptAt: null,
       step: null,

@@ -131,6 +131,8 @@ export interface MachineRequestView {
   readonly createdAt: Date;
   /** No provider agent has claimed the machine request, so the provider has nothing to clean up. */
   readonly neverClaimed: boolean;
+  /** When it left its provider's queue. Absent if an earlier release had claimed it. */
+  readonly firstClaimedAt?: Date;
   readonly machineId?: string;
   /** The class that a worker was requested with. */
   readonly className?: string | undefined;

@@ -33,6 +33,12 @@ export interface Explain {
   readonly refused: readonly Refusal[];
 }
 
+/**
+ * Urgent work goes before bulk work, and neither takes the other's slots. An object with `bulk-with-checks` is still
+ * observed as urgent work, once a minute and after each change.
+ */
+export type Urgency = 'urgent' | 'bulk-with-checks' | 'bulk';
+
 export interface Plan<S extends Step = Step> {
   /** The steps to run in this reconcile, in order. */
   readonly steps: readonly S[];
@@ -45,4 +51,6 @@ export interface Plan<S extends Step = Step> {
   readonly longestWaitMs?: number;
   /** How long an idle cluster gets only cheap health probes before its next full reconcile. If absent, it gets none. */
   readonly watchedForMs?: number;
+  /** Applies to the steps and to the next reconcile. If absent, they are urgent. */
+  readonly urgency?: Urgency;
 }

@@ -14,9 +14,10 @@ export interface PublishedBatch {
 
 /**
  * Marks a key as due. `due_at` always ends up after `started_at`, which tells a running reconcile to run again. A key
- * that is overdue stays so, because that shows its verdict to be stale.
+ * that is overdue stays so, because that shows its verdict to be stale. A running cluster's change is checked at once.
  */
-const DUE_NOW = `due_at = greatest(least(k.due_at, clock_timestamp()), k.started_at + interval '1 microsecond')`;
+const DUE_NOW = `due_at = greatest(least(k.due_at, clock_timestamp()), k.started_at + interval '1 microsecond'),
+  urgency = CASE k.urgency WHEN 'bulk' THEN 'bulk' ELSE 'urgent' END`;
 
 /** Numbers new outbox rows, makes their clusters due for a reconcile and notifies watches, in one round trip. */
 const PUBLISH = `
@@ -37,9 +38,10 @@ const PUBLISH = `
     ) AS tenant_id
     FROM (SELECT DISTINCT hint_key AS key FROM published WHERE hint_key IS NOT NULL) keys
   ),
+  -- A new key is that of a new cluster.
   due AS (
-    INSERT INTO reconcile_keys AS k (key, tenant_id, due_at)
-    SELECT key, tenant_id, clock_timestamp() FROM hinted WHERE tenant_id IS NOT NULL ORDER BY key
+    INSERT INTO reconcile_keys AS k (key, tenant_id, due_at, urgency, bulk_since)
+    SELECT key, tenant_id, clock_timestamp(), 'bulk', clock_timestamp() FROM hinted WHERE tenant_id IS NOT NULL ORDER BY key
     ON CONFLICT (key) DO UPDATE SET ${DUE_NOW} RETURNING key
   ),
   -- The key of a deleted cluster may need one last reconcile to be removed.

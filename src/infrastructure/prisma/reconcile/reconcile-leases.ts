@@ -21,7 +21,9 @@ const ACQUIRE = `
     SELECT * FROM unnest($1::text[], $2::text[], $3::float8[]) AS wanted (key, owner, lease_ms)
   ),
   free AS (
-    SELECT key, owner, extract(epoch FROM due_at - finished_at)::float8 * 1000 AS waited_ms FROM reconcile_keys
+    SELECT key, owner, extract(epoch FROM due_at - finished_at)::float8 * 1000 AS waited_ms,
+           extract(epoch FROM now() - least(queued_since, due_at))::float8 * 1000 AS queued_ms
+    FROM reconcile_keys
     WHERE key = ANY($1) AND due_at <= now() + interval '${EARLY_MS} milliseconds'
       AND (owner IS NULL OR lease_expires_at < now())
     FOR UPDATE SKIP LOCKED
@@ -31,7 +33,7 @@ const ACQUIRE = `
       due_at = now(), started_at = now(), finished_at = NULL
   FROM free JOIN wanted USING (key) WHERE k.key = free.key
   RETURNING k.key, k.fence, k.tenant_id, k.failures, free.owner IS NOT NULL AS taken_over,
-            coalesce(free.waited_ms, 0) AS waited_ms,
+            coalesce(free.waited_ms, 0) AS waited_ms, free.queued_ms,
             extract(epoch FROM now() - k.unobserved_since)::float8 * 1000 AS unobserved_ms`;
 
 const WHY_NOT = `
@@ -46,8 +48,9 @@ const EXTEND = `
 /** Releases reconcile leases. Rows are locked in key order, as in the outbox relay, to avoid deadlocks. */
 const RELEASE = `
   WITH given AS (
-    SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::float8[], $5::int[], $6::text[], $7::boolean[])
-      AS given (key, owner, fence, due_in_ms, failures, last_error, is_unobserved)
+    SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::float8[], $5::int[], $6::text[], $7::boolean[],
+                         $8::text[], $9::boolean[], $10::boolean[])
+      AS given (key, owner, fence, due_in_ms, failures, last_error, is_unobserved, urgency, is_queued, is_settled)
   ),
   held AS (
     SELECT k.key FROM reconcile_keys k JOIN given ON k.key = given.key AND k.owner = given.owner AND k.fence = given.fence
@@ -57,6 +60,12 @@ const RELEASE = `
   SET owner = NULL, lease_expires_at = NULL, finished_at = now(), failures = given.failures,
       last_error = given.last_error,
       unobserved_since = CASE WHEN given.is_unobserved THEN least(k.unobserved_since, k.started_at) END,
+      -- A change during the reconcile is checked at once, as the outbox relay has it.
+      urgency = CASE WHEN k.due_at > k.started_at AND given.urgency = 'bulk-with-checks' THEN 'urgent'
+                     ELSE coalesce(given.urgency, k.urgency) END,
+      bulk_since = CASE WHEN given.urgency <> 'urgent' THEN least(k.bulk_since, k.started_at)
+                        WHEN NOT given.is_settled THEN k.bulk_since END,
+      queued_since = CASE WHEN given.is_queued THEN least(k.queued_since, k.started_at) END,
       due_at = CASE WHEN k.due_at > k.started_at THEN k.due_at ELSE now() + ${ms('given.due_in_ms')} END
   FROM held JOIN given USING (key) WHERE k.key = held.key
   RETURNING k.key, extract(epoch FROM k.due_at - now())::float8 * 1000 AS due_in_ms`;
@@ -81,7 +90,6 @@ const POSTPONE = `
   )
   UPDATE reconcile_keys k SET due_at = now() + ${ms('$3')} FROM free WHERE k.key = free.key
   RETURNING k.key`;
-const TENANTS = 'SELECT key, tenant_id FROM reconcile_keys WHERE key = ANY($1)';
 
 interface AcquiredRow {
   key: string;
@@ -90,6 +98,7 @@ interface AcquiredRow {
   failures: number;
   taken_over: boolean;
   waited_ms: number;
+  queued_ms: number;
   unobserved_ms: number | null;
 }
 
@@ -106,7 +115,6 @@ interface Given extends Release {
 export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
   private readonly acquisitions = new ReconcileBatch((wanted: readonly Wanted[]) => this.acquireAll(wanted));
   private readonly releases = new ReconcileBatch((given: readonly Given[]) => this.releaseAll(given));
-  private readonly tenants = new ReconcileBatch((keys: readonly string[]) => this.tenantsOf(keys));
 
   constructor(private readonly pool: ReconcilePool) {
     super();
@@ -126,6 +134,7 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
       failures,
       takenOver,
       waitedMs,
+      queuedMs: row.queued_ms,
       unobservedMs: row.unobserved_ms ?? undefined,
     };
   }
@@ -156,10 +165,6 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
     return (await this.rows<{ key: string }>('lease-postpone', POSTPONE, values)).map((row) => row.key);
   }
 
-  tenantOf(key: string): Promise<string | undefined> {
-    return this.tenants.add(key);
-  }
-
   private async acquireAll(wanted: readonly Wanted[]): Promise<(AcquiredRow | undefined)[]> {
     // If a batch has two lease requests for the same key, the first one gets the lease.
     const first = new Map(wanted.toReversed().map((want) => [want.key, want]));
@@ -179,16 +184,13 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
       given.map((g) => g.failures),
       given.map((g) => g.lastError ?? null),
       given.map((g) => g.isUnobserved === true),
+      given.map((g) => g.urgency ?? null),
+      given.map((g) => g.isQueued === true),
+      given.map((g) => g.isSettled === true),
     ];
     const rows = await this.rows<{ key: string; due_in_ms: number }>('lease-release', RELEASE, values);
     const byKey = new Map(rows.map((row) => [row.key, row.due_in_ms]));
     return given.map((g) => byKey.get(g.lease.key));
-  }
-
-  private async tenantsOf(keys: readonly string[]): Promise<(string | undefined)[]> {
-    const rows = await this.rows<{ key: string; tenant_id: string }>('lease-tenants', TENANTS, [keys]);
-    const byKey = new Map(rows.map((row) => [row.key, row.tenant_id]));
-    return keys.map((key) => byKey.get(key));
   }
 
   private async whyNot(key: string): Promise<Acquisition> {

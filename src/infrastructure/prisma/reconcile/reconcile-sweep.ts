@@ -1,13 +1,15 @@
 /** Finds overdue reconciles in PostgreSQL, so that a lost queue message loses no work. */
 import type { Client, Pool } from 'pg';
+import { IS_BULK } from '../../../database/statements/queue-classes';
 
 const SWEEP_BATCH = 500;
 
-/** Selects due reconciles round-robin by tenant, so that one tenant cannot fill the batch. */
+/** Selects due reconciles round-robin by tenant and class, so that no backlog can fill the batch. */
 const DUE = `
   SELECT key FROM (
-    SELECT key, due_at, row_number() OVER (PARTITION BY tenant_id ORDER BY due_at) AS turn
-    FROM reconcile_keys WHERE due_at <= now() AND (owner IS NULL OR lease_expires_at < now())
+    SELECT key, due_at, row_number() OVER (
+      PARTITION BY tenant_id, ${IS_BULK} ORDER BY CASE WHEN ${IS_BULK} THEN bulk_since END, due_at) AS turn
+    FROM reconcile_keys k WHERE due_at <= now() AND (owner IS NULL OR lease_expires_at < now())
   ) due ORDER BY turn, due_at LIMIT ${SWEEP_BATCH}`;
 
 export async function dueKeys(session: Client | Pool): Promise<string[]> {

@@ -135,7 +135,7 @@ const ENDED = { leaseHolder: null, leaseExpiresAt: null, step: Prisma.DbNull } a
 /** Agent operations on machine requests. `false` and `undefined` mean that the caller does not hold the lease. */
 @Injectable()
 export class MachineRequestRepository {
-  /** Lists the requests that this agent may claim now, oldest first. */
+  /** Lists the requests that this agent may claim now, in the order of their turns. */
   listClaimable(
     tx: TenantTx,
     { providerId, agentId, supportsPower, supportsRejoin, supportsDataDisks }: Claimant,

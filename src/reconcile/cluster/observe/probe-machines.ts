@@ -29,6 +29,7 @@ export interface ProbeTerms {
   readonly outageLimitMs?: number | undefined;
   /** For how long every reconcile has missed a probe. All machines then get a long deadline. */
   readonly unobservedMs?: number | undefined;
+  readonly queuedMs?: number | undefined;
 }
 
 /** A probe's result, with the machine as it was known before. */
@@ -85,6 +86,17 @@ export async function probeLong(
   return probes.finish(tools.nodes);
 }
 
+/** Whether a managed machine has begun to time out. One that stays down says nothing about the load. */
+export function hasNewTimeout(rows: ClusterRows, seen: readonly SeenFacts[]): boolean {
+  const late = new Set(seen.flatMap(({ machineId, facts }) => (facts.timedOut === true ? machineId : [])));
+  const hadAnswered = ({ facts }: MachineRow): boolean =>
+    facts !== undefined && facts.contact !== 'unreachable' && facts.timedOut !== true;
+  return (
+    rows.cluster.managed &&
+    rows.machines.some((m) => late.has(m.id) && hadAnswered(m) && roleOf(rows, m) === 'control-plane')
+  );
+}
+
 /** Collects the latest probe of each machine. */
 class Probes {
   /** The IDs of the machines whose latest probe gave nothing. */
@@ -105,7 +117,7 @@ class Probes {
   }
 
   async run(machines: readonly MachineRow[], isLong: (machine: MachineRow) => boolean): Promise<void> {
-    const { now, secrets, outageLimitMs, unobservedMs = 0 } = this.terms;
+    const { now, secrets, outageLimitMs } = this.terms;
     const probe = async (machine: MachineRow): Promise<void> => {
       const target = {
         ...this.targetOf(machine, now()),
@@ -120,7 +132,7 @@ class Probes {
       const { role } = target;
       const facts = refuseImpostor(machine.id, found);
       const at = now();
-      const history = afterUnplannedTime(remember(machine, facts, role, at, outageLimitMs), unobservedMs, at);
+      const history = afterUnplannedTime(remember(machine, facts, role, at, outageLimitMs), this.terms, at);
       this.missed.delete(machine.id);
       this.latest.set(machine.id, { machineId: machine.id, machine, role, facts, history, at });
     };
@@ -176,8 +188,9 @@ function withNodeReadiness(
   nodes: ClusterNodes,
   before: ClusterRows,
   seen: readonly Probe[],
-  { secrets, outageLimitMs, unobservedMs = 0 }: ProbeTerms,
+  terms: ProbeTerms,
 ): Promise<SeenFacts[]> {
+  const { secrets, outageLimitMs } = terms;
   const { machines } = withFacts(before, seen);
   const peer = machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
   return Promise.all(
@@ -204,7 +217,7 @@ function withNodeReadiness(
       // The history needs Kubernetes's answer too, or it would never confirm the outage of a dead machine's Node.
       const complete = { ...facts, nodeReady };
       const remembered = remember(machine, complete, role, at, outageLimitMs);
-      return { ...one, facts: complete, history: afterUnplannedTime(remembered, unobservedMs, at) };
+      return { ...one, facts: complete, history: afterUnplannedTime(remembered, terms, at) };
     }),
   );
 }

@@ -25,6 +25,7 @@ import { isOutOfSpace } from '../etcd/observe-etcd-space';
 import { waitsForExtension, waitsForUserDisk } from '../../../machines/boot-waits';
 import { adviseOnCni, withWaits } from './describe-waits';
 import { lacksOnlyExtension } from './machine-health';
+import { hasTimedOut } from './has-timed-out';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
@@ -54,8 +55,11 @@ export const startupLimitOf = ({ startupLimitMs = STARTUP_LIMIT_MS }: ClusterSna
 
 /** Whether a machine that began to start at `since` has gone without progress for longer than allowed. */
 export const isStartupOverdue = (snapshot: ClusterSnapshot, { history }: MachineView, since: Date): boolean =>
-  snapshot.now.getTime() - Math.max(since.getTime(), history.progressAt?.getTime() ?? 0) >=
-  startupLimitOf(snapshot);
+  hasTimedOut(
+    snapshot,
+    new Date(Math.max(since.getTime(), history.progressAt?.getTime() ?? 0)),
+    startupLimitOf(snapshot),
+  );
 
 export interface HealthProblem {
   readonly machine: MachineView;

@@ -15,6 +15,7 @@ import { subnetOverlapOf } from '../health/observe-subnets';
 import { clashingAddress, controlPlaneRequests, servesWorkers } from './observe-move';
 import { isProviderOffline } from './observe-requests';
 import { failedMove } from '../changes/standing-failures';
+import { leftQueueAt } from './successor-failure';
 
 /** Shorter than the time after which a starting machine is replaced, which would only repeat the failure. */
 export const JOIN_LIMIT_MS = 10 * MINUTE_MS;
@@ -51,7 +52,9 @@ export function findMoveFailure(snapshot: ClusterSnapshot, move: MoveView): Move
   }
   const [message] = requests.flatMap((request) => {
     const machine = machines.get(request.id);
-    return (machine ? whyNoMember(snapshot, machine, isOverdue) : whyNoMachine(request, isOverdue)) ?? [];
+    return (
+      (machine ? whyNoMember(snapshot, machine, isOverdue) : whyNoMachine(snapshot, request, isOverdue)) ?? []
+    );
   });
   if (message !== undefined) {
     return { message };
@@ -77,10 +80,15 @@ function findAddressless(
     : undefined;
 }
 
-function whyNoMachine(request: MachineRequestView, isOverdue: IsOverdue): string | undefined {
-  const { name, lastError, givenUp, createdAt } = request;
+function whyNoMachine(
+  snapshot: ClusterSnapshot,
+  request: MachineRequestView,
+  isOverdue: IsOverdue,
+): string | undefined {
+  const { name, lastError, givenUp } = request;
   const cause = lastError ?? (isProviderOffline(request) ? 'it is offline' : undefined);
-  return givenUp || isOverdue(createdAt, cause === undefined ? PHASE_LIMIT_MS : JOIN_LIMIT_MS)
+  return givenUp ||
+    isOverdue(leftQueueAt(snapshot, request), cause === undefined ? PHASE_LIMIT_MS : JOIN_LIMIT_MS)
     ? `the provider did not create ${name}: ${cause ?? 'it reported nothing'}`
     : undefined;
 }
@@ -116,7 +124,7 @@ function findProtected(snapshot: ClusterSnapshot): MoveFailure | undefined {
 /** When a machine was last requested, configured or given up. */
 function lastProgressOf(snapshot: ClusterSnapshot): Date {
   const times = [
-    ...controlPlaneRequests(snapshot).map(({ createdAt }) => createdAt),
+    ...controlPlaneRequests(snapshot).map((request) => leftQueueAt(snapshot, request)),
     ...stayingMachines(snapshot).flatMap(({ configAppliedAt }) => configAppliedAt ?? []),
     ...leavingMachines(snapshot).map(({ requestedAt }) => requestedAt),
   ];

@@ -173,9 +173,14 @@ export const isUntried = (request: MachineRequestView): boolean =>
   request.neverClaimed ||
   (isProviderOffline(request) && request.phase !== 'Provisioned');
 
+/** When a request left its provider's queue, which is now if it still waits there. An offline provider has no queue. */
+export const leftQueueAt = ({ now }: ClusterSnapshot, request: MachineRequestView): Date =>
+  request.neverClaimed && !isProviderOffline(request) ? now : (request.firstClaimedAt ?? request.createdAt);
+
 /** Some providers fail a request whose machine does not boot. */
 function whyNoMachine(snapshot: ClusterSnapshot, request: MachineRequestView): Fault | undefined {
-  const isOver = request.givenUp || hasTimedOut(snapshot, request.createdAt, startupLimitOf(snapshot));
+  const isOver =
+    request.givenUp || hasTimedOut(snapshot, leftQueueAt(snapshot, request), startupLimitOf(snapshot));
   return isOver && !isUntried(request) ? { symptom: 'NotStarted', words: 'did not start' } : undefined;
 }
 

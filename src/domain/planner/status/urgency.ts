@@ -1,0 +1,49 @@
+/** Decides whether a cluster's work may wait for that of other clusters. */
+import type { ClusterPlan } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { ClusterStep } from '../model/cluster-step';
+import type { Urgency } from '../model/plan';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { isMachineReady } from '../observe/health/machine-health';
+
+/** These begin an upgrade, before the cluster's state shows it. */
+const UPGRADE_STEPS: readonly ClusterStep['type'][] = [
+  'BeginUpgradeReplacement',
+  'PullImages',
+  'UpgradeComponent',
+  'UpgradeTalos',
+];
+
+/** Creations, deletions and the upgrades of healthy clusters are bulk work. */
+export function urgencyOf(snapshot: ClusterSnapshot, { state, steps }: ClusterPlan): Urgency {
+  const { wasReady, bootstrappedAt } = snapshot.cluster;
+  if (state === 'Deleting') {
+    return 'bulk';
+  }
+  if (!wasReady && state !== 'Ready') {
+    return bootstrappedAt === undefined ? 'bulk' : 'bulk-with-checks';
+  }
+  const isUpgrade = state === 'Upgrading' || steps.some(({ type }) => UPGRADE_STEPS.includes(type));
+  return isUpgrade && isHealthy(snapshot) ? 'bulk-with-checks' : 'urgent';
+}
+
+function isHealthy(snapshot: ClusterSnapshot): boolean {
+  const { cluster, machines, remediations } = snapshot;
+  const membership = observeMembership(snapshot);
+  return (
+    cluster.restore === undefined &&
+    membership.known &&
+    membership.members.length !== 2 &&
+    remediations.every(({ endedAt }) => endedAt !== undefined) &&
+    !machines.some(needsCare)
+  );
+}
+
+/** A worker may be down for its upgrade, but a member may not. */
+function needsCare(machine: MachineView): boolean {
+  if (machine.repairAsked !== undefined) {
+    return true;
+  }
+  return isUpgrading(machine) ? machine.role === 'control-plane' : !isMachineReady(machine);
+}
