@@ -74,6 +74,12 @@ test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
     [fromZero],
     { leaving: 3, successors: { v2: 0 } },
   ],
+  [
+    'shrinks a pool and grows one whose roll awaits two machines',
+    [WEB, stored('v2', 2, 'xyXY')],
+    [pool('web', 2), pool('v2', 3)],
+    { leaving: 1, successors: { v2: 2 } },
+  ],
   ['brings the old pool back', [SWAPPED, stored('v2', 3, 'XYZ')], [pool('web', 3)], undefined],
   [
     'lists another machine in place of one',

@@ -66,15 +66,18 @@ function compare(
   const staying = machines.filter(({ id }) => named?.includes(id) ?? is !== undefined);
   const isUnlimited = is?.source.kind === 'class' && is.source.size === 'unlimited';
   const leaving = machines.length - (isUnlimited ? machines.length : Math.min(staying.length, wanted));
+  const ready = staying.filter((machine) => machine.ready).length;
   return {
     name,
     was,
     is,
     wanted,
     leaving,
-    ready: staying.filter(({ ready }) => ready).length,
+    ready,
+    // The surplus of a pool that rolls may be requests that have no machine yet.
     grows:
-      named?.some((id) => source?.machineIds?.includes(id) !== true) ?? (wanted > replicas && leaving === 0),
+      named?.some((id) => source?.machineIds?.includes(id) !== true) ??
+      (wanted > replicas && (leaving === 0 || ready < wanted)),
   };
 }
 

@@ -172,7 +172,20 @@ describe('with a quota of three machines of the class small', () => {
       ['RequestDeprovision'],
       true,
     ],
-    ['but none whose successor it would refuse', 4, small(swap('rrr', 3, '', NO_SURGE)), [], true],
+    [
+      'a swap to two workers removes a third one first',
+      4,
+      small(swap('rrr', 2, '', { supply })),
+      ['RequestDeprovision'],
+      true,
+    ],
+    [
+      'a swap with maxSurge: 0 removes none whose successor it would refuse',
+      4,
+      small(swap('rrr', 3, '', NO_SURGE)),
+      [],
+      true,
+    ],
     ['nor does a roll with maxSurge: 0', 3, pool(2, 'oo', NO_SURGE), [], true],
   ])('%s, when the tenant has %i', (_, held, given, steps, namesQuota) => {
     const plan = planWith(given, held);

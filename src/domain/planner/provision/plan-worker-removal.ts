@@ -16,8 +16,9 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import { hasDataDisks } from '../observe/supply/observe-data-disks';
-import { mayRemoveFirst } from '../observe/supply/observe-quota';
+import { findFullQuota, mayRemoveFirst } from '../observe/supply/observe-quota';
 import { step, type ClusterStep } from '../model/cluster-step';
+import { whyNeeded } from '../observe/health/needed-machines';
 import { isNodeDown } from '../observe/health/observe-node';
 import { surplusReasonOf } from '../observe/supply/read-departure';
 import {
@@ -147,12 +148,33 @@ function paceRemoval(snapshot: ClusterSnapshot, set: MachineSetView, emptying: n
   if (set.turnover?.swap === undefined || awaited.length === 0) {
     return { count: free, waiting: [] };
   }
-  const credit = earned + (awaited.some((pool) => mayRemoveFirst(snapshot, pool)) ? 1 : 0);
+  const removesFirst = awaited.some((pool) => mayRemoveFirst(snapshot, pool));
+  const credit = makesRoom(snapshot, set, awaited) ? Math.max(1, earned) : earned + (removesFirst ? 1 : 0);
   const count = firstToGiveWay(snapshot) === set ? Math.min(free, Math.max(0, credit)) : 0;
   const pools = awaited.map(({ name }) => describeSet(name)).join(' and ');
   const advice = awaited.every((pool) => maxSurgeOf(pool) > 0) ? `. ${NO_SURGE} there` : '';
   const message = `its workers leave as those of ${pools} become ready${advice}`;
   return { count, waiting: credit > 0 ? [] : [{ on: describeSet(set.name), message }] };
+}
+
+/** A swap that began during a roll can fill the quota with old workers. One that the pools do not need then leaves first. */
+function makesRoom(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  awaited: readonly MachineSetView[],
+): boolean {
+  const isBlocked = (pool: MachineSetView): boolean =>
+    maxSurgeOf(pool) > 0 &&
+    findFullQuota(snapshot, pool) !== undefined &&
+    poolRequests(snapshot, pool).current.length === countReady(snapshot, pool);
+  const [next] = poolRequests(snapshot, set).surplus;
+  const machine = next && machinesByRequest(snapshot).get(next.id);
+  return (
+    machine !== undefined &&
+    awaited.every(isBlocked) &&
+    snapshot.requests.every(({ deprovisionRequestedAt }) => deprovisionRequestedAt === undefined) &&
+    whyNeeded(snapshot, machine) === undefined
+  );
 }
 
 /** One pool at a time spends the credit, so that two cannot both count on the same new worker. */
