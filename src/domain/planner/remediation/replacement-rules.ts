@@ -125,9 +125,9 @@ export function refuseReplacement(
 
 /** A user has asked, nothing is left of the worker to lose, or it has never worked and its successor gets another config. */
 function isExemptFromLimit(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const { gone, history, configHash, desiredConfigHash } = machine;
-  const isCorrected =
-    history.healthyAt === undefined && configHash !== undefined && configHash !== desiredConfigHash;
+  const { gone, facts, history, configHash, desiredConfigHash } = machine;
+  const hasWorked = history.healthyAt !== undefined || facts?.nodeReady === true;
+  const isCorrected = !hasWorked && configHash !== undefined && configHash !== desiredConfigHash;
   return gone || isCorrected || isRequested(snapshot, machine);
 }
 

@@ -56,6 +56,11 @@ test.each([
 test.each([
   ['the config that their successors would get', {}, []],
   ['a config that was corrected since', { configHash: 'bad' }, ['Remediate x']],
+  [
+    'such a config, but Ready Nodes,',
+    { configHash: 'bad', facts: { contact: 'configured', stage: 'booting', nodeReady: true } as const },
+    [],
+  ],
 ])('three workers that never booted with %s have the steps %j', (_, config, steps) => {
   const never = {
     facts: { contact: 'unreachable' },

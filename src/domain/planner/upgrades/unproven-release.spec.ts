@@ -81,7 +81,7 @@ test('a member whose scheduler is down blocks an upgrade while a kubelet restart
   const specs = { staticPodSpecs: { 'kube-scheduler': 'spec' } };
   const crashing = { ...specs, ready: false, staticPods: { 'kube-scheduler': false } };
   const given = probed(wanting(living(3), FIXED), 'c', [crashing, 600], [{ ...specs, staticPods: {} }, 0]);
-  expect(stepsOf(given.marked('c', { repair: { action: 'RestartKubelet', at: ago(1_000) } }))).toEqual([]);
+  expect(stepsOf(given)).toEqual([]);
 });
 
 test('an upgrade of three members waits for a resize whose machine was just requested', () => {

@@ -19,14 +19,9 @@ export function isMachineReady(machine: MachineView): boolean {
     facts.ready === true &&
     facts.nodeReady !== false &&
     facts.kubernetesReady !== false &&
-    !awaitsPodsAfterRepair(machine)
+    // Talos also reports `ready` just after a kubelet restart, when it has no pod statuses. That does not end their outage.
+    machine.history.outages?.pods?.confirmed !== true
   );
-}
-
-/** Talos also reports `ready` just after a kubelet restart, when it has no pod statuses. That does not end their outage. */
-function awaitsPodsAfterRepair({ repair, history }: MachineView): boolean {
-  const outage = history.outages?.pods;
-  return outage?.confirmed === true && repair?.action === 'RestartKubelet' && repair.at > outage.since;
 }
 
 /** Whether the machine would be ready, if its boot did not wait for an extension service. */
