@@ -151,8 +151,8 @@ async function readUnlistedWorkersPatches(
 }
 
 /**
- * Saves a cluster's current patches and features for rollbacks, if every machine has applied them. Call it before the
- * template or the platform's config changes.
+ * Saves a cluster's current patches and features for rollbacks, if every machine has applied them. Call it once new
+ * patches work, and before the template or the platform's config changes.
  */
 export async function keepGoodPatches(client: Prisma.TransactionClient, id: string): Promise<void> {
   const found = await client.cluster.findUnique({

@@ -13,6 +13,7 @@ import type { Delays, Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
 import { withDrift } from './backups/find-drift';
 import type { ClusterRow, ClusterRows } from './cluster-rows';
+import { hasNewPatches } from './config/successor-inputs';
 import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
@@ -92,6 +93,10 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     const status = statusWrite(rows, plan, this.tools.now());
     if (status !== undefined) {
       await this.tools.store.writeStatus(lease, status);
+    }
+    // A control plane that is rebuilt starts with the last good patches, so they cannot wait for the next sync.
+    if (plan.complete && rows.sets.some((set) => hasNewPatches(rows, set))) {
+      await this.tools.store.keepGoodPatches(lease);
     }
     return status !== undefined;
   }

@@ -190,6 +190,8 @@ export abstract class ClusterStateRepository {
   abstract writeFacts(lease: Lease, seen: readonly SeenFacts[]): Promise<void>;
   abstract putCondition(lease: Lease, draft: ConditionDraft, at: Date): Promise<void>;
   abstract writeStatus(lease: Lease, status: StatusWrite): Promise<void>;
+  /** Saves the current patches as the last good ones, if the stored status shows that every machine has them. */
+  abstract keepGoodPatches(lease: Lease): Promise<void>;
 
   /** Assigns the cluster a free gateway port and stores its token issuer. If no port is free, records a warning event. */
   abstract assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void>;

@@ -67,6 +67,7 @@ import {
   endRequest,
   forgetMachineSetRows,
 } from '../../../database/statements/write-cluster-state';
+import { keepGoodPatches } from '../../../database/statements/write-cluster-parts';
 import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
 import { MachineRemovalWrites } from './machine-removal-writes';
 import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
@@ -121,6 +122,10 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   writeStatus(lease: Lease, status: StatusWrite): Promise<void> {
     return writeClusterStatus(this.prisma, lease, status);
+  }
+
+  keepGoodPatches(lease: Lease): Promise<void> {
+    return this.write(lease, (tx) => keepGoodPatches(tx, lease.id));
   }
 
   assignGatewayPort(lease: Lease, request: GatewayPortRequest): Promise<void> {
