@@ -27,16 +27,20 @@ type BackupOccasion = 'upgrade' | 'deletion' | 'request';
 export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | undefined =>
   hasFreshBackup(snapshot) || snapshot.cluster.unprotectedUpgrade
     ? undefined
-    : awaitBackup(snapshot, 'upgrade', new Date(snapshot.now.getTime() - ASK_AGAIN_MS));
+    : awaitBackup(snapshot, 'upgrade', recentlyOf(snapshot));
 
 /** Gives a backup that the user has waived one attempt, for an upgrade that is safer with it. */
 export function awaitWaivedBackup(snapshot: ClusterSnapshot): Contribution | undefined {
-  const since = new Date(snapshot.now.getTime() - ASK_AGAIN_MS);
-  const hasFailed = (snapshot.cluster.backup?.failures ?? 0) > 0;
-  return hasFailed || hasAttemptTimedOut(snapshot, since)
-    ? undefined
-    : awaitBackup(snapshot, 'upgrade', since);
+  const since = recentlyOf(snapshot);
+  const { askedAt, lastFailure } = snapshot.cluster.backup ?? {};
+  const hasFailed =
+    askedAt !== undefined && askedAt >= since && lastFailure !== undefined && lastFailure.at >= askedAt;
+  return hasFailed ? undefined : awaitBackup(snapshot, 'upgrade', since);
 }
+
+/** A request from before a restore says nothing about the restored etcd. */
+const recentlyOf = ({ now, cluster }: ClusterSnapshot): Date =>
+  new Date(Math.max(now.getTime() - ASK_AGAIN_MS, cluster.bootstrappedAt?.getTime() ?? 0));
 
 /** Wraps an upgrade planner, so that a patch upgrade begins with a backup. */
 export const afterPatchBackup =

@@ -87,9 +87,21 @@ describe('the only machine', () => {
     ],
     ['reboots without backups', due().with({ spec: specOf({}, 0), unprotectedUpgrade: true }), REBOOT],
     ['asks for a waived backup, which a replacement needs', waived({}), ['AskForBackup demo']],
-    ['waits for a waived backup for three minutes', waived({ askedAt: ago(170_000) }), []],
-    ['reboots once a waived backup is late', waived({ askedAt: ago(181_000) }), REBOOT],
-    ['reboots once a waived backup has failed', waived({ failures: 1 }), REBOOT],
+    ['waits for a waived backup that is only queued', waived({ askedAt: ago(300_000) }), []],
+    [
+      'reboots once a waived backup has failed',
+      waived({
+        askedAt: ago(9_000),
+        failures: 1,
+        lastFailure: { at: ago(1_000), code: 'FAILED', message: '' },
+      }),
+      REBOOT,
+    ],
+    [
+      'asks for a waived backup again after a restore',
+      waived({ askedAt: ago(300_000) }).with({ bootstrappedAt: ago(60_000) }),
+      ['AskForBackup demo'],
+    ],
     ['reboots if it is protected', due().marked('a', { kept: word }), REBOOT],
     ['reboots if the operator has turned replacements off', due(), REBOOT, { upgradesInPlace: true }],
     [
