@@ -216,7 +216,8 @@ export class Simulation {
       return;
     }
     const start = world.clock.now;
-    const isReported = (): boolean => spoiled.every((cluster) => asksForPerson(world, cluster));
+    const isReported = (): boolean =>
+      spoiled.every((cluster) => !hasBadChange(world, cluster) || asksForPerson(world, cluster));
     await this.waitFor(() => isReported() && (this.hasConverged || world.clock.now - start >= NOTICE_MS));
     if (!isReported()) {
       world.break(`saysWhoMustAct: a bad change has halted nothing: ${this.unsettled}`);

@@ -56,17 +56,22 @@ export class WorkingMachines {
       const sets = database.table('machineSet').find({ where: { clusterId, role } });
       const wanted = sets.reduce((sum, { replicas }) => sum + (replicas as number), 0);
       const machines = this.machinesOf(clusterId, role);
-      const isComplete = machines.length === wanted && !machines.some((one) => this.isOnItsWayOut(one));
-      for (const component of role === 'worker' ? (['node'] as const) : STATIC_PODS) {
+      const components = role === 'worker' ? (['node'] as const) : STATIC_PODS;
+      const countWorking = (component: ServiceComponent): number =>
+        machines.filter(({ service }) => service.worksSince(component, clock.now)).length;
+      // A change is not complete while a machine is leaving, or lacks a component that works on another.
+      const isComplete =
+        machines.length === wanted &&
+        !machines.some((one) => this.isOnItsWayOut(one)) &&
+        components.every((one) => [0, wanted].includes(countWorking(one)));
+      for (const component of components) {
         const key = `${clusterId} ${component}`;
-        const isReached =
-          isComplete && machines.every(({ service }) => service.worksSince(component, clock.now));
+        const isReached = isComplete && countWorking(component) === wanted;
         this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
       }
     }
   }
 
-  /** While such a machine makes up the number, the change that wants that number has not been completed. */
   private isOnItsWayOut({ requestId }: Machine): boolean {
     const { rows } = this.world.database.table('machineRequest');
     return rows.some(({ id, deprovisionRequestedAt }) => id === requestId && deprovisionRequestedAt !== null);
