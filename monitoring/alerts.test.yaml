@@ -85,6 +85,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'quorate_signal_age_seconds{signal="due",instance="a"}', values: '90x60' }
+      - { series: 'quorate_signal_age_seconds{signal="queued",instance="a"}', values: '4000x60' }
       - { series: 'quorate_signal_age_seconds{signal="lagging",instance="a"}', values: '400x60' }
       - { series: 'quorate_signal_age_seconds{signal="unpublished",instance="a"}', values: '40x60' }
       - { series: 'quorate_signal_age_seconds{signal="failing",instance="a"}', values: '1000x60' }
@@ -104,6 +105,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorateFleetUnseen", severity="page"}', value: 1 }
           - { labels: '{alertname="QuorateReconcileLate", severity="page"}', value: 1 }
+          - { labels: '{alertname="QuorateBacklogOld", severity="ticket"}', value: 1 }
           - { labels: '{alertname="QuorateWorkersLag", severity="page"}', value: 1 }
           - { labels: '{alertname="QuorateChangesUnpublished", severity="page"}', value: 1 }
           - { labels: '{alertname="QuorateReconcileFails", severity="ticket"}', value: 1 }

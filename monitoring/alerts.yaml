@@ -92,7 +92,13 @@ groups:
         expr: max(quorate_signal_age_seconds{signal="due"}) > 60
         for: 5m
         labels: { severity: page }
-        annotations: { summary: 'A cluster reconcile has been queued for {{ $value | humanizeDuration }}' }
+        annotations:
+          { summary: 'A check or a repair has waited for a worker for {{ $value | humanizeDuration }}' }
+      - alert: QuorateBacklogOld
+        expr: max(quorate_signal_age_seconds{signal="queued"}) > 3600
+        labels: { severity: ticket }
+        annotations:
+          summary: 'A creation, upgrade or deletion has been queued for {{ $value | humanizeDuration }}'
       - alert: QuorateWorkersLag
         expr: max(quorate_signal_age_seconds{signal="lagging"}) > 300
         labels: { severity: page }

@@ -113,6 +113,7 @@ export function fakeOperation(more: Partial<Operation> = {}): Operation {
   return {
     id: 'op-1',
     awaitsAcknowledgement: false,
+    queued: false,
     requestedBy: 'token:admin',
     kind: 'create',
     state: 'Running',

@@ -37,6 +37,7 @@ import { checkAuthorities } from './check-authorities';
 import { issuerChecks } from './check-issuers';
 import { checkJobs } from './check-jobs';
 import { checkJournal } from './check-journal';
+import { findBacklog } from './check-backlog';
 import { checkProbes } from './check-probes';
 import { openPlatform } from './open-platform';
 import { checkProviders, findAgentProblems } from './check-provider-agents';
@@ -151,6 +152,14 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
   { ...queueCheck(values), notInDrill: true },
   { name: 'jobs', needs: 'queue', fix: CONNECTION_FIX, notInDrill: true, run: () => checkJobs(values) },
   { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, notInDrill: true, run: () => checkProbes(values) },
+  {
+    name: 'backlog',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    warns: true,
+    notInDrill: true,
+    run: () => findBacklog(values),
+  },
   {
     name: 'backups',
     // The check writes to the store, unless the installation is a recovery drill.

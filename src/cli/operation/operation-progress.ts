@@ -85,6 +85,9 @@ export class OperationProgress {
     if (!isFinal(operation)) {
       news('operation', headline(operation));
     }
+    if (operation.queued) {
+      news('queued', `  ${plain(operation.message)}`);
+    }
     for (const step of operation.steps.filter(isBegun)) {
       const time = step.finishedAt === null ? '' : ` ${took(step, now)}`;
       const message = step.message === '' ? '' : ` (${plain(step.message)})`;

@@ -43,7 +43,7 @@ export function declareFleetCommands(program: Command): void {
     options: [
       option(
         '--signal <name>',
-        'quorum-unconfirmed, no-discovery, not-backed-up, stuck, failing, unpublished, due or reconciling',
+        'quorum-unconfirmed, no-discovery, not-backed-up, stuck, failing, lagging, unpublished, due, queued or reconciling',
       ),
       option('--needs-attention', 'only clusters that are unhealthy, stuck, failing or not backed up'),
       option('--state <names>', 'filter by state (comma-separated)'),

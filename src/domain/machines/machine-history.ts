@@ -153,9 +153,6 @@ export function remember(
   };
 }
 
-/** Longer than a lost hint delays a reconcile. */
-const LONG_QUEUE_MS = 15_000;
-
 /** Quorate could not act for a while, because it lagged or had no slot. That is a break too, after which work gets more time. */
 export const afterUnplannedTime = (
   history: MachineHistory,
@@ -165,7 +162,7 @@ export const afterUnplannedTime = (
   }: { readonly unobservedMs?: number | undefined; readonly queuedMs?: number | undefined },
   at: Date,
 ): MachineHistory =>
-  unobservedMs > MAX_PROBE_GAP_MS || queuedMs > LONG_QUEUE_MS ? { ...history, resumedAt: at } : history;
+  Math.max(unobservedMs, queuedMs) > MAX_PROBE_GAP_MS ? { ...history, resumedAt: at } : history;
 
 function rememberLongProbe(history: MachineHistory, facts: MachineFacts, at: Date): MachineHistory {
   const longProbeAt = facts.hadLongDeadline === true ? at : history.longProbeAt;

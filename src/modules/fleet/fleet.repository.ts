@@ -14,6 +14,7 @@ import { runsVersions } from '../../database/statements/runs-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import { BOOT_BLOCKED } from '../../domain/planner/observe/health/unhealthy-machines';
 import { VOLUME_FAILED, VOLUMES_UNKNOWN } from '../../domain/planner/status/volume-status';
+import { BULK_WAITS_SINCE, URGENT_WAITS_SINCE } from '../../database/statements/queue-classes';
 
 /** A JSON path filter for the stuck objects that do not wait for their tenant. */
 const CONCERNS_OPERATOR = [
@@ -37,6 +38,7 @@ export const FLEET_SIGNALS = [
   'lagging',
   'unpublished',
   'due',
+  'queued',
   'in-pass',
 ] as const;
 export type FleetSignal = (typeof FLEET_SIGNALS)[number];
@@ -181,7 +183,8 @@ const FLEET = Prisma.sql`
            'failing', ${since('@.type == "Reconciling"')},
            'lagging', k.unobserved_since,
            'unpublished', backlog.since,
-           'due', CASE WHEN k.due_at <= now() AND (k.owner IS NULL OR k.lease_expires_at < now()) THEN k.due_at END,
+           'due', ${Prisma.raw(URGENT_WAITS_SINCE)},
+           'queued', ${Prisma.raw(BULK_WAITS_SINCE)},
            'in-pass', CASE WHEN k.lease_expires_at >= now() THEN k.started_at END)) AS signals
   FROM clusters c
   JOIN tenants t ON t.id = c.tenant_id AND t.kind <> 'standby'
@@ -203,7 +206,7 @@ const PLACED_MACHINES = Prisma.sql`
 
 const NEEDS_ATTENTION = Prisma.sql`(
   (state <> 'Deleting' AND verdict ->> 'alarm' IS NOT NULL) OR (state = 'Degraded' AND verdict ->> 'planned' IS NULL)
-  OR signals - '{lagging,unpublished,due,in-pass}'::text[] <> '{}')`;
+  OR signals - '{lagging,unpublished,due,queued,in-pass}'::text[] <> '{}')`;
 
 /** The sort keys for paging through the fleet. The cluster ID breaks ties. */
 const KEYS: Readonly<Record<string, Prisma.Sql>> = {

@@ -20,7 +20,7 @@ const Seconds = z.number().min(0);
 const Signal = z
   .enum(FLEET_SIGNALS)
   .describe(
-    'inquorate: no confirmed etcd quorum. no-discovery: a control-plane machine cannot reach discovery. not-backed-up: backups are overdue. stuck: waiting longer than expected. failing: recent reconciles failed. lagging: the workers are too slow to probe it. unpublished: a change is still in the outbox. due: waiting for a worker. in-pass: being reconciled.',
+    'inquorate: no confirmed etcd quorum. no-discovery: a control-plane machine cannot reach discovery. not-backed-up: backups are overdue. stuck: waiting longer than expected. failing: recent reconciles failed. lagging: the workers are too slow to probe it. unpublished: a change is still in the outbox. due: a check or a repair waits for a worker. queued: its creation, upgrade or deletion waits for a worker. in-pass: being reconciled.',
   );
 const counted = <T extends z.ZodType>(value: T) =>
   z.array(

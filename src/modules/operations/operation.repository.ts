@@ -50,6 +50,8 @@ export interface OperationRow {
   readonly finishedAt: Date | null;
   readonly awaitsAcknowledgement: boolean;
   readonly machineId: string | null;
+  /** Only `markQueued` sets it. */
+  readonly isQueued?: boolean;
 }
 
 /** Platform operators see only what one of them requested. Tenants can request neither repairs nor defragmentations. */
@@ -111,6 +113,17 @@ export class OperationRepository {
       ((await clientOf(tx).operation.findUnique({ where: { id } })) as unknown as OperationRow | null) ??
       undefined
     );
+  }
+
+  /** Marks the unfinished operations whose cluster waits for a worker. */
+  async markQueued(tx: TenantTx, rows: readonly OperationRow[]): Promise<readonly OperationRow[]> {
+    const ids = rows.flatMap(({ id, finishedAt }) => (finishedAt === null ? id : []));
+    if (ids.length === 0) {
+      return rows;
+    }
+    const queued = await clientOf(tx).$queryRaw<{ id: string }[]>`
+      SELECT id::text FROM operations WHERE id = ANY(${ids}::uuid[]) AND work_is_queued(cluster_id)`;
+    return rows.map((row) => ({ ...row, isQueued: queued.some(({ id }) => id === row.id) }));
   }
 
   /** Creates an operation in the Pending state. */

@@ -14,7 +14,8 @@ export const SIGNALS: Readonly<Record<Signal, { readonly label: string; readonly
   failing: { label: 'Reconcile failing', tone: 'warn' },
   lagging: { label: 'Workers too slow', tone: 'idle' },
   unpublished: { label: 'Outbox backlog', tone: 'idle' },
-  due: { label: 'Queued', tone: 'idle' },
+  due: { label: 'Checks and repairs waiting', tone: 'idle' },
+  queued: { label: 'Creations, upgrades and deletions queued', tone: 'idle' },
   'in-pass': { label: 'Reconciling', tone: 'idle' },
 };
 
