@@ -61,6 +61,7 @@ import type { RunningVersions } from '../../domain/version/running-versions';
 import type { PoolNodesRecord } from '../../domain/planner/model/autoscaling-view';
 import type { ProviderRoom } from '../../domain/capacity/spare-room';
 import type { FailedChanges } from '../../domain/planner/model/failed-changes';
+import type { ComponentVersions } from '../../domain/kubernetes/components';
 
 export interface ClusterRow {
   readonly id: string;
@@ -234,6 +235,8 @@ export interface ProjectionRow extends Omit<MachineProjection, 'conditions'> {
 }
 
 export interface ClusterRows {
+  /** What the control plane ran before all its machines were lost, if the template asks for a later version. */
+  readonly lostKubernetes?: ComponentVersions;
   readonly providerRoom?: ProviderRoom;
   readonly cluster: ClusterRow;
   readonly sets: readonly MachineSetView[];

@@ -169,4 +169,20 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
+  {
+    name: "A rebuild took the template's Kubernetes version, and so a bad Talos release",
+    scenario: {
+      seed: 3400231,
+      lagMs: 60000,
+      clusters: [{ size: 'xs', workers: 0 }],
+      incidents: [
+        { at: 323031, kind: 'fillProvider', luck: 0.9994 },
+        { at: 815102, kind: 'changeTalos', luck: 0.9757 },
+        { at: 840773, kind: 'changeKubernetes', luck: 0.6798 },
+        { at: 909052, kind: 'badRelease', luck: 0.9409 },
+        { at: 909053, kind: 'resize', luck: 0.4642 },
+        { at: 992886, kind: 'loseControlPlane', luck: 0.0745 },
+      ],
+    },
+  },
 ];

@@ -1,6 +1,8 @@
 /** Simulated backups, which are slow and record only their last revision. */
 import type { Row } from '../database/match-row';
 import type { MemoryDatabase } from '../database/memory-database';
+import type { MachineKubernetes } from '../../../src/domain/planner/model/machine-view';
+import { compareVersions } from '../../../src/domain/version/parse-version';
 import type { RestoreTools } from '../../../src/reconcile/cluster/step-tools';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import { DomainError } from '../../../src/domain/shared/errors';
@@ -86,6 +88,14 @@ export class Backups {
     return { archive, keys, snapshots } as unknown as NonNullable<RestoreTools['backups']>;
   }
 
+  private kubernetesVersionOf(clusterId: string): string {
+    const machines = this.database.table('machine').find({ where: { clusterId } });
+    const versions = machines.flatMap(
+      (row) => (row['kubernetes'] as MachineKubernetes | null)?.versions.apiServer ?? [],
+    );
+    return versions.sort(compareVersions).at(-1) ?? '';
+  }
+
   private take(row: Row): void {
     const clusterId = row['id'] as string;
     const etcd = this.center.etcds.get(identityOf(clusterId));
@@ -109,7 +119,7 @@ export class Backups {
         storedBytes: 0n,
         sha256: '',
         talosVersion: '',
-        kubernetesVersion: '',
+        kubernetesVersion: this.kubernetesVersionOf(clusterId),
       });
       const backup = { ...(row['backup'] as object), newest, failures: 0 };
       this.database.table('cluster').change({ id: clusterId }, { backup });

@@ -2,19 +2,21 @@
 import { restartingVersion } from '../../../domain/kubernetes/components';
 import {
   canTakeOver,
+  isOneUpgradeBehind,
   lastWorkingRelease,
   prefersTarget,
   type ClusterData,
 } from '../../../domain/planner/observe/changes/working-release';
 import { findRelease } from '../../../domain/releases/release';
 import { SHIPPED_RELEASES } from '../../../domain/releases/shipped-releases';
-import { compareVersions, minorOf } from '../../../domain/version/parse-version';
+import { compareVersions, minorOf, readVersion } from '../../../domain/version/parse-version';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRows } from '../../../reconcile/cluster/cluster-rows';
 
 type Tx = Prisma.TransactionClient;
 
-export async function withWorkingRelease(tx: Tx, rows: ClusterRows): Promise<ClusterRows> {
+export async function withWorkingRelease(tx: Tx, stored: ClusterRows): Promise<ClusterRows> {
+  const rows = await withLostKubernetes(tx, stored);
   const { cluster, sets, machines, requests } = rows;
   const set = sets.find(({ role }) => role === 'control-plane');
   const members = machines.filter(({ setId }) => setId === set?.id);
@@ -33,11 +35,29 @@ export async function withWorkingRelease(tx: Tx, rows: ClusterRows): Promise<Clu
     : rows;
 }
 
+/** The records of lost machines are gone, so only the backup tells whether the template's Kubernetes version has run. */
+async function withLostKubernetes(tx: Tx, rows: ClusterRows): Promise<ClusterRows> {
+  const { cluster, machines } = rows;
+  const isKnown = machines.some(({ kubernetes }) => kubernetes?.versions.apiServer !== undefined);
+  if (isKnown || cluster.restore?.clusterId !== cluster.id) {
+    return rows;
+  }
+  const where = { id: cluster.restore.backupId };
+  const backup = await tx.etcdBackup.findUnique({ where, select: { kubernetesVersion: true } });
+  const apiServer = backup?.kubernetesVersion ?? '';
+  return readVersion(apiServer) !== undefined && isOneUpgradeBehind(apiServer, cluster.spec.kubernetesVersion)
+    ? { ...rows, lostKubernetes: { apiServer } }
+    : rows;
+}
+
 async function readClusterData(tx: Tx, rows: ClusterRows): Promise<ClusterData> {
   const configured = rows.machines.flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
   return {
     writtenBy: await releaseThatWroteEtcd(tx, rows),
-    kubernetesVersion: restartingVersion(configured, rows.cluster.spec.kubernetesVersion),
+    kubernetesVersion: restartingVersion(
+      [...configured, rows.lostKubernetes ?? {}],
+      rows.cluster.spec.kubernetesVersion,
+    ),
   };
 }
 

@@ -26,13 +26,13 @@ export function kubernetesOf(rows: ClusterRows, role: Role, machine: MachineRow)
 }
 
 /** Chooses the Kubernetes version before bootstrap. Once any machine may have a config, the others use its version. */
-function versionToStart({ cluster: { restore, spec }, machines }: ClusterRows): string {
+function versionToStart({ cluster: { restore, spec }, machines, lostKubernetes = {} }: ClusterRows): string {
   const former = machines
     .filter(
       (m) => restore !== undefined || m.configAppliedAt !== undefined || m.configRejection === undefined,
     )
     .flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
-  return restartingVersion(former, spec.kubernetesVersion);
+  return restartingVersion([...former, lostKubernetes], spec.kubernetesVersion);
 }
 
 function versionToJoin({ cluster, machines }: ClusterRows, self: MachineRow): string {

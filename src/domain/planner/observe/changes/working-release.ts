@@ -49,14 +49,13 @@ export function lastWorkingRelease({ cluster, members, requests }: ControlPlaneR
     failedRelease(cluster)?.workingVersion ??
     newestWorkingRelease(members) ??
     cluster.maintenance?.provenTalos;
-  if (version === undefined) {
-    return undefined;
-  }
-  const target = cluster.spec.talosVersion;
-  return compareVersions(version, target) < 0 && (minorsUp(version, target) ?? Infinity) <= 1
+  return version !== undefined && isOneUpgradeBehind(version, cluster.spec.talosVersion)
     ? version
     : undefined;
 }
+
+export const isOneUpgradeBehind = (version: string, target: string): boolean =>
+  (minorsUp(version, target) ?? Infinity) <= 1 && compareVersions(version, target) < 0;
 
 /**
  * Whether `version` has stopped working, so that the template's release may be the cure. An overload or a lost quorum says
