@@ -1,7 +1,7 @@
 /** Finds a cluster's unhealthy machines, the cause, and whether each has been unhealthy for longer than allowed. */
 import { DEFAULT_MAX_UNHEALTHY } from '../../../clusters/cluster-spec';
 import { evaluateMachineHealth, hasMachineFault } from '../../../machines/evaluate-machine-health';
-import { hasOutageFor } from '../../../machines/machine-outages';
+import { hasOutage, hasOutageFor } from '../../../machines/machine-outages';
 import { STARTUP_LIMIT_MS } from '../../../machines/startup-progress';
 import {
   unnamedWorkers,
@@ -210,9 +210,11 @@ function isBootBlocked({ facts, role, history }: MachineView): boolean {
 function isWaiting(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const isFresh = machine.facts?.contact === 'maintenance' && machine.installation !== 'ConfigApplied';
   const rejection = currentRejection(machine);
+  // A failed installation leaves the machine in maintenance mode, so it does not explain its silence.
+  const hasHung = rejection?.failedInstalls !== undefined && hasOutage(machine, 'silence');
   return (
     isFresh ||
-    (rejection !== undefined && rejection.curedNothing !== true) ||
+    (rejection !== undefined && rejection.curedNothing !== true && !hasHung) ||
     awaitsInstallRetry(snapshot, machine, startupLimitOf(snapshot))
   );
 }
