@@ -88,6 +88,7 @@ async function readPools(tx: TenantTx, clusterId: string): Promise<StoredPool[]>
     source: source as StoredPool['source'],
     turnover: (turnover ?? {}) as Turnover,
     machines: machines.filter(({ setName, state }) => setName === name && state !== 'Deleting'),
+    isEmptying: machines.some(({ setName, state }) => setName === name && state === 'Deleting'),
   }));
 }
 

@@ -80,6 +80,12 @@ test.each<[string, StoredPool[], MachineSetDraft[], object | undefined]>([
     [pool('web', 2), pool('v2', 3)],
     { leaving: 1, successors: { v2: 2 } },
   ],
+  [
+    'changes nothing while the last old worker drains',
+    [{ ...SWAPPED, machines: [], isEmptying: true }, stored('v2', 3, 'xyz')],
+    [pool('v2', 3)],
+    { leaving: 3, successors: { v2: 0 } },
+  ],
   ['brings the old pool back', [SWAPPED, stored('v2', 3, 'XYZ')], [pool('web', 3)], undefined],
   [
     'lists another machine in place of one',

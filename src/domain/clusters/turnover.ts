@@ -42,6 +42,8 @@ export interface StoredPool {
   readonly turnover: Turnover;
   /** Its machines and requests, without those that are being removed. */
   readonly machines: readonly { readonly id: string; readonly name: string; readonly ready: boolean }[];
+  /** Some of its machines are being removed. */
+  readonly isEmptying?: boolean;
 }
 
 interface PoolChange {
@@ -117,7 +119,6 @@ export function turnoverAfterSync(
       const successors = Object.fromEntries(
         [...growing, ...awaited].map((pool) => [pool.name, baselineOf(pool, changes)]),
       );
-      const isSwap = leaving > 0 && (growing.length > 0 || earlier.swap !== undefined);
       const chosen = chosenAfterSync(change, first);
       const standIns = earlier.standIns?.filter((one) => chosen.includes(one) && !first.includes(one)) ?? [];
       const turnover: Turnover = {
@@ -127,11 +128,22 @@ export function turnoverAfterSync(
         standIns: standIns.length > 0 ? standIns : undefined,
         claims: earlier.claims && { holders: earlier.claims.holders },
         keepsPatches: keepsPatches(change) || undefined,
-        swap: isSwap ? { leaving, successors } : undefined,
+        swap: givesWay(change, changes) ? { leaving, successors } : unfinishedSwap(change, changes),
       };
       return [name, turnover];
     }),
   );
+}
+
+const givesWay = ({ was, leaving }: PoolChange, changes: readonly PoolChange[]): boolean =>
+  leaving > 0 && (was?.turnover.swap !== undefined || changes.some(({ grows }) => grows));
+
+/** A swap outlasts a sync while its last old workers drain, because they must wait if a new one is lost. */
+function unfinishedSwap({ was, grows }: PoolChange, changes: readonly PoolChange[]): Swap | undefined {
+  const swap = was?.isEmptying === true && !grows ? was.turnover.swap : undefined;
+  const endsIt = (pool: PoolChange): boolean =>
+    givesWay(pool, changes) || (pool.wanted === 0 && Object.hasOwn(swap?.successors ?? {}, pool.name));
+  return changes.some(endsIt) ? undefined : swap;
 }
 
 /** A sync during a swap does not forget the new workers that were lost since. With several successors, nobody knows whose they were. */
