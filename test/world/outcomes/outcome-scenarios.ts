@@ -185,20 +185,4 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
-  {
-    name: 'A replacement that hung after its failed installations was never repaired',
-    scenario: {
-      seed: 3400247,
-      lagMs: 60000,
-      clusters: [
-        { size: 'm', workers: 2 },
-        { size: 'm', workers: 0 },
-      ],
-      incidents: [
-        { at: 261359, kind: 'destroyMachine', luck: 0.3634 },
-        { at: 306484, kind: 'failInstalls', luck: 0.2719 },
-        { at: 1619046, kind: 'hangMachine', luck: 0.6984 },
-      ],
-    },
-  },
 ];

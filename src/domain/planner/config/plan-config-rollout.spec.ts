@@ -13,6 +13,9 @@ import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/changes/observe-c
 import { planCluster } from '../plan-cluster';
 import { SUPERSEDE_AFTER_MS } from './plan-config-rollout';
 import { BOOT_STUCK_MS } from './plan-machine-configs';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { healthProblems } from '../observe/health/unhealthy-machines';
+import { probed, UNREACHABLE } from '../../../../test/support/probe-history';
 
 const NOW = later(3_600_000);
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
@@ -246,6 +249,14 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ],
 ])('%s', (_, given, steps) => {
   expect(planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`)).toEqual(steps);
+});
+
+test('a machine that hangs after its failed installations counts as unhealthy, so that it can be repaired', () => {
+  const failed = () => returned(rejected(1, { failedInstalls: INSTALL_ATTEMPTS }));
+  const unhealthyIn = (snapshot: ClusterSnapshot) =>
+    snapshot.sets.flatMap((set) => healthProblems(snapshot, set));
+  expect(unhealthyIn(failed().build())).toEqual([]);
+  expect(unhealthyIn(probed(failed(), 'a', [UNREACHABLE, 600]).build())).toHaveLength(1);
 });
 
 test('a timeout during a wider outage is not blamed on the config', () => {
