@@ -1,7 +1,12 @@
 import { request, type Agent } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { contextOf, type ClientIdentity } from '../talos/connection/talos-connection';
-import { MachineAgent, type MachineRequestOptions } from './machine-agent';
+import {
+  isStaleConnection,
+  KEPT_FOR_NEXT_MINUTE,
+  MachineAgent,
+  type MachineRequestOptions,
+} from './machine-agent';
 
 export interface KubernetesTarget {
   readonly host: string;
@@ -10,6 +15,8 @@ export interface KubernetesTarget {
   readonly identity: ClientIdentity;
   /** How long a new connection may take, if longer than usual. */
   readonly connectMs?: number | undefined;
+  /** The call is part of an idle check, and may use the connection of the check before. */
+  readonly isIdleCheck?: boolean | undefined;
 }
 
 export interface KubernetesResponse {
@@ -37,17 +44,20 @@ const BODY_LIMIT = 16 * 1024 * 1024;
 const LINE_LIMIT = 64 * 1024;
 
 /**
- * Reuses connections across the reconciles of a busy worker, because a handshake costs more than a call. Idle checks
- * are further apart, so each verifies the server's certificate again.
+ * Reuses connections across the reconciles of a busy worker, because a handshake costs more than a call. Idle checks have
+ * their own, so that the reconcile after a failure still finds out whether a new client could connect.
  */
 const KEEP_MS = 30_000;
-const agents = new WeakMap<ClientIdentity, Agent>();
+const agents = {
+  reconciles: new WeakMap<ClientIdentity, Agent>(),
+  idleChecks: new WeakMap<ClientIdentity, Agent>(),
+};
 
-function agentOf(identity: ClientIdentity): Agent {
-  const agent =
-    agents.get(identity) ??
-    new MachineAgent({ keepAlive: true, timeout: KEEP_MS, secureContext: contextOf(identity) });
-  agents.set(identity, agent);
+function agentOf(identity: ClientIdentity, isIdleCheck = false): Agent {
+  const known = isIdleCheck ? agents.idleChecks : agents.reconciles;
+  const keeping = isIdleCheck ? KEPT_FOR_NEXT_MINUTE : { keepAlive: true, timeout: KEEP_MS };
+  const agent = known.get(identity) ?? new MachineAgent({ ...keeping, secureContext: contextOf(identity) });
+  known.set(identity, agent);
   return agent;
 }
 
@@ -56,17 +66,16 @@ export const connectionTo = ({
   port,
   identity,
   connectMs,
+  isIdleCheck,
 }: KubernetesTarget): MachineRequestOptions => ({
   host,
   port,
   connectMs,
-  agent: agentOf(identity),
+  agent: agentOf(identity, isIdleCheck),
   servername: SERVICE_NAME,
   checkServerIdentity: (_: string, certificate: PeerCertificate) =>
     checkServerIdentity(SERVICE_NAME, certificate),
 });
-
-const ENDED = ['ECONNRESET', 'EPIPE'];
 
 /**
  * Calls the API server of one machine. Rejects if it is unreachable. The request may arrive twice: it is retried when a
@@ -94,9 +103,7 @@ export function callKubernetes(
     const timer = setTimeout(giveUp, Math.max(1, deadline - Date.now())).unref();
     call.on('close', () => clearTimeout(timer));
     call.on('error', (error: NodeJS.ErrnoException) =>
-      call.reusedSocket && ENDED.includes(error.code ?? '')
-        ? resolve(callKubernetes(target, wanted, deadline))
-        : reject(error),
+      isStaleConnection(call, error) ? resolve(callKubernetes(target, wanted, deadline)) : reject(error),
     );
     call.on('response', (response) => {
       const parts: string[] = [];

@@ -5,6 +5,7 @@ import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { dialMachine, splitEndpoint, type Target } from '../../platform/network/machine-dialer';
 import { type ClientIdentity, contextOf } from '../talos/connection/talos-connection';
+import { isStaleConnection, KEPT_FOR_NEXT_MINUTE } from '../kubernetes/machine-agent';
 import { talosHas } from '../../domain/version/talos-capabilities';
 
 export interface ComponentTarget extends Target {
@@ -81,7 +82,7 @@ export function etcdAt(
   };
 }
 
-/** Keeps one connection for requests that follow each other, and opens another if it has ended. Destroy it after use. */
+/** Keeps one connection for requests that follow each other, and opens another if it has ended. Destroy it after use, or it idles for 80 seconds. */
 export class ComponentConnection extends Agent {
   private certificate: PeerCertificate | undefined;
 
@@ -90,22 +91,15 @@ export class ComponentConnection extends Agent {
     private readonly target: ComponentTarget,
     private readonly resumes = false,
   ) {
-    super({ keepAlive: true });
+    super(KEPT_FOR_NEXT_MINUTE);
   }
 
   override createConnection(_: unknown, done: (error: Error | null, socket: Duplex) => void): undefined {
     this.connect().then((socket) => done(null, socket), done as (error: unknown) => void);
   }
 
-  async request({ path, headers, body, signal }: ComponentRequest): Promise<ComponentResponse> {
-    signal.throwIfAborted();
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const method = body === undefined ? 'GET' : 'POST';
-      const sent = { ...headers, host: this.target.servername ?? 'localhost', 'accept-encoding': 'gzip' };
-      request({ method, path, headers: sent, signal, agent: this }, resolve)
-        .on('error', reject)
-        .end(body && JSON.stringify(body));
-    });
+  async request(wanted: ComponentRequest): Promise<ComponentResponse> {
+    const response = await this.send(wanted);
     return {
       status: response.statusCode ?? 0,
       contentType: response.headers['content-type'] ?? 'text/plain',
@@ -125,6 +119,22 @@ export class ComponentConnection extends Agent {
       throw new Error(`/metrics returned ${response.status}`);
     }
     return response;
+  }
+
+  private async send(wanted: ComponentRequest): Promise<IncomingMessage> {
+    const { path, headers, body, signal } = wanted;
+    signal.throwIfAborted();
+    return new Promise((resolve, reject) => {
+      const method = body === undefined ? 'GET' : 'POST';
+      const sent = { ...headers, host: this.target.servername ?? 'localhost', 'accept-encoding': 'gzip' };
+      const call = request({ method, path, headers: sent, signal, agent: this }, resolve);
+      let hasResponse = false;
+      call.once('response', () => (hasResponse = true));
+      call.on('error', (error) =>
+        !hasResponse && isStaleConnection(call, error) ? resolve(this.send(wanted)) : reject(error),
+      );
+      call.end(body && JSON.stringify(body));
+    });
   }
 
   private async connect(): Promise<Duplex> {

@@ -71,18 +71,11 @@ beforeAll(async () => {
 });
 afterAll(() => server.close().closeAllConnections());
 
-async function read(
-  how: Respond,
-  bundle = secrets,
-  identities?: ClientIdentities,
-): Promise<MachineReading | undefined> {
+async function read(how: Respond, bundle = secrets): Promise<MachineReading | undefined> {
   respond = how;
   const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const machines = [{ hostname: 'a', nodeName: 'a', talosEndpoint: endpoint, kubernetesEndpoint: endpoint }];
-  const scraper = new MachineScraper(
-    new ControlPlaneCredentials({ load: async () => bundle }, identities),
-    timeoutMs,
-  );
+  const scraper = new MachineScraper(new ControlPlaneCredentials({ load: async () => bundle }), timeoutMs);
   return (
     await scraper.scrape({ clusterId: 'c', tenantId: 't', managed: true, secretsRevision: 0, machines })
   ).machines['a'];
@@ -98,17 +91,50 @@ test('sums the series, without the latency of watches', async () => {
   });
 });
 
-test('each scrape opens one connection for its probe and its metrics, sees the certificate, and closes it', async () => {
-  const identities = new ClientIdentities(() => new Date());
-  const first = await read(gzipped(METRICS), secrets, identities);
-  expect(first).toMatchObject({ apiReady: true, certificateExpiresAt: expect.any(Number) });
-  expect(await read(gzipped(METRICS), secrets, identities)).toEqual(first);
-  expect(requests.map(({ url }) => url)).toEqual(['/readyz', '/metrics', '/readyz', '/metrics']);
-  const sockets = [...new Set(requests.map(({ socket }) => socket))];
-  expect(sockets).toHaveLength(2);
-  expect(requests.filter(({ isResumed }) => isResumed)).toEqual([]);
-  const open = sockets.filter(({ closed }) => !closed);
-  await Promise.all(open.map((socket) => new Promise((resolve) => socket.once('close', resolve))));
+describe('repeated scrapes', () => {
+  /** The server stands for each machine, under the names `hosts`. A scrape gives its readings and new connections. */
+  function scraperOf(...hosts: string[]) {
+    respond = gzipped(METRICS);
+    const machines = hosts.map((host) => {
+      const endpoint = `${host}:${(server.address() as AddressInfo).port}`;
+      return { hostname: host, nodeName: host, talosEndpoint: '127.0.0.1:1', kubernetesEndpoint: endpoint };
+    });
+    const scraper = new MachineScraper(new ControlPlaneCredentials({ load: async () => secrets }), timeoutMs);
+    const sockets = () => new Set(requests.map(({ socket }) => socket)).size;
+    return async () => {
+      const before = sockets();
+      const scrape = await scraper.scrape({
+        clusterId: 'c',
+        tenantId: 't',
+        managed: true,
+        secretsRevision: 0,
+        machines,
+      });
+      return { readings: Object.values(scrape.machines), opened: sockets() - before };
+    };
+  }
+
+  test('of an only machine each open one connection, and see the certificate', async () => {
+    const scrape = scraperOf('127.0.0.1');
+    expect([await scrape(), await scrape()]).toMatchObject(Array(2).fill({ readings: [GAP], opened: 1 }));
+    expect(requests.filter(({ isResumed }) => isResumed)).toEqual([]);
+  });
+
+  test('of two machines open one connection, and both after a failure', async () => {
+    const scrape = scraperOf('127.0.0.1', 'localhost');
+    await scrape();
+    expect(await scrape()).toMatchObject({ readings: [GAP, GAP], opened: 1 });
+    respondToProbe = (response) => response.writeHead(500).end();
+    await scrape();
+    expect((await scrape()).opened).toBe(2);
+  });
+
+  test('lose nothing if the server has closed the kept connections', async () => {
+    const scrape = scraperOf('127.0.0.1', 'localhost');
+    const { readings } = await scrape();
+    server.closeAllConnections();
+    expect((await scrape()).readings).toEqual(readings);
+  });
 });
 
 test('a later request for metrics alone resumes its TLS session', async () => {

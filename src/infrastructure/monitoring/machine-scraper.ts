@@ -7,7 +7,7 @@ import {
 } from '../../modules/monitoring/control-planes';
 import {
   apiServerAt,
-  ComponentConnection,
+  type ComponentConnection,
   controllerAt,
   etcdAt,
   requestMetrics,
@@ -17,6 +17,7 @@ import type { ControlPlaneCredentials, PlaneCredentials } from './control-plane-
 import { readApiServerCounters, readEtcdCounters } from './read-counters';
 import { wholeLines } from './read-exposition';
 import { mergeParts, readMachineUsage } from './read-machine-usage';
+import { ScrapeConnections } from './scrape-connections';
 import { CallTimer } from '../talos/connection/call-timer';
 
 /** The scrape timeout is shorter than the process's shutdown deadline. */
@@ -25,6 +26,8 @@ const SCRAPE_MS = 8_000;
 const PROBE_BYTES = 64 * 1024;
 
 export class MachineScraper extends ControlPlaneScraper {
+  private readonly connections = new WeakMap<PlaneCredentials, ScrapeConnections>();
+
   constructor(
     private readonly credentials: ControlPlaneCredentials,
     private readonly timeoutMs = SCRAPE_MS,
@@ -32,14 +35,23 @@ export class MachineScraper extends ControlPlaneScraper {
     super();
   }
 
+  /** One API server in turn gets a new connection, as a new client would. After a failure, all do in the next scrape. */
   async scrape(plane: ControlPlane): Promise<Scrape> {
     const credentials = await this.credentials.of(plane);
+    const kept = this.connections.get(credentials) ?? new ScrapeConnections();
+    this.connections.set(credentials, kept);
+    const apiServers = plane.machines.map((machine) => locate(machine, 'kube-apiserver', credentials));
+    const turn = kept.nextTurn(apiServers.length);
+    apiServers.slice(turn, turn + 1).forEach((target) => kept.close(target));
     const at = Date.now();
     const readings = await Promise.all(
       plane.machines.map(
-        async (machine) => [machine.hostname, await this.read(machine, credentials)] as const,
+        async (machine) => [machine.hostname, await this.read(machine, credentials, kept)] as const,
       ),
     );
+    if (readings.some(([, { apiReady }]) => !apiReady)) {
+      apiServers.forEach((target) => kept.close(target));
+    }
     return { at, caExpiresAt: credentials.caExpiresAt, machines: Object.fromEntries(readings) };
   }
 
@@ -53,38 +65,37 @@ export class MachineScraper extends ControlPlaneScraper {
     return wholeLines((await requestMetrics(target, signal)).body);
   }
 
-  private async read(machine: ControlPlaneMachine, credentials: PlaneCredentials): Promise<MachineReading> {
+  private async read(
+    machine: ControlPlaneMachine,
+    credentials: PlaneCredentials,
+    kept: ScrapeConnections,
+  ): Promise<MachineReading> {
     const signal = AbortSignal.timeout(this.timeoutMs);
-    const readEtcd = async (): Promise<Partial<MachineReading>> => ({
-      etcd: await readEtcdCounters((await requestMetrics(locate(machine, 'etcd', credentials), signal)).body),
-    });
+    const readEtcd = async (): Promise<Partial<MachineReading>> => {
+      const { body } = await kept.to(locate(machine, 'etcd', credentials)).requestMetrics(signal);
+      return { etcd: await readEtcdCounters(body) };
+    };
     const [api, rest] = await Promise.all([
-      this.readApiServer(locate(machine, 'kube-apiserver', credentials), signal),
+      this.readApiServer(kept.to(locate(machine, 'kube-apiserver', credentials)), signal),
       mergeParts([readEtcd(), readMachineUsage(machine.talosEndpoint, credentials.talos, this.timeoutMs)]),
     ]);
     return { apiReady: false, ...api, ...rest };
   }
 
-  /** The probe always opens a connection, as a new client would. The metrics then reuse it. */
   private async readApiServer(
-    target: ComponentTarget,
+    connection: ComponentConnection,
     signal: AbortSignal,
   ): Promise<Partial<MachineReading>> {
-    const connection = new ComponentConnection(target);
     const readCounters = async (): Promise<Partial<MachineReading>> => ({
       api: await readApiServerCounters((await connection.requestMetrics(signal)).body),
     });
-    try {
-      const first = await this.probe(connection);
-      // A second attempt keeps a lost packet from counting as downtime.
-      const [probed, counters] = await Promise.all([
-        first ?? this.probe(connection),
-        mergeParts([readCounters()]),
-      ]);
-      return { ...probed, ...counters };
-    } finally {
-      connection.destroy();
-    }
+    const first = await this.probe(connection);
+    // A second attempt keeps a lost packet from counting as downtime.
+    const [probed, counters] = await Promise.all([
+      first ?? this.probe(connection),
+      mergeParts([readCounters()]),
+    ]);
+    return { ...probed, ...counters };
   }
 
   /** Undefined without an answer. @throws WorkerLags */

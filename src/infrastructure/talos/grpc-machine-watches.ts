@@ -68,6 +68,7 @@ export class GrpcMachineWatches extends MachineWatches {
     const api = {
       ...splitEndpoint(kubernetesEndpoint),
       identity: await this.identities.kubernetesAdmin(secrets),
+      isIdleCheck: true,
     };
     const [{ expiredLeases }, isAgentless, requests] = await Promise.all([
       listOfferedPods(connection, deadline).then((pods) => findLeaderless(pods, api, deadline)),
