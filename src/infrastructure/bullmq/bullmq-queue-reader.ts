@@ -8,7 +8,7 @@ import {
 import { within } from '../../platform/within';
 import { COLLECTION_QUEUE } from './bullmq-collection-queue';
 import { queueNameOf } from './bullmq-reconcile-queue';
-import { jobsOf, PERIODIC_QUEUE } from './periodic-jobs';
+import { JobIntervals, jobsOf, PERIODIC_QUEUE, type JobName } from './periodic-jobs';
 import { connectQueues, type QueueConnectionOptions } from './queue-connection';
 
 type AnyQueue = Queue<object, void, string, object, void, string, IQueueBackend>;
@@ -49,7 +49,7 @@ export class BullmqQueueReader extends QueueReader {
       return {
         counts: new Map(counts),
         schedules: schedulers.flatMap(({ key, every = 0, next = 0 }) =>
-          jobsOf(key).map((name) => ({ name, everyMs: every, nextAt: new Date(next) })),
+          jobsOf(key).map((name) => scheduleOf(name, every, next)),
         ),
       };
     } finally {
@@ -57,6 +57,14 @@ export class BullmqQueueReader extends QueueReader {
       await connection.close();
     }
   }
+}
+
+/** A frequent job also runs between the ticks of its scheduler. */
+function scheduleOf(name: JobName, tickMs: number, nextTickMs: number): QueueContents['schedules'][number] {
+  const intervals: Partial<JobIntervals> = new JobIntervals();
+  const everyMs = Math.min(tickMs, intervals[name] ?? tickMs);
+  const runsBeforeTick = Math.max(0, Math.floor(Math.min(nextTickMs - Date.now(), tickMs - 1) / everyMs));
+  return { name, everyMs, nextAt: new Date(nextTickMs - runsBeforeTick * everyMs) };
 }
 
 async function countJobs(queue: AnyQueue): Promise<[string, JobCounts]> {

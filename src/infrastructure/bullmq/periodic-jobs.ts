@@ -1,7 +1,7 @@
 /**
  * Runs periodic work from BullMQ job schedulers, each tick on one worker. A tick carries no data: the job finds and claims
- * its due work in PostgreSQL, so ticks may be lost or repeated. Jobs with the same interval share a scheduler, because a
- * tick costs more than a job that has nothing to do.
+ * its due work in PostgreSQL, so ticks may be lost or repeated. A tick costs more than a job that has nothing to do,
+ * so jobs with the same interval share a scheduler, and one tick stands for several runs of a frequent job.
  */
 import { Queue, Worker, type IQueueBackend, type Job } from 'bullmq';
 import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
@@ -34,7 +34,7 @@ export class JobIntervals {
   providerAlerts = 15_000;
   notifications = 2_000;
   notificationCleanup = 60_000;
-  /** How often each worker checks that the schedulers still exist, and stores its jobs' last runs. */
+  /** How often each worker checks that the schedulers still exist, and stores its jobs' last runs. Also the shortest tick. */
   schedulerCheck = 10_000;
 }
 
@@ -46,6 +46,8 @@ interface PeriodicJob {
   running?: Promise<void> | undefined;
   runAgain?: boolean;
   startedAt?: number;
+  /** The timer of its next run before the next tick. */
+  repeat?: NodeJS.Timeout | undefined;
 }
 
 interface StoredScheduler {
@@ -124,13 +126,17 @@ export class PeriodicJobs {
     const options = { connection: this.connection.worker, drainDelay: 30 };
     // A tick only starts its jobs, so a slow one delays no other.
     const tick = ({ name }: Job<object, void>): Promise<void> => {
-      jobsOf(name).forEach((job) => void this.run(job));
+      jobsOf(name).forEach((job) => this.runFor(job, this.tickMsOf(job)));
       return Promise.resolve();
     };
     this.worker = new Worker(PERIODIC_QUEUE, tick, options, this.connection.backend);
     this.worker.on('error', this.report);
     await this.worker.waitUntilReady();
     await this.keepSchedulers(true);
+    // The next tick is too far away for the frequent jobs.
+    [...this.jobs.keys()]
+      .filter((name) => this.intervals[name] < this.tickMsOf(name))
+      .forEach((name) => this.runFor(name, this.tickMsOf(name)));
     this.timer = setInterval(() => {
       this.checking ??= this.keepSchedulers(false).finally(() => (this.checking = undefined));
       this.recording ??= this.recordRuns().finally(() => (this.recording = undefined));
@@ -140,6 +146,7 @@ export class PeriodicJobs {
   async stop(): Promise<void> {
     this.stopping.abort();
     clearInterval(this.timer);
+    this.jobs.forEach(({ repeat }) => clearTimeout(repeat));
     const running = [...this.jobs.values()].flatMap((job) => job.running ?? []);
     const isIdle = await within(STOP_MS, Promise.all([this.checking, this.recording, ...running])).then(
       () => true,
@@ -161,6 +168,21 @@ export class PeriodicJobs {
       job.runAgain = true;
       await (job.running === undefined ? (job.running = this.drain(name, job)) : undefined);
     }
+  }
+
+  /** Runs a job now, and repeats it at its interval until `forMs` have passed. */
+  private runFor(name: JobName, forMs: number): void {
+    const job = this.jobs.get(name);
+    if (job !== undefined && !this.stopping.signal.aborted) {
+      const every = this.intervals[name];
+      clearTimeout(job.repeat);
+      job.repeat = forMs > every ? setTimeout(() => this.runFor(name, forMs - every), every) : undefined;
+      void this.run(name);
+    }
+  }
+
+  private tickMsOf(name: JobName): number {
+    return Math.max(this.intervals[name], this.intervals.schedulerCheck);
   }
 
   private async drain(name: JobName, job: PeriodicJob): Promise<void> {
@@ -235,10 +257,10 @@ export class PeriodicJobs {
   /** The interval of each scheduler, by its name. */
   private schedulers(): ReadonlyMap<string, number> {
     const names = [...this.jobs.keys()].sort();
-    const intervals = new Set(names.map((name) => this.intervals[name]));
+    const intervals = new Set(names.map((name) => this.tickMsOf(name)));
     return new Map(
       [...intervals].map((every) => [
-        names.filter((name) => this.intervals[name] === every).join(SEPARATOR),
+        names.filter((name) => this.tickMsOf(name) === every).join(SEPARATOR),
         every,
       ]),
     );
