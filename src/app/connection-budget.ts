@@ -5,8 +5,8 @@ import type { Config, ConfigValues } from '../platform/config/config';
 
 /** Sessions outside the pools, for notifications, locks and the system pool's reserve. */
 const SESSIONS = { process: 3, worker: 10 };
-/** A worker's pools for periodic jobs and metrics collection, and the reconcile queue's listener. */
-const QUEUE_CONNECTIONS = 3 + 3 + 1;
+/** A worker's pools for periodic jobs and metrics collection, and the reconcile queues' listeners. */
+const QUEUE_CONNECTIONS = 3 + 3 + 2;
 
 function connectionBudget(config: Config): number {
   const { DATABASE_POOL: pool, QUEUE_URL } = config.values;

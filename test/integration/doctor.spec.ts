@@ -55,9 +55,9 @@ it('with a server whose pools exceed max_connections it warns with both numbers'
   const report = await doctor(env);
   await large.get(Lifecycle).stop();
   await large.close();
-  // Both have every role and the PostgreSQL queue: 4 × 8 + 20, and 4 × 100 + 20.
+  // Both have every role and the PostgreSQL queue: 4 × 8 + 21, and 4 × 100 + 21.
   expect(report).toMatch(
-    /^warn {2}connections: .*servers \(2\) can open 472 .* allows 297\. Raise max_connections.*$/,
+    /^warn {2}connections: .*servers \(2\) can open 474 .* allows 297\. Raise max_connections.*$/,
   );
   await until('its connections have ended', async () => (await doctor(env)) === '');
 });
@@ -175,11 +175,20 @@ describe('an installation that stands still', () => {
 
   it.each([
     ['2 min', /^$/],
+    ['-1 min', /^warn {2}backlog: Checks or repairs wait for 1 cluster, the oldest for \d+ seconds\./],
     ['-6 min', /^FAIL {2}probes: 1 cluster has not been probed for 5 minutes: acme\/old\./],
     ['61 days', /^FAIL {2}jobs: The clock was set back.*reconcile_keys[^]*FAIL {2}probes: .*acme\/old/],
   ])('with a cluster that is due in %s, reports %s', async (due, expected) => {
     await api.sql.query(KEY, [due]);
     expect(await doctor(env)).toMatch(expected);
+  });
+
+  it('only warns of a creation that has been queued for an hour', async () => {
+    await api.sql.query(KEY, ['-1 hour']);
+    await api.sql.query(`UPDATE reconcile_keys SET urgency = 'bulk'`);
+    expect(await doctor(env)).toMatch(
+      /^warn {2}backlog: Creations, upgrades or deletions are queued for 1 cluster.*$/,
+    );
   });
 
   it.each([

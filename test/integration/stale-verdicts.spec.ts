@@ -143,3 +143,29 @@ test('every view of a cluster shows its stale verdict as unknown', async () => {
   const { groups } = await api.app.get(FleetRepository).count();
   expect(groups).toMatchObject([{ verdict: 'unknown', planned: false, count: 1 }]);
 });
+
+test.each([
+  ['urgent', '1 min', '-1 s', [], false],
+  ['urgent', '-20 s', '-30 s', ['due'], true],
+  ['bulk', '-1 hour', '-2 hours', ['queued'], true],
+  ['bulk-with-checks', '-20 s', '-21 s', ['queued'], true],
+  ['bulk-with-checks', '-2 min', '-2 min', ['due', 'queued'], true],
+])(
+  '%s work that is due in %s and last ran at %s has the signals %j, and is queued: %s',
+  async (urgency, due, reconciled, signals, queued) => {
+    await setTimes({ due, reconciled });
+    await api.sql.query('UPDATE reconcile_keys SET urgency = $1', [urgency]);
+    const [cluster] = (await read('fleet/clusters', staff)).body.items;
+    expect(cluster.signals.toSorted()).toEqual(signals);
+    expect(await status()).toBe('available');
+    for (const token of [admin, scoped]) {
+      const [listed] = (await read('tenants/acme/operations', token)).body.items;
+      const found = (await read(`tenants/acme/operations/${listed.id}`, token)).body;
+      expect([listed.queued, found.queued, found.message.startsWith('queued')]).toEqual([
+        queued,
+        queued,
+        queued,
+      ]);
+    }
+  },
+);

@@ -97,6 +97,13 @@ test('a config that crashes the API server is rolled back on the first machine a
 
   expect(await update(id, 'cluster: {apiServer: {extraArgs: {event-ttl: 2h}}}')).toBe('Succeeded');
   expect((await apiServers()).filter((container) => before.includes(container))).toEqual([]);
+  // A rebuild starts with these, so they are saved without another sync.
+  const saved = `SELECT FROM clusters WHERE id = $1 AND good_patches::text LIKE '%event-ttl%'`;
+  await eventually(
+    'the patch is the last good one',
+    async () => (await world.sql.query(saved, [id])).rowCount === 1,
+    LIMIT_MS,
+  );
 });
 
 test('a restore succeeds while the template has a patch that Talos rejects', async () => {

@@ -2,6 +2,7 @@
  * Evaluates backup age. The second missed backup raises an alert. Disrupting a single-member etcd needs a recent verified
  * backup.
  */
+import { formatTime } from '../shared/format-time';
 
 export interface BackupAge {
   readonly now: Date;
@@ -34,3 +35,6 @@ export function evaluateBackupAge(age: BackupAge): BackupFreshness {
 
 /** Whether less than one backup interval of data would be lost. */
 export const coversLoss = (age: BackupAge): boolean => evaluateBackupAge(age) === 'Fresh';
+
+export const describeNewestBackup = (takenAt: Date): string =>
+  `the newest verified etcd backup is from ${formatTime(takenAt)}`;

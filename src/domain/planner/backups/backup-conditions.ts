@@ -1,9 +1,12 @@
 /** The conditions for a cluster's backups and restore drills. */
 import { describeLengthening, wantedBackupSeconds } from '../../backups/backup-interval';
-import { evaluateBackupAge, type BackupFreshness } from '../../backups/evaluate-backup-age';
+import {
+  describeNewestBackup,
+  evaluateBackupAge,
+  type BackupFreshness,
+} from '../../backups/evaluate-backup-age';
 import { WARN_AFTER_DRILLS } from '../../backups/schedule-inspection';
 import type { ConditionDraft } from '../../shared/condition';
-import { formatTime } from '../../shared/format-time';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { ConditionReason } from '../../shared/condition-names';
 import { backupAgeOf } from '../observe/etcd/observe-backups';
@@ -29,9 +32,7 @@ export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const seconds = age.intervalMs / 1000;
   const wanted = wantedBackupSeconds(spec, backup);
   const message = [
-    newestAt === undefined
-      ? 'no etcd backup exists yet'
-      : `the newest verified etcd backup is from ${formatTime(newestAt)}`,
+    newestAt === undefined ? 'no etcd backup exists yet' : describeNewestBackup(newestAt),
     ...(backup?.lastFailure === undefined ? [] : [`the last attempt failed: ${backup.lastFailure.message}`]),
     ...(seconds > wanted ? [describeLengthening(seconds, wanted)] : []),
   ].join('; ');

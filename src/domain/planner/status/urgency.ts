@@ -42,7 +42,7 @@ function isHealthy(snapshot: ClusterSnapshot): boolean {
 
 /** A worker may be down for its upgrade, but a member may not. */
 function needsCare(machine: MachineView): boolean {
-  if (machine.repairAsked !== undefined) {
+  if ((machine.repairAsked ?? machine.replacementAsked) !== undefined) {
     return true;
   }
   return isUpgrading(machine) ? machine.role === 'control-plane' : !isMachineReady(machine);

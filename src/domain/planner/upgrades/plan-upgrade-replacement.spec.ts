@@ -147,6 +147,11 @@ describe('a replacement', () => {
       begun().request('b', { ...late, phase: 'Provisioned' }),
       HALT,
     ],
+    [
+      "does not count the time in the provider's queue",
+      begun().request('b', { ...late, phase: 'Provisioned', firstClaimedAt: ago(60_000) }),
+      [],
+    ],
     ['lets its machine join', begun().machine('b', 'maintenance'), ['ApplyConfig b']],
     [
       'becomes a reboot if its machine has another Talos installed',

@@ -32,6 +32,7 @@ import {
   recountNewest,
 } from '../../../database/statements/backup-status';
 import { WANTED_SECONDS } from '../../../database/statements/wanted-seconds';
+import { announceBackup } from './announce-backup';
 import { recordDrill } from './record-drill';
 import { backupFrom, historyFrom } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
@@ -204,20 +205,22 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
           storedBytes: BigInt(storedBytes),
         },
       });
-      await putBackupSummary(tx, task, {
+      await mergeBackupStatus(tx, clusterId, {
         newest: { id, takenAt },
         failures: 0,
         lastFailure: null,
         minIntervalSeconds,
         defaultIntervalSeconds: defaultSecondsFor(snapshotBytes),
       });
+      await announceBackup(tx, task, backup);
       await reportInterval(tx, task, minIntervalSeconds);
     });
   }
 
   async fail(task: BackupTask, { error, cause, dueAt, failures }: FailedBackup): Promise<void> {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
-      await putBackupSummary(tx, task, { failures, lastFailure: cause });
+      await mergeBackupStatus(tx, task.clusterId, { failures, lastFailure: cause });
+      await writeOutbox(tx, task.tenantId, [clusterChanged(task.clusterId)]);
       if (failures === WARN_AFTER_FAILURES && cause !== undefined) {
         const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row: ${cause.message}; retrying`;
         const cluster = { tenantId: task.tenantId, id: task.clusterId };
@@ -394,15 +397,4 @@ async function reportInterval(tx: Tx, task: BackupTask, minSeconds: number): Pro
           };
     await recordEvent(tx, { tenantId, id }, event);
   }
-}
-
-/** Updates the backup summary that the planner reads, and leaves the keys of other writers unchanged. */
-async function putBackupSummary(
-  tx: Tx,
-  { clusterId, tenantId }: BackupTask,
-  standing: object,
-): Promise<void> {
-  await mergeBackupStatus(tx, clusterId, standing);
-  // Trigger a reconcile of the cluster, because a step may be waiting for this backup.
-  await writeOutbox(tx, tenantId, [clusterChanged(clusterId)]);
 }

@@ -1,0 +1,33 @@
+import { A_SPEC, aCluster, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { down, pool } from '../../../../test/support/a-pool';
+import { ago, failing, LATE, living, word } from '../../../../test/support/a-running-control-plane';
+import { planCluster } from '../plan-cluster';
+
+const TARGET = '1.13.10';
+const upgrading = (given: SnapshotBuilder): SnapshotBuilder =>
+  given.with({ spec: { ...A_SPEC, talosVersion: TARGET }, unprotectedUpgrade: true });
+const rebooting = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
+  upgrading(given).marked(name, {
+    facts: { contact: 'unreachable' },
+    upgrade: { from: A_SPEC.talosVersion, target: TARGET, sentAt: ago(10_000), bootId: 'earlier' },
+  });
+
+test.each<[string, string, SnapshotBuilder]>([
+  ['a new cluster', 'bulk', aCluster(3)],
+  ['a new cluster whose etcd has started', 'bulk-with-checks', aCluster(3).with({ bootstrappedAt: T0 })],
+  ['a deletion', 'bulk', living(3).with({ deleteRequestedAt: LATE })],
+  ['an idle cluster', 'urgent', living(3)],
+  ['a cluster with a member down', 'urgent', failing('c', 'down')],
+  ['an upgrade that is about to begin', 'bulk-with-checks', upgrading(living(3))],
+  ['an upgrade that has taken a member down', 'urgent', rebooting(living(3), 'c')],
+  ['an upgrade that has taken a worker down', 'bulk-with-checks', rebooting(pool(3), 'x')],
+  ['that upgrade beside a dead worker', 'urgent', down(rebooting(pool(3), 'x'), 'y')],
+  [
+    'that upgrade beside a requested repair',
+    'urgent',
+    rebooting(pool(3), 'x').marked('y', { replacementAsked: word }),
+  ],
+  ['an upgrade with two voters', 'urgent', upgrading(living(1, 'ab'))],
+])('the work of %s is %s', (_, urgency, given) => {
+  expect(planCluster(given.build()).urgency).toBe(urgency);
+});
