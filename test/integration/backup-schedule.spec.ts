@@ -224,3 +224,39 @@ test('a request that follows the one for a minor upgrade leaves the backup its l
   });
   expect(backups.map(({ reason }) => reason)).toEqual(['minor-upgrade', 'request']);
 });
+
+test.each([
+  ['is idle', 'Fresh', '2 minutes', false],
+  ['waits for something', 'Fresh', '30 seconds', true],
+  ['has missed a backup', 'BackupMissed', '2 minutes', true],
+])(
+  'after a scheduled backup, a cluster that %s (%s, due in %s) is reconciled: %s',
+  async (_, reason, due, isReconciled) => {
+    const id = await addCluster();
+    await backUp(id);
+    const conditions = [
+      { type: 'BackedUp', reason, message: 'earlier' },
+      { type: 'Ready', message: 'ready' },
+    ];
+    await world.sql.query('UPDATE clusters SET conditions = $2 WHERE id = $1', [
+      id,
+      JSON.stringify(conditions),
+    ]);
+    await world.sql.query(
+      `INSERT INTO reconcile_keys (key, tenant_id, due_at) SELECT 'cluster:' || id, tenant_id, now() + $2 FROM clusters WHERE id = $1`,
+      [id, due],
+    );
+    await world.sql.query('DELETE FROM outbox');
+    await backUp(id);
+    const announced = await world.sql.query(`SELECT hint_key FROM outbox WHERE kind = 'Cluster'`);
+    expect(announced.rows).toEqual([{ hint_key: isReconciled ? `cluster:${id}` : null }]);
+    expect((await world.prisma.cluster.findUniqueOrThrow({ where: { id } })).conditions).toMatchObject([
+      {
+        message: isReconciled
+          ? 'earlier'
+          : expect.stringContaining('the newest verified etcd backup is from'),
+      },
+      { message: 'ready' },
+    ]);
+  },
+);

@@ -318,6 +318,26 @@ describe('the jobs of the worker', () => {
     }
   });
 
+  test('a frequent job keeps its interval between two ticks that are an hour apart', async () => {
+    await flushQueue(world.sql);
+    const connection = await connectQueues({
+      queueUrl: queueBackend().QUEUE_URL,
+      systemUrl: world.database.systemUrl,
+      poolSize: 3,
+    });
+    const jobs = new PeriodicJobs(connection, Object.assign(only('sweep'), { schedulerCheck: HOUR }), silent);
+    const sweep = jest.fn(() => Promise.resolve());
+    jobs.register('sweep', sweep);
+    await jobs.start();
+    try {
+      await eventually('five sweeps', () => sweep.mock.calls.length >= 5);
+    } finally {
+      await jobs.stop();
+      await flushQueue(world.sql);
+    }
+    expect(sweep.mock.calls.length).toBeGreaterThanOrEqual(5);
+  });
+
   test('jobs keep running while the queue rejects every call', async () => {
     const connection = await connectQueues({
       queueUrl: undefined,

@@ -154,6 +154,7 @@ test.each([
   '%s work that is due in %s and last ran at %s has the signals %j, and is queued: %s',
   async (urgency, due, reconciled, signals, queued) => {
     await setTimes({ due, reconciled });
+    await api.sql.query('DELETE FROM outbox');
     await api.sql.query('UPDATE reconcile_keys SET urgency = $1', [urgency]);
     const [cluster] = (await read('fleet/clusters', staff)).body.items;
     expect(cluster.signals.toSorted()).toEqual(signals);

@@ -1,12 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import {
   coversProvider,
+  MIN_FAILING_CLUSTERS,
   nextBreakers,
   type Breaker,
   type MachineFailure,
   type MachineGroup,
 } from '../../domain/remediation/remediation-breaker';
-import type { Prisma } from '../../generated/prisma/client';
+import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -67,6 +68,12 @@ async function lockBreakers(tx: Tx): Promise<void> {
   await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('remediation breakers', 0))`;
 }
 
+/** Spares a healthy fleet the count. The inner condition is that of machines_failing_idx. */
+const MAY_HAVE_BREAKERS =
+  Prisma.raw(`(EXISTS (SELECT FROM remediation_breakers) OR ${MIN_FAILING_CLUSTERS} <= (
+  SELECT count(*) FROM machines WHERE request_id IS NOT NULL
+    AND ((history -> 'outages') ?| '{talos,machine}' OR missing_since IS NOT NULL OR gone_at IS NOT NULL)))`);
+
 /**
  * Counts machines for the circuit breaker, except those being wiped or removed. Tenant-controlled checks are ignored.
  * Tenants can shut down workers of an offered class, so those do not count toward the installation's breaker.
@@ -83,7 +90,7 @@ async function countMachines(tx: Tx): Promise<readonly MachineGroup[]> {
              m.config_applied_at, m.repair ->> 'at' AS repaired_at
       FROM machines m JOIN machine_requests r ON r.id = m.request_id LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.history ->> 'healthyAt' IS NOT NULL AND m.reset_sent_at IS NULL AND r.deprovision_requested_at IS NULL
-        AND r.ordered_by IS DISTINCT FROM standby_tenant_id()
+        AND r.ordered_by IS DISTINCT FROM standby_tenant_id() AND ${MAY_HAVE_BREAKERS}
     )
     SELECT p.id::text AS "providerId", failure_domain AS "failureDomain", t.name || '/' || p.name AS "providerName",
            t.kind = 'platform' AND p.id NOT IN (SELECT provider_id FROM machine_classes WHERE default_quota IS NOT NULL) AS "ofPlatform",

@@ -33,6 +33,7 @@ import {
 } from '../../../database/statements/backup-status';
 import { WANTED_SECONDS } from '../../../database/statements/wanted-seconds';
 import { announceBackup } from './announce-backup';
+import { ChangedRows } from './changed-rows';
 import { recordDrill } from './record-drill';
 import { backupFrom, historyFrom } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
@@ -57,8 +58,11 @@ const IN_PLATFORM_STORE = Prisma.sql`NOT EXISTS (SELECT FROM backup_places p WHE
 const RESTORES = Prisma.sql`SELECT FROM clusters c WHERE c.restore IS NOT NULL AND c.restore`;
 
 export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
+  private readonly changedRows: ChangedRows;
+
   constructor(private readonly prisma: SystemPrisma) {
     super();
+    this.changedRows = new ChangedRows(prisma);
   }
 
   /**
@@ -67,11 +71,18 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
    * due at once if the control plane has become available since.
    */
   async keepSchedules(now: Date): Promise<void> {
-    await this.prisma.$executeRaw`
+    await this.changedRows.run(
+      now,
+      (hasChanged) => this.prisma.$executeRaw`
+      WITH changed AS MATERIALIZED (
+        SELECT c.id, c.tenant_id, c.name, c.spec, c.backup, c.bootstrapped_at
+        FROM clusters c LEFT JOIN backup_schedules s ON s.cluster_id = c.id
+        WHERE s.cluster_id IS NULL OR ${hasChanged('c')} OR ${hasChanged('s')}
+      )
       INSERT INTO backup_schedules AS s (cluster_id, tenant_id, cluster_name, due_at)
       SELECT c.id, c.tenant_id, c.name,
              greatest(${now}::timestamptz, CASE WHEN s.due_at IS NOT NULL THEN least(s.started_at, ${now}) + i.seconds * interval '1 s' END)
-      FROM clusters c
+      FROM changed c
       LEFT JOIN backup_schedules s ON s.cluster_id = c.id
       CROSS JOIN LATERAL (
         SELECT wanted, greatest(wanted, (c.backup ->> 'minIntervalSeconds')::int) AS seconds FROM (${WANTED_SECONDS}) w
@@ -80,7 +91,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
         AND (s.due_at IS NULL OR s.due_at > ${now}::timestamptz + i.seconds * interval '1.1 s')
         AND (s.cluster_id IS NOT NULL OR c.bootstrapped_at < ${now}::timestamptz - interval '1 hour'
              OR EXISTS (SELECT FROM machines m WHERE m.cluster_id = c.id AND m.facts ->> 'kubernetesReady' = 'true'))
-      ON CONFLICT (cluster_id) DO UPDATE SET due_at = EXCLUDED.due_at`;
+      ON CONFLICT (cluster_id) DO UPDATE SET due_at = EXCLUDED.due_at`,
+    );
     await this.prisma.$executeRaw`
       UPDATE backup_schedules s SET due_at = ${now}
       WHERE s.failures > 0 AND s.claimed_by IS NULL AND s.due_at > ${now} AND EXISTS (
