@@ -1,4 +1,5 @@
-// Creates and deletes three-machine clusters, all at once, on one server. The baseline is the last release.
+// Creates, idles and deletes three-machine clusters, all at once, on one server with default settings.
+// The baseline is the last release.
 // It runs at the same time, because the speed of a virtual host drifts by more than two releases differ.
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
@@ -10,8 +11,9 @@ import { percentile, progress, report } from './measure.mjs';
 
 export const SMOKE = { clusters: 2, baseline: false, idleSeconds: 1 };
 
-/** The releases differ in their default, whose cost `backup-interval` measures. */
-const BACKUP_INTERVAL = '1h';
+/** Shares of the idle time. */
+const SETTLING_SHARE = 0.1;
+const EMPTY_SHARE = 0.2;
 
 /** Builds the last release, and returns its directory. */
 function baselineRelease() {
@@ -22,32 +24,30 @@ function baselineRelease() {
   }).trim();
 }
 
-/** Takes all installations through each phase at the same time. @returns what each one used, apart from its idling */
+/** Takes all installations through each phase at the same time. @returns what each one used in each phase */
 async function lifecycle(stacks, { clusters: count, idleSeconds }) {
-  const inAll = (work) => Promise.all(stacks.map((stack, index) => work(stack, index)));
-  const fleets = await inAll(async (stack) =>
-    spread('fleet', count, await createTenants(stack, 1), BACKUP_INTERVAL),
+  const inAll = (work) =>
+    Promise.all(stacks.map((stack, index) => measured(stack, () => work(stack, index))));
+  const rest = (share) => inAll(() => sleep(idleSeconds * share * 1000));
+  const fleets = await Promise.all(
+    stacks.map(async (stack) => spread('fleet', count, await createTenants(stack, 1))),
   );
-  const built = await inAll((stack, index) =>
-    measured(stack, async () => {
-      const created = await measured(stack, () => create(stack, fleets[index]));
-      await untilBackedUp(stack, count);
-      return created;
-    }),
-  );
+  await rest(SETTLING_SHARE);
+  const empty = await rest(EMPTY_SHARE);
+  const created = await inAll(async (stack, index) => {
+    const took = await create(stack, fleets[index]);
+    await untilBackedUp(stack, count);
+    return took;
+  });
+  await rest(SETTLING_SHARE);
   progress(`idling for ${idleSeconds} s`);
-  const idle = await inAll((stack) => measured(stack, () => sleep(idleSeconds * 1000)));
-  const deleted = await inAll((stack, index) => measured(stack, () => destroy(stack, fleets[index])));
-  return built.map(({ result: created, ...counters }, index) => ({
-    ...Object.fromEntries(
-      Object.entries(counters).map(([name, used]) => [name, used + deleted[index][name]]),
-    ),
-    result: { created, idle: idle[index], deleted: deleted[index] },
-  }));
+  const idle = await rest(1);
+  const deleted = await inAll((stack, index) => destroy(stack, fleets[index]));
+  return stacks.map((_, n) => ({ empty: empty[n], created: created[n], idle: idle[n], deleted: deleted[n] }));
 }
 
 /** @param {{ clusters?: number, baseline?: boolean, idleSeconds?: number }} options */
-export async function run({ clusters = 100, baseline = true, idleSeconds = 120 } = {}) {
+export async function run({ clusters = 50, baseline = true, idleSeconds = 300 } = {}) {
   const size = { clusters, idleSeconds };
   const root = baseline ? baselineRelease() : undefined;
   const [now, before] = await withStack({}, (ours) =>
@@ -56,32 +56,30 @@ export async function run({ clusters = 100, baseline = true, idleSeconds = 120 }
   const row = (what, read, format, target) => {
     const remarks = [
       before && `${ratio(read(now), read(before))} of ${format(read(before))}`,
-      target && `target ${target}`,
+      target && `target <= ${target}x`,
     ];
     return report(what, format(read(now)), remarks.filter(Boolean).join('; '));
   };
+  const cpuMs = ({ quorate, postgres }) => quorate + postgres;
+  const percent = (share) => `${(100 * share).toFixed(1)}% of a core`;
   const rate = ({ elapsed }) => (1000 * clusters) / elapsed;
   return [
-    row('clusters created', ({ result }) => rate(result.created), perSecond),
-    row('clusters deleted', ({ result }) => rate(result.deleted), perSecond),
-    row('sync to Ready, p95', ({ result }) => percentile(result.created.result, 0.95), seconds),
+    row('CPU without a cluster', ({ empty }) => cpuMs(empty) / empty.elapsed, percent, 0.7),
+    row('CPU to create a cluster', ({ created }) => cpuMs(created) / clusters, seconds, 0.7),
+    row(`CPU with ${clusters} idle clusters`, ({ idle }) => cpuMs(idle) / idle.elapsed, percent, 0.5),
+    row('CPU to delete a cluster', ({ deleted }) => cpuMs(deleted) / clusters, seconds, 1),
+    row('clusters created', ({ created }) => rate(created), perSecond),
+    row('clusters deleted', ({ deleted }) => rate(deleted), perSecond),
+    row('sync to Ready, p95', ({ created }) => percentile(created.result, 0.95), seconds),
     row(
-      'server and PostgreSQL CPU per cluster',
-      (all) => (all.quorate + all.postgres) / clusters,
-      seconds,
-      '<= 1.0x',
-    ),
-    row(
-      'idle server and PostgreSQL CPU, share of one core',
-      ({ result: { idle } }) => (idle.quorate + idle.postgres) / idle.elapsed,
-      (share) => `${(100 * share).toFixed(1)}%`,
-      '<= 1.0x',
-    ),
-    row(
-      'SQL statements per cluster',
-      (all) => all.statements / clusters,
+      'SQL statements to create and delete a cluster',
+      ({ created, deleted }) => (created.statements + deleted.statements) / clusters,
       (count) => count.toFixed(0),
     ),
-    report('CPU per cluster', cpuShares(now, clusters), before && `was ${cpuShares(before, clusters)}`),
+    report(
+      'CPU to create a cluster, by process',
+      cpuShares(now.created, clusters),
+      before && `was ${cpuShares(before.created, clusters)}`,
+    ),
   ];
 }

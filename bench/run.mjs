@@ -24,6 +24,7 @@ const BENCHMARKS = [
   { name: 'templates', alias: 'B15', file: './templates.mjs' },
   { name: 'link', file: './link.mjs' },
   { name: 'fairness', file: './fairness.mjs' },
+  { name: 'periodic', file: './periodic.mjs' },
   { name: 'cold-start', file: './cold-start.mjs' },
   { name: 'standby', file: './standby.mjs' },
   { name: 'detection', file: './detection.mjs' },

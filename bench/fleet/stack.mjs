@@ -156,6 +156,7 @@ class Stack {
 
   async #startServers() {
     const env = this.#settings();
+    this.env = env;
     if (env.QUEUE_URL !== undefined) {
       const command = [
         'redis-server',
@@ -221,6 +222,13 @@ class Stack {
   async machines() {
     const headers = { authorization: `Bearer ${this.#simulatorToken}` };
     return (await (await fetch(`${this.simulatorUrl}/machines`, { headers })).json()).machines;
+  }
+
+  /** Destroys a machine behind its provider's back. @param {string} ref */
+  async loseMachine(ref) {
+    const headers = { authorization: `Bearer ${this.#simulatorToken}` };
+    const answer = await fetch(`${this.simulatorUrl}/machines/${ref}`, { method: 'DELETE', headers });
+    if (!answer.ok) throw new Error(`cannot destroy ${ref}: ${answer.status}`);
   }
 
   /** Counters since the start. All but `statements` are in milliseconds. @returns {Promise<Record<string, number>>} */
