@@ -2,6 +2,7 @@
 import type { ClusterPlan } from '../../domain/planner/model/cluster-plan';
 import type { ClusterSnapshot, ClusterView } from '../../domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../domain/planner/model/cluster-step';
+import { isTrue } from '../../domain/planner/status/condition-queries';
 import { failingCondition } from '../../domain/planner/status/failing-condition';
 import { lookAhead } from '../../domain/planner/status/look-ahead';
 import { planCluster } from '../../domain/planner/plan-cluster';
@@ -95,7 +96,8 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       await this.tools.store.writeStatus(lease, status);
     }
     // A control plane that is rebuilt starts with the last good patches, so they cannot wait for the next sync.
-    if (plan.complete && rows.sets.some((set) => hasNewPatches(rows, set))) {
+    const isApplied = plan.complete && isTrue(plan.conditions, 'ConfigUpToDate');
+    if (isApplied && rows.sets.some((set) => hasNewPatches(rows, set))) {
       await this.tools.store.keepGoodPatches(lease);
     }
     return status !== undefined;

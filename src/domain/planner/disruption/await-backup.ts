@@ -32,9 +32,14 @@ export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | unde
 /** Gives a backup that the user has waived one attempt, for an upgrade that is safer with it. */
 export function awaitWaivedBackup(snapshot: ClusterSnapshot): Contribution | undefined {
   const since = recentlyOf(snapshot);
-  const { askedAt, lastFailure } = snapshot.cluster.backup ?? {};
+  const { backup: { askedAt, lastFailure } = {}, bootstrappedAt } = snapshot.cluster;
+  // A failure is dated by its attempt's start, which may be long before the latest request.
+  const earliestMs = Math.max(
+    snapshot.now.getTime() - RUNNING_LIMIT_MS - ASK_AGAIN_MS,
+    bootstrappedAt?.getTime() ?? 0,
+  );
   const hasFailed =
-    askedAt !== undefined && askedAt >= since && lastFailure !== undefined && lastFailure.at >= askedAt;
+    askedAt !== undefined && askedAt >= since && (lastFailure?.at.getTime() ?? -1) >= earliestMs;
   return hasFailed ? undefined : awaitBackup(snapshot, 'upgrade', since);
 }
 

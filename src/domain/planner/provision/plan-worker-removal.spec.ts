@@ -175,10 +175,11 @@ describe('with a quota of three machines of the class small', () => {
     [
       'a swap to two workers removes a third one first',
       4,
-      small(swap('rrr', 2, '', { supply })),
+      small(swap('rrr', 2, '', { supply })).requested('w2', { offeredClass: 'small' }),
       ['RequestDeprovision'],
       true,
     ],
+    ['but not one of another class', 4, swap('rrr', 2, '', { supply }), [], true],
     [
       'a swap with maxSurge: 0 removes none whose successor it would refuse',
       4,

@@ -3,6 +3,7 @@
  * their pool's `deleteStrategy`. Those with data disks leave one at a time.
  */
 import type { DepartureReason } from '../../machines/departure';
+import type { MachineQuota } from '../../quota/machine-quotas';
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
 import { beginDeparture } from '../disruption/departure-transitions';
@@ -163,11 +164,13 @@ function makesRoom(
   set: MachineSetView,
   awaited: readonly MachineSetView[],
 ): boolean {
+  const [next] = poolRequests(snapshot, set).surplus;
+  const isFreed = (quota: MachineQuota | undefined): boolean =>
+    quota !== undefined && (quota.className === undefined || quota.className === next?.offeredClass);
   const isBlocked = (pool: MachineSetView): boolean =>
     maxSurgeOf(pool) > 0 &&
-    findFullQuota(snapshot, pool) !== undefined &&
+    isFreed(findFullQuota(snapshot, pool)) &&
     poolRequests(snapshot, pool).current.length === countReady(snapshot, pool);
-  const [next] = poolRequests(snapshot, set).surplus;
   const machine = next && machinesByRequest(snapshot).get(next.id);
   return (
     machine !== undefined &&

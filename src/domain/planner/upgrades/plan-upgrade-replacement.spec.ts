@@ -98,6 +98,15 @@ describe('the only machine', () => {
       REBOOT,
     ],
     [
+      'reboots once a waived backup has hung for half an hour',
+      waived({
+        askedAt: ago(9_000),
+        failures: 1,
+        lastFailure: { at: ago(1_800_000), code: 'FAILED', message: '' },
+      }),
+      REBOOT,
+    ],
+    [
       'asks for a waived backup again after a restore',
       waived({ askedAt: ago(300_000) }).with({ bootstrappedAt: ago(60_000) }),
       ['AskForBackup demo'],

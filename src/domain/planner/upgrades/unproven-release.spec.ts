@@ -77,12 +77,22 @@ test.each([
   expect(stepsOf(given)).toEqual(steps);
 });
 
-test('a member whose scheduler is down blocks an upgrade while a kubelet restart hides its pods', () => {
-  const specs = { staticPodSpecs: { 'kube-scheduler': 'spec' } };
-  const crashing = { ...specs, ready: false, staticPods: { 'kube-scheduler': false } };
-  const given = probed(wanting(living(3), FIXED), 'c', [crashing, 600], [{ ...specs, staticPods: {} }, 0]);
-  expect(stepsOf(given)).toEqual([]);
-});
+test.each([
+  ['a repair has just restarted', { action: 'RestartKubelet', at: ago(1_000) } as const, 3_600_000, []],
+  ['has just restarted by itself', undefined, 1_000, []],
+  ['has not reported its pods for five minutes', undefined, 300_000, ['UpgradeTalos b']],
+])(
+  'after a crashing scheduler, an upgrade beside a kubelet that %s waits or goes on',
+  (_, repair, upMs, steps) => {
+    const specs = { staticPodSpecs: { 'kube-scheduler': 'spec' } };
+    const crashing = { ...specs, ready: false, staticPods: { 'kube-scheduler': false } };
+    const healthy = wanting(living(3), FIXED);
+    const kubelet = { state: 'Running', healthy: true, since: ago(upMs).toISOString() };
+    const services = { ...healthy.build().machines[2]?.facts?.services, kubelet };
+    const given = probed(healthy, 'c', [crashing, 600], [{ ...specs, services, staticPods: {} }, 0]);
+    expect(stepsOf(given.marked('c', repair === undefined ? {} : { repair }))).toEqual(steps);
+  },
+);
 
 test('an upgrade of three members waits for a resize whose machine was just requested', () => {
   const given = wanting(living(3), BAD)

@@ -19,8 +19,25 @@ export function isMachineReady(machine: MachineView): boolean {
     facts.ready === true &&
     facts.nodeReady !== false &&
     facts.kubernetesReady !== false &&
-    // Talos also reports `ready` just after a kubelet restart, when it has no pod statuses. That does not end their outage.
-    machine.history.outages?.pods?.confirmed !== true
+    !awaitsPodsAfterRestart(machine)
+  );
+}
+
+/** A kubelet that has reported no pod statuses for this long may never do so, for lack of a serving certificate. */
+const POD_STATUS_LIMIT_MS = 2 * 60_000;
+
+/** Talos also reports `ready` just after a kubelet restart, when it has no pod statuses. That does not end their outage. */
+function awaitsPodsAfterRestart({ repair, history, facts, factsAt }: MachineView): boolean {
+  const outage = history.outages?.pods;
+  if (outage?.confirmed !== true || factsAt === undefined) {
+    return false;
+  }
+  const restarts = [
+    repair?.action === 'RestartKubelet' ? repair.at.getTime() : NaN,
+    Date.parse(facts?.services?.['kubelet']?.since ?? ''),
+  ];
+  return restarts.some(
+    (at) => at > outage.since.getTime() && Math.abs(factsAt.getTime() - at) < POD_STATUS_LIMIT_MS,
   );
 }
 
