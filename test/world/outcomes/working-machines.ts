@@ -1,5 +1,7 @@
 /** The invariant that Quorate gives up no working machine that its set needs. It knows nothing of the reason for a removal. */
+import { isDeepStrictEqual } from 'node:util';
 import type { Departure } from '../../../src/domain/machines/departure';
+import type { Row } from '../database/match-row';
 import { livingCluster, specOf } from '../universe/cluster-status';
 import { STATIC_PODS } from '../universe/kubernetes-parts';
 import type { Machine } from '../universe/machine';
@@ -18,6 +20,8 @@ type Role = 'control-plane' | 'worker';
 export class WorkingMachines {
   /** By cluster and component, the smallest size that was wanted since it last worked on the wanted machines, and no others. */
   private readonly floors = new Map<string, number>();
+  /** Until a new machine works like its peers, "before" is before it joined, because a successor that fails must leave. */
+  private readonly floorsAtJoin = new Map<Machine, ReadonlyMap<string, number>>();
   private readonly givenUp = new Set<Machine>();
   /** When servers could last be slow or suspended. */
   private lateAt = 0;
@@ -59,11 +63,19 @@ export class WorkingMachines {
       const components = role === 'worker' ? (['node'] as const) : STATIC_PODS;
       const countWorking = (component: ServiceComponent): number =>
         machines.filter(({ service }) => service.worksSince(component, clock.now)).length;
-      // A change is not complete while a machine is leaving, or lacks a component that works on another.
-      const isComplete =
-        machines.length === wanted &&
-        !machines.some((one) => this.isOnItsWayOut(one)) &&
-        components.every((one) => [0, wanted].includes(countWorking(one)));
+      const isComplete = machines.length === wanted && !machines.some((one) => this.isOnItsWayOut(one));
+      for (const machine of machines) {
+        const lacks = (one: ServiceComponent): boolean =>
+          !machine.service.worksSince(one, clock.now) && countWorking(one) > 0;
+        if (!this.floorsAtJoin.has(machine)) {
+          this.floorsAtJoin.set(machine, new Map(this.floors));
+        } else if (
+          components.some((one) => machine.service.worksSince(one, clock.now)) &&
+          !components.some(lacks)
+        ) {
+          this.floorsAtJoin.set(machine, this.floors);
+        }
+      }
       for (const component of components) {
         const key = `${clusterId} ${component}`;
         const isReached = isComplete && countWorking(component) === wanted;
@@ -72,9 +84,16 @@ export class WorkingMachines {
     }
   }
 
-  private isOnItsWayOut({ requestId }: Machine): boolean {
-    const { rows } = this.world.database.table('machineRequest');
-    return rows.some(({ id, deprovisionRequestedAt }) => id === requestId && deprovisionRequestedAt !== null);
+  /** Whether it is being removed, or is not of the wanted size. */
+  private isOnItsWayOut({ requestId, isControlPlane }: Machine): boolean {
+    const { database } = this.world;
+    const request = database.table('machineRequest').rows.find(({ id }) => id === requestId);
+    if (request === undefined) {
+      return false;
+    }
+    const set = database.table('machineRequestSet').rows.find(({ id }) => id === request['requestSetId']);
+    const isResized = isControlPlane && !isDeepStrictEqual((request['spec'] as Row)['shape'], set?.['shape']);
+    return isResized || request['deprovisionRequestedAt'] !== null;
   }
 
   /** Quorate can be expected to know what happened before this time. */
@@ -92,7 +111,11 @@ export class WorkingMachines {
     this.machinesOf(clusterId, config.role).forEach((one) => one.sample(this.world.center.etcdOf(one)));
     this.updateFloors(clusterId);
     const floorOf = (component: ServiceComponent): number =>
-      this.floors.get(`${clusterId} ${component}`) ?? 0;
+      Math.min(
+        ...[this.floors, this.floorsAtJoin.get(machine)].map(
+          (floors) => floors?.get(`${clusterId} ${component}`) ?? 0,
+        ),
+      );
     const lost = SERVICE_COMPONENTS.find(
       (component) =>
         this.isKnownToWork(machine, component) && this.countOthers(machine, component) < floorOf(component),
