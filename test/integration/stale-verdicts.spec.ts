@@ -147,7 +147,7 @@ test('every view of a cluster shows its stale verdict as unknown', async () => {
 test.each([
   ['urgent', '1 min', '-1 s', [], false],
   ['urgent', '-20 s', '-30 s', ['due'], true],
-  ['bulk', '-1 hour', '-2 hours', ['queued'], true],
+  ['bulk', '-2 min', '-3 min', ['queued'], true],
   ['bulk-with-checks', '-20 s', '-21 s', ['queued'], true],
   ['bulk-with-checks', '-2 min', '-2 min', ['due', 'queued'], true],
 ])(

@@ -265,6 +265,7 @@ describe('jobs', () => {
             lastRunAt: expect.any(String),
             lastFailure: { message: failing.lastFailure.message },
           },
+          { name: 'reconcile-bulk', backlog: { waiting: 0, active: 0, delayed: 0 } },
         ],
       });
     } finally {

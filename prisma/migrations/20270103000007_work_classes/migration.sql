@@ -4,22 +4,6 @@ ALTER TABLE reconcile_keys
   ADD COLUMN bulk_since timestamptz(6),
   ADD COLUMN queued_since timestamptz(6);
 
--- The verdict of a cluster that is being created or deleted claims no health, so a backlog does not make it stale.
-CREATE OR REPLACE FUNCTION verdict_is_stale(cluster uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = public, pg_temp AS $$
-DECLARE stale boolean;
-BEGIN
-  PERFORM set_config('app.dating_verdict', 'on', true);
-  SELECT least(CASE WHEN k.urgency <> 'bulk' THEN k.due_at END, k.unobserved_since) < now() - interval '5 minutes'
-         OR key_is_ahead(k.due_at, k.started_at, k.finished_at)
-         OR (k.failures > 0 AND NOT EXISTS (
-           SELECT FROM machines m WHERE m.cluster_id = cluster
-             AND m.facts_at BETWEEN now() - interval '6 minutes' AND now() + interval '5 minutes'))
-    INTO stale FROM reconcile_keys k WHERE k.key = 'cluster:' || cluster;
-  PERFORM set_config('app.dating_verdict', '', true);
-  RETURN stale IS TRUE;
-END $$;
-
 -- Whether a cluster's work has waited for a worker for a while. Tenants cannot read reconcile_keys.
 CREATE FUNCTION work_is_queued(cluster uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = public, pg_temp AS $$

@@ -4,11 +4,11 @@ import { firstFew } from '../../domain/shared/first-few';
 import { withClient } from '../../infrastructure/prisma/database-checks';
 import { ConfigError, type ConfigValues } from '../../platform/config/config';
 
-/** A cluster that is being created or deleted may have no machine to probe while its reconciles fail. */
+/** A cluster that is being created or deleted may have no machine to probe while its reconciles fail or are queued. */
 const UNPROBED = `
   SELECT t.name || '/' || c.name AS name
   FROM clusters c JOIN tenants t ON t.id = c.tenant_id JOIN reconcile_keys k ON k.key = 'cluster:' || c.id
-  WHERE (k.failures = 0 OR c.verdict ->> 'reason' NOT IN ('Creating', 'Deleting')) AND verdict_is_stale(c.id)
+  WHERE (k.failures = 0 AND k.urgency <> 'bulk' OR c.verdict ->> 'reason' NOT IN ('Creating', 'Deleting')) AND verdict_is_stale(c.id)
   ORDER BY 1`;
 
 export async function checkProbes(values: ConfigValues): Promise<void> {

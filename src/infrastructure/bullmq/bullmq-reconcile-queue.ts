@@ -32,7 +32,7 @@ interface Placed {
 /** Each doubling of the turn is one priority, so a key that moves up gets few additional jobs. 0 goes first. */
 const priorityOf = (turn: number): number => Math.ceil(Math.log2(turn + 1));
 
-/** A waiting job keeps its priority, so a hint with another one must not be deduplicated with it. */
+/** A waiting job keeps its priority, so a job with another one must not be deduplicated with it. */
 const hintIdOf = ({ key, priority }: Placed): string => `${key}:${priority}`;
 
 /** With keepLastIfActive, a hint during a reconcile causes exactly one more, right after it. */
@@ -47,10 +47,15 @@ const hintJob = (placed: Placed) => ({
 });
 
 /** A wake-up is a separate job that the next one replaces. Do not use moveToDelayed, which drops hints. */
-const wakeJob = ({ key, priority }: Placed, delay: number) => ({
+const wakeJob = (placed: Placed, delay: number) => ({
   name: 'wake',
-  data: { key },
-  opts: { ...ONCE, delay, priority, deduplication: { id: `wake:${key}`, replace: true } },
+  data: { key: placed.key },
+  opts: {
+    ...ONCE,
+    delay,
+    priority: placed.priority,
+    deduplication: { id: `wake:${hintIdOf(placed)}`, replace: true },
+  },
 });
 
 /** Calls to a queue that is down may never end. */

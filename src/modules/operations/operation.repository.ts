@@ -50,7 +50,7 @@ export interface OperationRow {
   readonly finishedAt: Date | null;
   readonly awaitsAcknowledgement: boolean;
   readonly machineId: string | null;
-  /** Only `markQueued` sets it. */
+  /** Its cluster waits for a worker. Only `list` and `find` set it. */
   readonly isQueued?: boolean;
 }
 
@@ -105,25 +105,12 @@ export class OperationRepository {
       take: size + 1,
       ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
     });
-    return cutPage(rows as unknown as OperationRow[], size, (row) => [row.id]);
+    return cutPage(await markQueued(tx, rows as unknown as OperationRow[]), size, (row) => [row.id]);
   }
 
   async find(tx: TenantTx, id: string): Promise<OperationRow | undefined> {
-    return (
-      ((await clientOf(tx).operation.findUnique({ where: { id } })) as unknown as OperationRow | null) ??
-      undefined
-    );
-  }
-
-  /** Marks the unfinished operations whose cluster waits for a worker. */
-  async markQueued(tx: TenantTx, rows: readonly OperationRow[]): Promise<readonly OperationRow[]> {
-    const ids = rows.flatMap(({ id, finishedAt }) => (finishedAt === null ? id : []));
-    if (ids.length === 0) {
-      return rows;
-    }
-    const queued = await clientOf(tx).$queryRaw<{ id: string }[]>`
-      SELECT id::text FROM operations WHERE id = ANY(${ids}::uuid[]) AND work_is_queued(cluster_id)`;
-    return rows.map((row) => ({ ...row, isQueued: queued.some(({ id }) => id === row.id) }));
+    const rows = await clientOf(tx).operation.findMany({ where: { id } });
+    return (await markQueued(tx, rows as unknown as OperationRow[]))[0];
   }
 
   /** Creates an operation in the Pending state. */
@@ -184,4 +171,14 @@ export class OperationRepository {
 async function newest(tx: TenantTx, where: Prisma.OperationWhereInput): Promise<OperationRow | undefined> {
   const row = await clientOf(tx).operation.findFirst({ where, orderBy: NEWEST_FIRST });
   return (row as unknown as OperationRow | null) ?? undefined;
+}
+
+async function markQueued(tx: TenantTx, rows: OperationRow[]): Promise<OperationRow[]> {
+  const ids = rows.flatMap(({ id, finishedAt }) => (finishedAt === null ? id : []));
+  if (ids.length === 0) {
+    return rows;
+  }
+  const queued = await clientOf(tx).$queryRaw<{ id: string }[]>`
+    SELECT id::text FROM operations WHERE id = ANY(${ids}::uuid[]) AND work_is_queued(cluster_id)`;
+  return rows.map((row) => ({ ...row, isQueued: queued.some(({ id }) => id === row.id) }));
 }

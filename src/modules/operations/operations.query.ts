@@ -28,10 +28,7 @@ export class ListOperationsHandler implements IQueryHandler<ListOperations> {
   ) {}
 
   execute({ tenantId, filter, page }: ListOperations): Promise<Page<OperationRow>> {
-    return this.work.run(tenantId, async (tx) => {
-      const found = await this.operations.list(tx, filter, page);
-      return { ...found, items: await this.operations.markQueued(tx, found.items) };
-    });
+    return this.work.run(tenantId, (tx) => this.operations.list(tx, filter, page));
   }
 }
 
@@ -54,17 +51,12 @@ export class GetOperationHandler implements IQueryHandler<GetOperation> {
   ) {}
 
   async execute({ tenantId, id, forStaff }: GetOperation): Promise<OperationRow> {
-    const found = isUuid(id) ? await this.find(tenantId, id) : undefined;
+    const found = isUuid(id)
+      ? await this.work.run(tenantId, (tx) => this.operations.find(tx, id))
+      : undefined;
     if (found === undefined || (forStaff && !isVisibleToStaff(found))) {
       throw operationNotFound(id);
     }
     return found;
-  }
-
-  private find(tenantId: string, id: string): Promise<OperationRow | undefined> {
-    return this.work.run(tenantId, async (tx) => {
-      const found = await this.operations.find(tx, id);
-      return found && (await this.operations.markQueued(tx, [found]))[0];
-    });
   }
 }

@@ -26,7 +26,11 @@ export const OperationView = z
       }),
     ),
     message: z.string(),
-    queued: z.boolean().describe('It has waited for a worker for over five seconds, and goes on by itself.'),
+    queued: z
+      .boolean()
+      .describe(
+        'It has waited for a worker for over five seconds, and goes on by itself. A change of this field alone sends no watch event.',
+      ),
     error: z.strictObject({ code: z.string(), message: z.string() }).nullable(),
     requestedBy: z.string(),
     createdAt: Time,

@@ -20,7 +20,9 @@ export const EVENT_LOOP: LoadClock = {
 
 export class BulkLimit {
   slots: number;
-  /** The result of the latest sample. */
+  /** In the latest sample, the event loop was busy. */
+  isBusy = false;
+  /** That, or machines of several tenants timed out. */
   isOverloaded = false;
   private sampled: { readonly at: number; readonly activeMs: number };
   private latestTimeout = { tenantId: '', at: -Infinity };
@@ -47,8 +49,8 @@ export class BulkLimit {
   sample(): void {
     const { mostSlots, sampled, slots } = this;
     const now = { at: this.clock.now(), activeMs: this.clock.activeMs() };
-    const isBusy = now.activeMs - sampled.activeMs > (now.at - sampled.at) * BUSY_UTILIZATION;
-    this.isOverloaded = isBusy || now.at - this.otherTimeoutAt < TIMEOUT_WINDOW_MS;
+    this.isBusy = now.activeMs - sampled.activeMs > (now.at - sampled.at) * BUSY_UTILIZATION;
+    this.isOverloaded = this.isBusy || now.at - this.otherTimeoutAt < TIMEOUT_WINDOW_MS;
     this.slots = Math.min(
       mostSlots,
       this.isOverloaded ? Math.max(FEWEST_SLOTS, Math.floor(slots / 2)) : slots + 1,

@@ -22,7 +22,7 @@ export abstract class ReconcileQueue {
   abstract enqueue(keys: readonly string[]): Promise<void>;
   /** Like `enqueue`, but bypasses deduplication: a job held by a crashed worker would suppress the hint. */
   abstract forceHint(keys: readonly string[]): Promise<void>;
-  /** Schedules a hint for the time `at`, replacing the key's earlier scheduled hint in that class. */
+  /** Schedules a hint for the time `at`, replacing the key's earlier scheduled hint for that place. */
   abstract wake(key: string, at: Date): Promise<void>;
   /** A job keeps its slot until `consume` resolves. */
   abstract start(consume: (key: string, workClass: WorkClass) => Promise<void>): Promise<void>;

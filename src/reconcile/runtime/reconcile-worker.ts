@@ -57,8 +57,13 @@ export class ReconcileWorker {
     const { bulk, queue, clock } = this.parts;
     bulk.sample();
     queue.limitBulk(bulk.slots);
-    const startedBy = clock() - (bulk.isOverloaded ? OVERLOADED_WAITING_MS : WAITING_MS);
-    [...this.holders].filter(({ startedAt }) => startedAt <= startedBy).forEach(({ freeSlot }) => freeSlot());
+    for (const { isBulk, startedAt, freeSlot } of this.holders) {
+      // When a site fails, urgent reconciles wait for its machines, and must not hold up the repairs of others.
+      const isSlow = isBulk ? bulk.isOverloaded : bulk.isBusy;
+      if (clock() - startedAt >= (isSlow ? OVERLOADED_WAITING_MS : WAITING_MS)) {
+        freeSlot();
+      }
+    }
   }
 
   private consume(key: string, workClass: WorkClass): Promise<void> {

@@ -161,6 +161,11 @@ describe('a replacement', () => {
       begun().request('b', { ...late, phase: 'Provisioned', firstClaimedAt: ago(60_000) }),
       [],
     ],
+    [
+      'waits as long as an online provider has not taken its request',
+      begun().request('b', { ...late, neverClaimed: true, phase: 'Pending' }),
+      [],
+    ],
     ['lets its machine join', begun().machine('b', 'maintenance'), ['ApplyConfig b']],
     [
       'becomes a reboot if its machine has another Talos installed',

@@ -18,7 +18,7 @@ import { step, type ClusterStep, type StepOf } from '../model/cluster-step';
 import { runningReplacement, type RunningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { lacksRoom, whyUnfit } from '../observe/changes/upgrade-obstacles';
 import { failedRelease } from '../observe/changes/standing-failures';
-import { ROOM_LIMIT_MS } from '../observe/supply/successor-failure';
+import { leftQueueAt, ROOM_LIMIT_MS } from '../observe/supply/successor-failure';
 import { giveUpSuccessor } from '../disruption/plan-successor-failure';
 import { observeSuccession } from '../observe/supply/observe-succession';
 import type { Symptom } from '../model/failed-changes';
@@ -47,8 +47,8 @@ export function awaitSuccessor(snapshot: ClusterSnapshot, machine: MachineView):
 /** Whether a resize or a move is under way, and has not been waiting too long for its provider. */
 function isResizing(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const requests = controlPlaneRequests(snapshot);
-  const isComing = ({ outdated, createdAt }: MachineRequestView): boolean =>
-    !outdated && !hasTimedOut(snapshot, createdAt, ROOM_LIMIT_MS);
+  const isComing = (request: MachineRequestView): boolean =>
+    !request.outdated && !hasTimedOut(snapshot, leftQueueAt(snapshot, request), ROOM_LIMIT_MS);
   return (
     isMachineReady(machine) &&
     requests.some(({ outdated }) => outdated) &&

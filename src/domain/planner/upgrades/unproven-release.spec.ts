@@ -99,7 +99,9 @@ test('an upgrade of three members waits for a resize whose machine was just requ
     .requested('a', { outdated: true })
     .request('d', { createdAt: ago(MINUTE_MS) });
   expect(stepsOf(given)).toEqual([]);
-  expect(stepsOf(given.requested('d', { createdAt: ago(11 * MINUTE_MS) }))).toEqual(['UpgradeTalos b']);
+  expect(stepsOf(given.requested('d', { createdAt: ago(11 * MINUTE_MS), neverClaimed: false }))).toEqual([
+    'UpgradeTalos b',
+  ]);
 });
 
 test('a retry by replacement skips no minor version', () => {

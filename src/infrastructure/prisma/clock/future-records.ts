@@ -13,7 +13,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
     restore, recovery, ca_rotation, credentials, serving_approval, bootstrap_refused_at, failed_changes,
     move`,
   machine_requests: `created_at, deprovision_requested_at, gate_opened_at, power_asked_at, power_state_at, lost_join_at,
-    rejoin_asked_at`,
+    rejoin_asked_at, first_claimed_at`,
   machines: `missing_since, gone_at, event_at, config_applied_at, config_rejection, config_change, reset_sent_at,
     reset_attempts, upgrade, installer_run, image_replacement, kubernetes, removal, drain, repair, history,
     install_failure, upgrade_replacement`,

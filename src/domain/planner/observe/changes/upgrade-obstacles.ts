@@ -2,7 +2,7 @@
 import { sameVersion } from '../../../version/parse-version';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { hasTimedOut } from '../health/has-timed-out';
-import { isUntried, ROOM_LIMIT_MS } from '../supply/successor-failure';
+import { isUntried, leftQueueAt, ROOM_LIMIT_MS } from '../supply/successor-failure';
 import { currentRejection } from './config-status';
 import type { RunningReplacement } from './observe-upgrade-replacement';
 
@@ -14,7 +14,7 @@ export function lacksRoom(
   if (request === undefined) {
     return snapshot.providerRoom !== 'spare' && hasTimedOut(snapshot, at, ROOM_LIMIT_MS);
   }
-  const isOver = request.givenUp || hasTimedOut(snapshot, request.createdAt, ROOM_LIMIT_MS);
+  const isOver = request.givenUp || hasTimedOut(snapshot, leftQueueAt(snapshot, request), ROOM_LIMIT_MS);
   return successor === undefined && isUntried(request) && isOver;
 }
 
