@@ -128,7 +128,8 @@ describe('the offered work', () => {
   });
 
   it("offers a repair before older creations, and a creation after another tenant's first repairs", async () => {
-    const [creating, repairing] = [newId(), newId()];
+    const creating = newId();
+    const repairing = newId();
     const creations = [];
     const repairs = [];
     for (let n = 0; n < 2; n++) {

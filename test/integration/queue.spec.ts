@@ -236,7 +236,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     test.each(['urgent', 'bulk'])(
       "in %s work, a tenant's oldest key goes first, and then another tenant's that was enqueued last",
       async (urgency) => {
-        const [crowd, guest] = [await clusters(8, urgency), await clusters(1, urgency)];
+        const crowd = await clusters(8, urgency);
+        const guest = await clusters(1, urgency);
         const queue = await world.queue(1);
         await queue.enqueue(crowd.keys.toReversed());
         await queue.enqueue(guest.keys);
@@ -250,7 +251,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       ['bulk', 'urgent'],
       ['urgent', 'bulk'],
     ])('%s work that fills its slots holds up no %s work', async (full, other) => {
-      const [crowd, guest] = [await clusters(4, full), await clusters(1, other)];
+      const crowd = await clusters(4, full);
+      const guest = await clusters(1, other);
       held = new Set(crowd.ids);
       const queue = await world.queue(2);
       await replica(queue, 2, reconciler);
@@ -262,7 +264,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     });
 
     test("a reconcile that has waited for three seconds frees its slot for another tenant's", async () => {
-      const [broken, guest] = [await clusters(1), await clusters(1)];
+      const broken = await clusters(1);
+      const guest = await clusters(1);
       held = new Set(broken.ids);
       const queue = await world.queue(1);
       const { time } = await replica(queue, 1, reconciler);
@@ -274,7 +277,8 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
     });
 
     test('bulk steps of an urgent reconcile wait for a bulk slot, and the cluster is checked meanwhile', async () => {
-      const [crowd, running] = [await clusters(1, 'bulk'), await clusters(1)];
+      const crowd = await clusters(1, 'bulk');
+      const running = await clusters(1);
       held = new Set(crowd.ids);
       const queue = await world.queue(1);
       await replica(queue, 1, reconciler);

@@ -76,12 +76,18 @@ function compare(
     wanted,
     leaving,
     ready,
-    // The surplus of a pool that rolls may be requests that have no machine yet.
     grows:
       named?.some((id) => source?.machineIds?.includes(id) !== true) ??
-      (wanted > replicas && (leaving === 0 || ready < wanted)),
+      (wanted > replicas && lacksWorkers({ leaving, ready, wanted })),
   };
 }
+
+/** The surplus of a pool that rolls may be requests that have no machine yet. */
+const lacksWorkers = ({
+  leaving,
+  ready,
+  wanted,
+}: Pick<PoolChange, 'leaving' | 'ready' | 'wanted'>): boolean => leaving === 0 || ready < wanted;
 
 function compareAll(
   stored: readonly StoredPool[],

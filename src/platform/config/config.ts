@@ -157,9 +157,7 @@ export const ConfigSchema = z.object({
     .min(1)
     .max(200)
     .default(16)
-    .describe(
-      'Concurrent reconciles per worker process, 1 to 200. Running clusters get this many, and creations, upgrades and deletions up to as many again. Reconciles that only wait for a machine do not count.',
-    ),
+    .describe('Concurrent reconciles per worker process, 1 to 200, for urgent and for bulk work each.'),
   KEY_POOL_SIZE: z.coerce
     .number()
     .int()

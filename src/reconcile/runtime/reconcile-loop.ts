@@ -148,7 +148,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
           return { is: 'gone' };
         }
         const plan = reconciler.plan(snapshot);
-        acquired.urgency = plan.urgency ?? 'urgent';
+        acquired.urgency = urgencyOf(plan);
         const hasChanged = await reconciler.writeStatus(snapshot, plan, lease);
         if (plan.steps.length === 0) {
           return await this.scheduleNext(plan, snapshot, {
@@ -298,6 +298,8 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     });
   }
 }
+
+const urgencyOf = ({ urgency = 'urgent' }: Plan): Urgency => urgency;
 
 const mayTakeSteps = ({ urgency, takeBulkSlot }: Attempt): boolean => urgency === 'urgent' || takeBulkSlot();
 

@@ -9,7 +9,7 @@ const upgrading = (given: SnapshotBuilder): SnapshotBuilder =>
 const rebooting = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
   upgrading(given).marked(name, {
     facts: { contact: 'unreachable' },
-    upgrade: { from: A_SPEC.talosVersion, target: TARGET, sentAt: ago(10_000), bootId: 'earlier' },
+    upgrade: { kind: 'upgrade', target: TARGET, sentAt: ago(10_000), bootId: 'earlier' },
   });
 
 test.each<[string, string, SnapshotBuilder]>([

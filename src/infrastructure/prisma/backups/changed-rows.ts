@@ -1,6 +1,5 @@
 /** Lets a periodic statement skip the rows that nobody has written since its last run. */
 import { Prisma } from '../../../generated/prisma/client';
-import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 /** A full run also covers a clock that was set back, and a database whose transaction IDs have changed. */
 const FULL_RUN_MS = 5 * 60_000;
@@ -10,11 +9,13 @@ export class ChangedRows {
   private horizon: string | undefined;
   private fullRunAt = -Infinity;
 
-  constructor(private readonly prisma: SystemPrisma) {}
-
   /** `work` gets a function that makes the condition for a table's alias. */
-  async run(now: Date, work: (hasChanged: (alias: string) => Prisma.Sql) => Promise<unknown>): Promise<void> {
-    const [{ horizon }] = await this.prisma.$queryRaw<[{ horizon: string }]>`
+  async run(
+    prisma: Prisma.TransactionClient,
+    now: Date,
+    work: (hasChanged: (alias: string) => Prisma.Sql) => Promise<unknown>,
+  ): Promise<void> {
+    const [{ horizon }] = await prisma.$queryRaw<[{ horizon: string }]>`
       SELECT pg_snapshot_xmin(pg_current_snapshot())::xid::text AS horizon`;
     const since = Math.abs(now.getTime() - this.fullRunAt) < FULL_RUN_MS ? this.horizon : undefined;
     await work((alias) =>
