@@ -300,7 +300,7 @@ describe('jobs', () => {
     await api.sql.query(`INSERT INTO job_runs (name, ran_at) VALUES ('sweep', now());
                          REVOKE USAGE ON SCHEMA bullmq FROM quorate_system; ALTER SCHEMA bullmq OWNER TO CURRENT_USER`);
     const { body } = await get('staff', 'installation/jobs');
-    expect(body).toMatchObject({ problem: expect.any(String), queues: Array(3).fill({ backlog: null }) });
+    expect(body).toMatchObject({ problem: expect.any(String), queues: Array(4).fill({ backlog: null }) });
     expect(body.jobs).toContainEqual(
       expect.objectContaining({ name: 'sweep', state: 'Unknown', intervalSeconds: null }),
     );

@@ -61,8 +61,8 @@ export class BullmqQueueReader extends QueueReader {
 
 /** A frequent job also runs between the ticks of its scheduler. */
 function scheduleOf(name: JobName, tickMs: number, nextTickMs: number): QueueContents['schedules'][number] {
-  const intervals: Partial<JobIntervals> = new JobIntervals();
-  const everyMs = Math.min(tickMs, intervals[name] ?? tickMs);
+  const { schedulerCheck: shortestTickMs, [name]: ownMs = tickMs } = new JobIntervals();
+  const everyMs = tickMs === shortestTickMs ? Math.min(tickMs, ownMs) : tickMs;
   const runsBeforeTick = Math.max(0, Math.floor(Math.min(nextTickMs - Date.now(), tickMs - 1) / everyMs));
   return { name, everyMs, nextAt: new Date(nextTickMs - runsBeforeTick * everyMs) };
 }

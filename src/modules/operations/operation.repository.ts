@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { isStaff } from '../../domain/access/staff-actor';
 import { DomainError } from '../../domain/shared/errors';
-import type { Prisma } from '../../generated/prisma/client';
+import { Prisma } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
@@ -83,6 +83,11 @@ export type OperationChoice =
   | { readonly kinds: readonly OperationKind[] }
   | { readonly ids: readonly string[] };
 
+const COLUMNS = Prisma.sql`id::text, cluster_id::text AS "clusterId", cluster_name AS "clusterName", kind, state, generation,
+  steps, message, error, requested_by AS "requestedBy", created_at AS "createdAt", finished_at AS "finishedAt",
+  awaits_acknowledgement AS "awaitsAcknowledgement", machine_id::text AS "machineId",
+  CASE WHEN finished_at IS NULL THEN work_is_queued(cluster_id) ELSE false END AS "isQueued"`;
+
 const UNFINISHED = { in: ['Pending', 'Running'] };
 const NEWEST_FIRST: Prisma.OperationOrderByWithRelationInput[] = [{ createdAt: 'desc' }, { id: 'desc' }];
 
@@ -94,23 +99,26 @@ export class OperationRepository {
     { size, after }: PageRequest,
   ): Promise<Page<OperationRow>> {
     const { cluster, state, clusterId, kinds } = filter;
-    const rows = await clientOf(tx).operation.findMany({
-      where: {
-        ...(cluster === undefined ? {} : { clusterName: cluster }),
-        ...(clusterId === undefined ? {} : { clusterId }),
-        ...(kinds === undefined ? {} : { kind: { in: [...kinds] } }),
-        ...(state === undefined ? {} : { state }),
-      },
-      orderBy: NEWEST_FIRST,
-      take: size + 1,
-      ...(after?.[0] === undefined ? {} : { cursor: { id: after[0] }, skip: 1 }),
-    });
-    return cutPage(await markQueued(tx, rows as unknown as OperationRow[]), size, (row) => [row.id]);
+    const [last] = after ?? [];
+    const conditions = [
+      cluster !== undefined && Prisma.sql`cluster_name = ${cluster}`,
+      clusterId !== undefined && Prisma.sql`cluster_id = ${clusterId}::uuid`,
+      kinds !== undefined && Prisma.sql`kind = ANY(${[...kinds]}::text[])`,
+      state !== undefined && Prisma.sql`state = ${state}`,
+      last !== undefined &&
+        Prisma.sql`(created_at, id) < (SELECT created_at, id FROM operations WHERE id = ${last}::uuid)`,
+    ].filter((condition) => condition !== false);
+    const rows = await clientOf(tx).$queryRaw<OperationRow[]>`
+      SELECT ${COLUMNS} FROM operations o WHERE ${Prisma.join([Prisma.sql`true`, ...conditions], ' AND ')}
+      ORDER BY o.created_at DESC, o.id DESC LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.id]);
   }
 
   async find(tx: TenantTx, id: string): Promise<OperationRow | undefined> {
-    const rows = await clientOf(tx).operation.findMany({ where: { id } });
-    return (await markQueued(tx, rows as unknown as OperationRow[]))[0];
+    const [row] = await clientOf(tx).$queryRaw<
+      OperationRow[]
+    >`SELECT ${COLUMNS} FROM operations WHERE id = ${id}::uuid`;
+    return row;
   }
 
   /** Creates an operation in the Pending state. */
@@ -171,14 +179,4 @@ export class OperationRepository {
 async function newest(tx: TenantTx, where: Prisma.OperationWhereInput): Promise<OperationRow | undefined> {
   const row = await clientOf(tx).operation.findFirst({ where, orderBy: NEWEST_FIRST });
   return (row as unknown as OperationRow | null) ?? undefined;
-}
-
-async function markQueued(tx: TenantTx, rows: OperationRow[]): Promise<OperationRow[]> {
-  const ids = rows.flatMap(({ id, finishedAt }) => (finishedAt === null ? id : []));
-  if (ids.length === 0) {
-    return rows;
-  }
-  const queued = await clientOf(tx).$queryRaw<{ id: string }[]>`
-    SELECT id::text FROM operations WHERE id = ANY(${ids}::uuid[]) AND work_is_queued(cluster_id)`;
-  return rows.map((row) => ({ ...row, isQueued: queued.some(({ id }) => id === row.id) }));
 }
