@@ -285,11 +285,13 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       await queue.enqueue(crowd.keys);
       await observed(1);
       const upgrade = plan({ steps: [step('Upgrade')], urgency: 'bulk-with-checks' });
-      reconciler.plans = [upgrade, upgrade, plan(), upgrade];
+      // A hint may cause an additional check, so the plan depends on the cluster and not on the order of the reconciles.
+      reconciler.plan = (id = '') =>
+        running.ids.includes(id) && reconciler.executed.length === 0 ? upgrade : plan();
       const isQueued = (fence: number) => async () =>
         (
           await world.sql(
-            `SELECT FROM reconcile_keys WHERE key = ANY($1) AND queued_since IS NOT NULL AND owner IS NULL AND fence = $2`,
+            `SELECT FROM reconcile_keys WHERE key = ANY($1) AND queued_since IS NOT NULL AND owner IS NULL AND fence >= $2`,
             [running.keys, fence],
           )
         ).length === 1;
