@@ -185,4 +185,27 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
+  {
+    name: 'A restore, a CA rotation and an upgrade each waited for the next',
+    scenario: {
+      seed: 3400575,
+      lagMs: 60000,
+      clusters: [{ size: 'm', workers: 0 }],
+      incidents: [
+        { at: 15330, kind: 'changeTalos', luck: 0.6261483689304441 },
+        { at: 60979, kind: 'move', luck: 0.793175712460652 },
+        { at: 155451, kind: 'resize', luck: 0.7802555032540113 },
+        { at: 186859, kind: 'changeTalos', luck: 0.9150001218076795 },
+        { at: 399262, kind: 'blockUpgrade', luck: 0.47322089271619916 },
+        { at: 420570, kind: 'rotateCa', luck: 0.3841210436075926 },
+        { at: 564250, kind: 'platformMaintenance', luck: 0.38023245451040566 },
+        { at: 578192, kind: 'fillProvider', luck: 0.5542333158664405 },
+        { at: 626088, kind: 'rotateCa', luck: 0.49487712047994137 },
+        { at: 911465, kind: 'resize', luck: 0.037192761432379484 },
+        { at: 983355, kind: 'loseSite', luck: 0.15897845826111734 },
+        { at: 1271087, kind: 'changeTalos', luck: 0.48185171000659466 },
+        { at: 1390966, kind: 'retryUpgrade', luck: 0.12384345754981041 },
+      ],
+    },
+  },
 ];

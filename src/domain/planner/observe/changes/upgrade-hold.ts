@@ -97,10 +97,15 @@ export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): 
     (state === 'behind' &&
       !isLeaving(machine.departure) &&
       !takesEarlierConfig(machine) &&
+      !holdsUpRestore(snapshot, machine) &&
       !observeOrder(snapshot).configsFirst &&
       !needsConfigFirst(machine))
   );
 }
+
+/** The upgrade waits for the restore, which waits for a CA rotation's next config. */
+const holdsUpRestore = ({ cluster }: ClusterSnapshot, { role }: MachineView): boolean =>
+  role === 'control-plane' && cluster.restore?.begunAt !== undefined && cluster.caRotation !== undefined;
 
 /** A config for the release that the machine runs needs no upgrade, unless it has new patches that may be for the next. */
 const takesEarlierConfig = (machine: MachineView): boolean =>
