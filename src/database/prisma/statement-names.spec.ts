@@ -10,6 +10,12 @@ test('the first 500 distinct statements get stable unique names, and later ones 
   expect(nameAll()).toEqual(names);
 });
 
-test.each([0, 100])('a statement with %i parameters stays unnamed', (length) => {
-  expect(statementNames()({ sql: 'SELECT', args: Array.from({ length }) })).toBe('');
+test.each([
+  ['SELECT 1', 0, 's0'],
+  ['\n  WITH a AS (SELECT 1) SELECT * FROM a', 0, 's0'],
+  ['SELECT 1; SELECT 2', 0, ''],
+  ['BEGIN', 0, ''],
+  ['SELECT', 100, ''],
+])('%j with %i parameters gets the name %j', (sql, length, name) => {
+  expect(statementNames()({ sql, args: Array.from({ length }) })).toBe(name);
 });
