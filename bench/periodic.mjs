@@ -15,6 +15,10 @@ const { AppModule } = require('../dist/app/app.module.js');
 const { BullmqReconcileQueue } = require('../dist/infrastructure/bullmq/bullmq-reconcile-queue.js');
 const { JobIntervals, PeriodicJobs } = require('../dist/infrastructure/bullmq/periodic-jobs.js');
 const { publishBatch } = require('../dist/infrastructure/prisma/events/outbox-relay-statements.js');
+const { SystemPrisma } = require('../dist/database/prisma/prisma-clients.js');
+const {
+  PrismaEndpointRepository,
+} = require('../dist/infrastructure/prisma/clusters/prisma-endpoint.repository.js');
 const { FleetRepository } = require('../dist/modules/fleet/fleet.repository.js');
 const { BreakerRepository } = require('../dist/modules/remediation/breaker.repository.js');
 const { loadConfig } = require('../dist/platform/config/config.js');
@@ -30,6 +34,7 @@ const NOTHING_DUE = `
 function workOf(worker, session) {
   const jobs = worker.get(PeriodicJobs);
   const fleet = worker.get(FleetRepository);
+  const routes = new PrismaEndpointRepository(worker.get(SystemPrisma));
   const { schedulerCheck: _, ...intervals } = new JobIntervals();
   return [
     ...Object.entries(intervals).map(([name, everyMs]) => ({ name, everyMs, run: () => jobs.run(name) })),
@@ -38,6 +43,8 @@ function workOf(worker, session) {
       everyMs: 10_000,
       run: () => worker.get(BreakerRepository).refresh(new Date()),
     },
+    { name: "a gateway's ports and networks", run: () => routes.allowedClients().then(() => routes.ports()) },
+    { name: "a gateway's routes", run: () => routes.preload() },
     { name: 'the relay', run: () => publishBatch(session) },
     { name: "the fleet's summary", run: () => fleet.count() },
     { name: "the fleet's first page", run: () => fleet.clusters({ size: 50 }, { order: 'name' }) },

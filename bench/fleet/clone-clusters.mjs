@@ -33,7 +33,7 @@ export async function cloneCluster(stack, name, first, last) {
     copy(
       'clusters',
       `id = '${id}'`,
-      `jsonb_build_object('gateway_port', 10000 + n, 'endpoint_host', n || '.invalid')`,
+      `jsonb_build_object('gateway_port', NULL, 'endpoint_host', n || '.invalid')`,
     ),
     ...Object.entries(sources).map(([table, where]) => copy(table, where)),
     copy('backup_schedules', own),

@@ -254,14 +254,18 @@ export class FleetRepository {
   async clusters({ size, after }: PageRequest, input: FleetFilter): Promise<Page<FleetCluster>> {
     const isDown = input.order.startsWith('-');
     const key = KEYS[input.order.replace('-', '')] ?? Prisma.sql`"createdAt"`;
+    const order = Prisma.sql`${key} ${direction(isDown)}, id ${direction(isDown)}`;
+    // The page is chosen first, so that the other clusters' conditions are read only if a filter needs them.
     const rows = await this.prisma.$queryRaw<Keyed<FleetCluster>[]>`
       SELECT *, (${key})::text AS key,
         (SELECT coalesce(jsonb_agg(placement), '[]') FROM (
           SELECT provider, "failureDomain", role, count(*) AS machines FROM (${PLACED_MACHINES}) placed
           WHERE cluster_id = fleet.id GROUP BY 1, 2, 3 ORDER BY 3, 1, 2) placement) AS placements
       FROM (${FLEET}) fleet
-      WHERE ${wanted(input)} AND ${beyond(key, isDown, after)}
-      ORDER BY ${key} ${direction(isDown)}, id ${direction(isDown)} LIMIT ${size + 1}`;
+      WHERE id = ANY (ARRAY(
+        SELECT id FROM (${FLEET}) fleet WHERE ${wanted(input)} AND ${beyond(key, isDown, after)}
+        ORDER BY ${order} LIMIT ${size + 1}))
+      ORDER BY ${order}`;
     return cutPage(rows, size, (row) => [row.key, row.id]);
   }
 

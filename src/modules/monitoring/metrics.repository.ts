@@ -32,6 +32,8 @@ export interface ChartMarker {
   readonly message: string;
 }
 
+type ClusterLoad = Pick<MonitoredCluster, 'id' | 'size' | 'tier' | 'latest'> & { readonly tenantId: string };
+
 export type FleetMonitor = MonitoredCluster & Uptime & { readonly tenant: string };
 
 /** Returns the latest sample, or undefined if it is stale. */
@@ -41,14 +43,15 @@ export const currentSample = (
   intervalMs: number,
 ): Sample | undefined => (latest !== null && isFresh(scrapedAt ?? 0, now, intervalMs) ? latest : undefined);
 
-export const chosenSizeOf = ({ size, tier }: MonitoredCluster): ChosenSize | null =>
+export const chosenSizeOf = ({ size, tier }: Pick<MonitoredCluster, 'size' | 'tier'>): ChosenSize | null =>
   size === null ? null : { size, ...(tier && { tier }) };
 
-const COLUMNS = Prisma.sql`
-  c.id, c.name, c.managed, ${currentVerdict('c')} AS verdict,
+const LOAD = Prisma.sql`
   CASE WHEN c.managed THEN c.spec #>> '{controlPlane,source,size}' END AS size,
-  c.spec #> '{controlPlane,source,tier}' AS tier,
-  date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt", m.state -> 'latest' AS latest`;
+  c.spec #> '{controlPlane,source,tier}' AS tier, m.state -> 'latest' AS latest`;
+const COLUMNS = Prisma.sql`
+  c.id, c.name, c.managed, ${currentVerdict('c')} AS verdict, ${LOAD},
+  date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt"`;
 const CLUSTERS = Prisma.sql`clusters c LEFT JOIN cluster_monitors m ON m.cluster_id = c.id`;
 const UPTIME = Prisma.sql`coalesce(sum(up_seconds), 0)::int AS "upSeconds", coalesce(sum(down_seconds), 0)::int AS "downSeconds"`;
 
@@ -112,9 +115,9 @@ export class FleetMetricsRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
   /** Lists all tenants' clusters that have been Ready and are not being deleted. */
-  listMonitored(): Promise<(MonitoredCluster & { readonly tenantId: string })[]> {
+  listLoads(): Promise<ClusterLoad[]> {
     return this.prisma.$queryRaw`
-      SELECT ${COLUMNS}, c.tenant_id AS "tenantId" FROM ${CLUSTERS} WHERE c.state = ANY (${MONITORED_STATES})`;
+      SELECT c.id, ${LOAD}, c.tenant_id AS "tenantId" FROM ${CLUSTERS} WHERE c.state = ANY (${MONITORED_STATES})`;
   }
 
   /** Lists managed control planes with their uptime since `from`. */

@@ -20,7 +20,7 @@ export class SizeNotices {
   ) {}
 
   async announce(now: number, signal?: AbortSignal): Promise<void> {
-    const [clusters, tiers] = await Promise.all([this.fleet.listMonitored(), this.sizes.list()]);
+    const [clusters, tiers] = await Promise.all([this.fleet.listLoads(), this.sizes.list()]);
     const loaded = clusters.filter(
       (one) => one.latest !== null && isOverLimit(one.latest, chosenSizeOf(one)),
     );
