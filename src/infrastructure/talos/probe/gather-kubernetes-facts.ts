@@ -17,13 +17,13 @@ import type { OfferedPods } from './gather-components';
 
 /** A long deadline also covers the connection, whose own timeout would otherwise look like an answer. */
 export const apiServerOf = (
-  { kubernetesEndpoint, hasLongDeadline }: ConfiguredTarget,
+  { kubernetesEndpoint, hasLongDeadline, awaitsSlowApi }: ConfiguredTarget,
   identity: ClientIdentity,
   deadline: number,
 ): KubernetesTarget => ({
   ...splitEndpoint(kubernetesEndpoint),
   identity,
-  ...(hasLongDeadline === true && { connectMs: deadline - Date.now() }),
+  ...((hasLongDeadline === true || awaitsSlowApi === true) && { connectMs: deadline - Date.now() }),
 });
 
 export async function kubernetesFacts(
