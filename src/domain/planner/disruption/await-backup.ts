@@ -40,7 +40,7 @@ export function awaitWaivedBackup(snapshot: ClusterSnapshot): Contribution | und
   );
   const hasFailed =
     askedAt !== undefined && askedAt >= since && (lastFailure?.at.getTime() ?? -1) >= earliestMs;
-  return hasFailed ? undefined : awaitBackup(snapshot, 'upgrade', since);
+  return hasFailed && !isBackupRunning(snapshot) ? undefined : awaitBackup(snapshot, 'upgrade', since);
 }
 
 /** A request from before a restore says nothing about the restored etcd. */

@@ -98,6 +98,16 @@ describe('the only machine', () => {
       REBOOT,
     ],
     [
+      'waits for a waived backup that runs after an earlier failure',
+      waived({
+        askedAt: ago(9_000),
+        runningSince: ago(5_000),
+        failures: 1,
+        lastFailure: { at: ago(600_000), code: 'FAILED', message: '' },
+      }),
+      [],
+    ],
+    [
       'reboots once a waived backup has hung for half an hour',
       waived({
         askedAt: ago(9_000),
