@@ -179,13 +179,12 @@ function withBadChange(scenario: Scenario, isForced: boolean): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, change, ...resize].sort((a, b) => a.at - b.at) };
 }
 
-function withSlowServers(scenario: Scenario): Scenario {
+function withOverload(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 13_000_003);
-  if (!random.chance(0.1)) {
-    return scenario;
-  }
-  const slow = { at: random.between(0, 20 * MINUTE), kind: 'slowServers', luck: random.roll() } as const;
-  return { ...scenario, incidents: [...scenario.incidents, slow].sort((a, b) => a.at - b.at) };
+  const overloads = (['slowServers', 'fullQueue'] as const).flatMap((kind) =>
+    random.chance(0.1) ? { at: random.between(0, 20 * MINUTE), kind, luck: random.roll() } : [],
+  );
+  return { ...scenario, incidents: [...scenario.incidents, ...overloads].sort((a, b) => a.at - b.at) };
 }
 
 function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
@@ -234,7 +233,7 @@ export function drawScenarios(
     if (random.chance(0.15) || patched) {
       scenario = withPatch(scenario);
     }
-    scenario = withSlowServers(withBadChange(withStaffRetry(scenario), spoiled));
+    scenario = withOverload(withBadChange(withStaffRetry(scenario), spoiled));
     return { name: `seed ${seed}`, scenario };
   });
 }

@@ -100,12 +100,18 @@ const slowServers: Happening = (simulation, luck) => {
   clock.after(ms, () => (faultRates.laggingProbes = 0));
 };
 
+/** For up to 40 minutes, creations, upgrades and deletions wait in the queue. */
+const fullQueue: Happening = (simulation, luck) => {
+  simulation.world.bulkFullUntil = lasting(simulation, MINUTE * (1 + 39 * luck));
+};
+
 /** Incidents that last long, and that `draw-scenarios.ts` draws one by one. */
 const EPISODES = {
   moveToEmptyProvider: toCluster(moveToEmptyProvider),
   fillProvider: toCluster(fillProvider),
   drainProvider,
   slowServers,
+  fullQueue,
   patchByReplacement,
   badRelease: toCluster(syncBadRelease),
   badPatch: toCluster(syncBadPatch),

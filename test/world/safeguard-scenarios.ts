@@ -34,6 +34,15 @@ export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
+  {
+    name: 'A creation waits 36 minutes in the queue',
+    scenario: {
+      seed: 1,
+      lagMs: 5_000,
+      clusters: [{ size: 'm', workers: 1 }],
+      incidents: [{ at: 5_000, kind: 'fullQueue', luck: 0.9 }],
+    },
+  },
   scenario("A pool's class changes", 'rollPool', 0.00001),
   scenario('A pool gives way to another, against a budget', 'rollPool', 0.0007),
   scenario("A pool's class changes without a surge, against a budget", 'rollPool', 0.0008),

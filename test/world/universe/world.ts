@@ -29,6 +29,7 @@ export const T0 = Date.UTC(2026, 0, 1);
 const SERVERS = 2;
 /** How far the clock of a server may be off. */
 export const MOST_SKEW_MS = 2_000;
+const QUEUED_CHECK_MS = 50_000;
 const SWEEP_MS = 30_000;
 
 export interface Tenant {
@@ -63,6 +64,10 @@ export class World implements Surroundings {
   readonly platformId = newId();
   /** How late a wake-up may come. */
   lagMs = 5_000;
+  /** Until then, other tenants' work takes every bulk slot. */
+  bulkFullUntil = 0;
+  /** When each key that was refused a bulk slot is next checked. */
+  private readonly queuedUntil = new Map<string, number>();
   readonly windows: Surroundings['windows'] = new Map();
   readonly budgets: Surroundings['budgets'] = new Map();
   operatorPatch: Surroundings['operatorPatch'];
@@ -332,8 +337,15 @@ export class World implements Surroundings {
   private enqueue(key: string): void {
     const server = this.random.pick(this.servers);
     if (server !== undefined) {
-      this.clock.after(10, () => void server.loop.run(key).catch(() => undefined), server.actor);
+      const run = (): void => void server.loop.run(key, () => this.takeBulkSlot(key)).catch(() => undefined);
+      this.clock.after(Math.max(10, (this.queuedUntil.get(key) ?? 0) - this.clock.now), run, server.actor);
     }
+  }
+
+  private takeBulkSlot(key: string): boolean {
+    const { bulkFullUntil, clock } = this;
+    this.queuedUntil.set(key, Math.min(bulkFullUntil, clock.now + QUEUED_CHECK_MS));
+    return clock.now >= bulkFullUntil;
   }
 
   private wake(key: string, at: Date): void {
