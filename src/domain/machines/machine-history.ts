@@ -49,6 +49,8 @@ export interface MachineHistory extends StartupProgress {
   readonly linkOutageAt?: Date;
   /** When it was last probed after a break, as when Quorate was down or the cluster idle. */
   readonly resumedAt?: Date;
+  /** When it was last probed after its cluster had waited long for a worker. A failed step's pause is no such wait. */
+  readonly heldUpAt?: Date;
   /** When a probe with a long deadline last ended. */
   readonly longProbeAt?: Date;
   /** When a probe last found that it had no etcd leader and knew no other machine. */
@@ -162,7 +164,7 @@ export const afterUnplannedTime = (
   }: { readonly unobservedMs?: number | undefined; readonly queuedMs?: number | undefined },
   at: Date,
 ): MachineHistory =>
-  Math.max(unobservedMs, queuedMs) > MAX_PROBE_GAP_MS ? { ...history, resumedAt: at } : history;
+  Math.max(unobservedMs, queuedMs) > MAX_PROBE_GAP_MS ? { ...history, resumedAt: at, heldUpAt: at } : history;
 
 function rememberLongProbe(history: MachineHistory, facts: MachineFacts, at: Date): MachineHistory {
   const longProbeAt = facts.hadLongDeadline === true ? at : history.longProbeAt;
@@ -191,7 +193,7 @@ function rememberBreak(
   { at, unobservedMs }: { readonly at: Date; readonly unobservedMs: number },
 ): MachineHistory {
   const resumedAt = probedAt !== undefined && unobservedMs > 0 ? at : history.resumedAt;
-  return resumedAt === undefined ? {} : { resumedAt };
+  return { ...(resumedAt && { resumedAt }), ...(history.heldUpAt && { heldUpAt: history.heldUpAt }) };
 }
 
 function rememberApiReturn(history: MachineHistory, outages: Outages | undefined, at: Date): MachineHistory {

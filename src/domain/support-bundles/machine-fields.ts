@@ -180,6 +180,7 @@ const HISTORY = {
   unhealthySince: VALUE,
   linkOutageAt: VALUE,
   resumedAt: VALUE,
+  heldUpAt: VALUE,
   longProbeAt: VALUE,
   discoveryOutageAt: VALUE,
   staleRootCaAt: VALUE,

@@ -252,6 +252,22 @@ describe('remediation', () => {
       steps: ['Remediate c'],
     },
     {
+      name: 'that timeout also ends between the rare probes of a cluster whose steps fail',
+      given: living(3, 'ab').machine('c', 'installing', {
+        configAppliedAt: ago(STARTUP_LIMIT_MS),
+        history: { resumedAt: ago(0) },
+      }),
+      steps: ['Remediate c'],
+    },
+    {
+      name: 'that timeout does not end just after a long wait in the queue',
+      given: living(3, 'ab').machine('c', 'installing', {
+        configAppliedAt: ago(STARTUP_LIMIT_MS),
+        history: { heldUpAt: ago(0) },
+      }),
+      steps: [],
+    },
+    {
       name: 'a machine that rejects its config is not replaced',
       given: living(3, 'ab').machine('c', 'maintenance', {
         firstSeenAt: T0,

@@ -59,6 +59,7 @@ export const isStartupOverdue = (snapshot: ClusterSnapshot, { history }: Machine
     snapshot,
     new Date(Math.max(since.getTime(), history.progressAt?.getTime() ?? 0)),
     startupLimitOf(snapshot),
+    ['heldUpAt'],
   );
 
 export interface HealthProblem {
