@@ -1,15 +1,16 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { CHECKED, pool, stepsOf, stored } from '../../../../test/support/a-pool';
-import { LATE } from '../../../../test/support/a-running-control-plane';
-import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
+import { LATE, living } from '../../../../test/support/a-running-control-plane';
+import { aClusterRow, aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { stepTools } from '../../../../test/support/step-tools';
 import type { EtcdMemberFact, MachineFacts } from '../../../domain/machines/machine-facts';
 import { remember } from '../../../domain/machines/machine-history';
 import { planRemediation } from '../../../domain/planner/remediation/plan-remediation';
 import { UNHEALTHY_LIMIT_MS } from '../../../domain/planner/observe/health/unhealthy-machines';
-import { probeMachines, type ProbeTerms } from './probe-machines';
+import { hasNewTimeout, probeMachines, type ProbeTerms } from './probe-machines';
 import { WorkerLags } from '../../../domain/shared/worker-lags';
 import type { TalosTarget } from '../../ports/talos-machines';
+import type { MachineRow } from '../cluster-rows';
 
 const NOW = new Date('2026-01-01T00:00:00Z');
 
@@ -107,7 +108,33 @@ describe('while this process lags, a answers only within a long deadline, and b'
   ])('refuses after %i ms without a plan: the time limits restart at %s', async (ms, resumedAt) => {
     const { seen } = await probeBoth(true, ms);
     expect(seen.map(({ history }) => history.resumedAt)).toEqual([resumedAt, resumedAt]);
+    expect(seen.map(({ history }) => history.heldUpAt)).toEqual([resumedAt, resumedAt]);
   });
+});
+
+test.each<[string, boolean, Partial<MachineRow>]>([
+  ['was healthy', true, {}],
+  ['was in maintenance mode', false, { facts: { contact: 'maintenance' } }],
+  ['was down before', false, { facts: { contact: 'unreachable' } }],
+  ['is being wiped', false, { resetSentAt: T0 }],
+  [
+    'reboots for an upgrade',
+    false,
+    { upgrade: { kind: 'upgrade', target: '1.13.10', sentAt: T0, bootId: 'b' } },
+  ],
+])('the timeout of a managed member that %s is a sign of load: %s', (_, isSign, values) => {
+  const facts = living(1).build().machines[0]?.facts;
+  const rows = clusterRows({
+    cluster: aClusterRow({ managed: true }),
+    machines: [aMachineRow('a', { facts, ...values })],
+  });
+  const seen = {
+    machineId: 'a',
+    facts: { contact: 'unreachable', timedOut: true },
+    history: {},
+    at: T0,
+  } as const;
+  expect(hasNewTimeout(rows, [seen])).toBe(isSign);
 });
 
 test.each<[string, boolean, MachineFacts]>([

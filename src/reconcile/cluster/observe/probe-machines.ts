@@ -6,7 +6,7 @@ import { isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
-import { limitFactsAge } from '../../../domain/planner/observe/health/limit-facts-age';
+import { isSteady, limitFactsAge } from '../../../domain/planner/observe/health/limit-facts-age';
 import { doMembersDisagree } from '../../../domain/planner/observe/etcd/observe-membership';
 import { ignoreLag } from '../../../domain/shared/worker-lags';
 import type { ClusterNodes } from '../../ports/cluster-nodes';
@@ -86,14 +86,14 @@ export async function probeLong(
   return probes.finish(tools.nodes);
 }
 
-/** Whether a managed machine has begun to time out. One that stays down says nothing about the load. */
+/** Whether a managed machine has begun to time out. One that stays down, starts or reboots says nothing about the load. */
 export function hasNewTimeout(rows: ClusterRows, seen: readonly SeenFacts[]): boolean {
   const late = new Set(seen.flatMap(({ machineId, facts }) => (facts.timedOut === true ? machineId : [])));
-  const hadAnswered = ({ facts }: MachineRow): boolean =>
-    facts !== undefined && facts.contact !== 'unreachable' && facts.timedOut !== true;
+  const shouldAnswer = (machine: MachineRow): boolean =>
+    isSteady(machine, 'control-plane') && machine.upgrade === undefined && machine.facts?.timedOut !== true;
   return (
     rows.cluster.managed &&
-    rows.machines.some((m) => late.has(m.id) && hadAnswered(m) && roleOf(rows, m) === 'control-plane')
+    rows.machines.some((m) => late.has(m.id) && roleOf(rows, m) === 'control-plane' && shouldAnswer(m))
   );
 }
 

@@ -44,7 +44,7 @@ export function limitFactsAge(machine: Known, { role, isSettled }: Terms): numbe
 }
 
 /** Whether the machine is healthy and was not changed recently. */
-function isSteady({ facts, ...machine }: Known, role: MachineView['role']): boolean {
+export function isSteady({ facts, ...machine }: Known, role: MachineView['role']): boolean {
   const isTouched = [
     machine.kubernetes?.sent,
     machine.resetSentAt,
