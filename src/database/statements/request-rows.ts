@@ -50,6 +50,7 @@ export function requestsOf(
       ...placement,
       className: storedClassOf(set, r) ?? supplies.get(setId)?.className,
       providerHealth: evaluateHeartbeat(provider?.lastHeartbeatAt ?? null, now),
+      ...given('providerSeenAt', provider?.lastHeartbeatAt ?? null),
       ...endDecisionOf(r, end, cluster.tenantId),
     };
   });

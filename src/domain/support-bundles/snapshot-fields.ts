@@ -263,6 +263,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     gateOpenedAt: VALUE,
     onlyIfStopped: VALUE,
     providerHealth: WORD,
+    providerSeenAt: VALUE,
     endForced: HOLD,
     undecided: { ofPlatform: VALUE, approvedAt: VALUE },
     lastError: MESSAGE,

@@ -145,6 +145,8 @@ export interface MachineRequestView {
   /** The provider must not destroy the machine while it may be running. */
   readonly onlyIfStopped?: true;
   readonly providerHealth?: ProviderHealth;
+  /** Its provider's latest heartbeat. */
+  readonly providerSeenAt?: Date;
   /** A user forced the machine's deletion without waiting for its offline provider. */
   readonly endForced?: Hold;
   /** The provider cannot prove that the machine is ours, so its owner must approve the deletion or forget it. */

@@ -144,6 +144,7 @@ describe('the only machine', () => {
 describe('a replacement', () => {
   const SPARE = { providerRoom: 'spare' } as const;
   const late = { createdAt: ago(STARTUP_LIMIT_MS), neverClaimed: false };
+  const unclaimed = { ...late, neverClaimed: true, phase: 'Pending', providerHealth: 'Offline' } as const;
   const giveUp = (outcome: string): string[] => [outcome, 'RequestDeprovision b'];
   table([
     ['requests a machine if there is room', begun(), ['CreateRequests control-planes'], SPARE],
@@ -175,6 +176,16 @@ describe('a replacement', () => {
       'waits as long as an online provider has not taken its request',
       begun().request('b', { ...late, neverClaimed: true, phase: 'Pending' }),
       [],
+    ],
+    [
+      'waits if the provider has just gone offline after a long queue',
+      begun().request('b', { ...unclaimed, providerSeenAt: ago(120_000) }),
+      [],
+    ],
+    [
+      'becomes a reboot once that provider has been offline for long',
+      begun().request('b', { ...unclaimed, providerSeenAt: ago(ROOM_LIMIT_MS) }),
+      giveUp('in-place'),
     ],
     ['lets its machine join', begun().machine('b', 'maintenance'), ['ApplyConfig b']],
     [

@@ -1,4 +1,4 @@
-/** Why a move cannot go on. Every phase has a time limit. The messages are for operators. */
+/** Why a move cannot go on. Only a wait in the provider's queue has no time limit. The messages are for operators. */
 import { describeOverlap } from '../../../network/subnet-overlap';
 import { MINUTE_MS } from '../../../shared/units';
 import {

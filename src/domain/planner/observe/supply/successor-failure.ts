@@ -173,9 +173,14 @@ export const isUntried = (request: MachineRequestView): boolean =>
   request.neverClaimed ||
   (isProviderOffline(request) && request.phase !== 'Provisioned');
 
-/** When a request left its provider's queue, which is now if it still waits there. An offline provider has no queue. */
-export const leftQueueAt = ({ now }: ClusterSnapshot, request: MachineRequestView): Date =>
-  request.neverClaimed && !isProviderOffline(request) ? now : (request.firstClaimedAt ?? request.createdAt);
+/** When a request left its provider's queue, which is now if it still waits there. The queue ends with the heartbeats. */
+export function leftQueueAt({ now }: ClusterSnapshot, request: MachineRequestView): Date {
+  const { neverClaimed, createdAt, firstClaimedAt = createdAt, providerSeenAt = createdAt } = request;
+  if (!neverClaimed) {
+    return firstClaimedAt;
+  }
+  return isProviderOffline(request) ? new Date(Math.max(createdAt.getTime(), providerSeenAt.getTime())) : now;
+}
 
 /** Some providers fail a request whose machine does not boot. */
 function whyNoMachine(snapshot: ClusterSnapshot, request: MachineRequestView): Fault | undefined {
