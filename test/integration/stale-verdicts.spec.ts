@@ -170,3 +170,16 @@ test.each([
     }
   },
 );
+
+test.each([
+  ['urgent', true],
+  ['bulk', false],
+])(
+  '%s work that missed a probe six minutes ago, and has waited since, is lagging: %s',
+  async (urgency, lags) => {
+    await setTimes({ due: '-6 min', reconciled: '-6 min', unobserved: '-6 min' });
+    await api.sql.query('UPDATE reconcile_keys SET urgency = $1', [urgency]);
+    const [cluster] = (await read('fleet/clusters', staff)).body.items;
+    expect(cluster.signals.includes('lagging')).toBe(lags);
+  },
+);

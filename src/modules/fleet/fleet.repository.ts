@@ -181,7 +181,7 @@ const FLEET = Prisma.sql`
            'not-backed-up', ${since('@.reason == "BackupMissed"')},
            'stuck', jsonb_path_query_first(c.stuck, ${`$[*] ? (${CONCERNS_OPERATOR})`}::jsonpath) ->> 'since',
            'failing', ${since('@.type == "Reconciling"')},
-           'lagging', k.unobserved_since,
+           'lagging', CASE WHEN k.urgency <> 'bulk' THEN k.unobserved_since END,
            'unpublished', backlog.since,
            'due', ${Prisma.raw(URGENT_WAITS_SINCE)},
            'queued', ${Prisma.raw(BULK_WAITS_SINCE)},

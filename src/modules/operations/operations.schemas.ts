@@ -42,6 +42,9 @@ export const OperationView = z
   .meta({ id: 'Operation' });
 export type OperationView = z.output<typeof OperationView>;
 
+const describeQueued = (message: string): string =>
+  `queued until the platform can continue${message === '' ? '' : `; last status: ${message}`}`;
+
 export function presentOperation(row: OperationRow): OperationView {
   return {
     id: row.id,
@@ -56,7 +59,7 @@ export function presentOperation(row: OperationRow): OperationView {
       finishedAt: step.finishedAt ?? null,
       message: step.message ?? '',
     })),
-    message: row.isQueued === true ? 'queued, because the platform is busy' : row.message,
+    message: row.isQueued === true ? describeQueued(row.message) : row.message,
     queued: row.isQueued === true,
     error: row.error === null ? null : { code: row.error.code ?? 'FAILED', message: row.error.message ?? '' },
     requestedBy: row.requestedBy,
