@@ -77,12 +77,20 @@ const providers = [
       (client) => client.on('error', () => check.suspect()),
     ),
   ),
-  provide(BullmqReconcileQueue, [Config, ReconcilePool, ReconcileLog], async (config, pool, log) => {
-    const { DATABASE_POOL, WORKER_CONCURRENCY: concurrency } = config.values;
-    // Each queue's listener keeps one connection.
-    const connection = await connectQueue(config, DATABASE_POOL + WORK_CLASSES.length);
-    return new BullmqReconcileQueue(connection, { concurrency, places: new PgQueuePlaces(pool), log });
-  }),
+  provide(
+    BullmqReconcileQueue,
+    [Config, ReconcilePool, WorkerStandby, ReconcileLog],
+    async (config, pool, standby, log) => {
+      const { DATABASE_POOL, WORKER_CONCURRENCY: concurrency } = config.values;
+      // Each queue's listener keeps one connection.
+      const connection = await connectQueue(config, DATABASE_POOL + WORK_CLASSES.length);
+      return new BullmqReconcileQueue(connection, {
+        concurrency,
+        places: new PgQueuePlaces(pool, standby),
+        log,
+      });
+    },
+  ),
   provide(BulkLimit, [Config], ({ values }) => new BulkLimit(values.WORKER_CONCURRENCY, EVENT_LOOP)),
   provide(PgLeaseRepository, [ReconcilePool], (pool) => new PgLeaseRepository(pool)),
   provide(PgStepJournal, [ReconcilePool, DatabaseCheck], (pool, check) => new PgStepJournal(pool, check)),

@@ -112,6 +112,7 @@ export async function createReconcileFixture() {
   const world = {
     database,
     sql,
+    pool,
     leases,
     journal,
     metrics,

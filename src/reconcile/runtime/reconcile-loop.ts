@@ -163,7 +163,8 @@ export class ReconcileLoop<Snapshot, S extends Step> {
         taken.push(plan.steps.map(({ type, target }) => `${type} ${target}`).join());
         const stale = await this.take(failedLast(plan.steps, failedTargets), snapshot, lease, staleCodes);
         if (!stale && plan.steps.some((step) => step.disruptive)) {
-          // At most one disruptive step per reconcile. The next reconcile observes its effect.
+          // At most one disruptive step per reconcile. The next reconcile observes its effect, which may be urgent.
+          acquired.urgency = acquired.urgency === 'bulk' ? 'bulk' : 'urgent';
           return { is: 'requeued', dueInMs: REQUEUE_MS };
         }
       }

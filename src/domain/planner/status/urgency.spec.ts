@@ -27,6 +27,7 @@ test.each<[string, string, SnapshotBuilder]>([
     'urgent',
     rebooting(pool(3), 'x').marked('y', { replacementAsked: word }),
   ],
+  ['an upgrade beside a pool that grows', 'urgent', upgrading(pool(4))],
   ['an upgrade with two voters', 'urgent', upgrading(living(1, 'ab'))],
 ])('the work of %s is %s', (_, urgency, given) => {
   expect(planCluster(given.build()).urgency).toBe(urgency);

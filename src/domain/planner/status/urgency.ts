@@ -15,6 +15,18 @@ const UPGRADE_STEPS: readonly ClusterStep['type'][] = [
   'UpgradeTalos',
 ];
 
+/** A running cluster's upkeep and its autoscaler do not wait with its upgrade. */
+const URGENT_STEPS: readonly ClusterStep['type'][] = [
+  'ApproveServingCertificates',
+  'BeginEtcdUpkeep',
+  'CompactEtcd',
+  'DefragmentEtcd',
+  'DisarmEtcdAlarm',
+  'EndEtcdUpkeep',
+  'ResizeRequestSet',
+  'CreateRequests',
+];
+
 /** Creations, deletions and the upgrades of healthy clusters are bulk work. */
 export function urgencyOf(snapshot: ClusterSnapshot, { state, steps }: ClusterPlan): Urgency {
   const { wasReady, bootstrappedAt } = snapshot.cluster;
@@ -24,8 +36,10 @@ export function urgencyOf(snapshot: ClusterSnapshot, { state, steps }: ClusterPl
   if (!wasReady && state !== 'Ready') {
     return bootstrappedAt === undefined ? 'bulk' : 'bulk-with-checks';
   }
-  const isUpgrade = state === 'Upgrading' || steps.some(({ type }) => UPGRADE_STEPS.includes(type));
-  return isUpgrade && isHealthy(snapshot) ? 'bulk-with-checks' : 'urgent';
+  const hasStep = (types: readonly ClusterStep['type'][]): boolean =>
+    steps.some(({ type }) => types.includes(type));
+  const isUpgrade = state === 'Upgrading' || hasStep(UPGRADE_STEPS);
+  return isUpgrade && !hasStep(URGENT_STEPS) && isHealthy(snapshot) ? 'bulk-with-checks' : 'urgent';
 }
 
 function isHealthy(snapshot: ClusterSnapshot): boolean {

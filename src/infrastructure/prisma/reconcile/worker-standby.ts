@@ -16,6 +16,8 @@ const POLL_MS = 1_000;
 const CONFIRMATIONS = 5;
 
 export class WorkerStandby {
+  /** A worker of an older release may be the one that reconciles. */
+  isOnStandby = false;
   private stopped = false;
   private waiting: Promise<void> | undefined;
 
@@ -29,6 +31,7 @@ export class WorkerStandby {
     if (await this.noOlderWorkers()) {
       return activate();
     }
+    this.isOnStandby = true;
     this.log.warn({}, 'on standby until all workers of the previous release have stopped');
     // If the worker fails to leave standby, the unhandled rejection ends the process, as a failed start does.
     this.waiting = this.wait(activate);
@@ -47,6 +50,7 @@ export class WorkerStandby {
       }
       confirmed = (await this.noOlderWorkers()) ? confirmed + 1 : 0;
     }
+    this.isOnStandby = false;
     this.log.info({}, 'leaving standby');
     await activate();
   }
