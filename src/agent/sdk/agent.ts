@@ -1,4 +1,5 @@
 /** A provider's agent: claims the requests that the server offers, and works on several at once. */
+import { setMaxListeners } from 'node:events';
 import { status } from '@grpc/grpc-js';
 import {
   ProviderServiceService,
@@ -83,6 +84,8 @@ export class Agent {
   constructor(private readonly options: AgentOptions) {
     this.log = options.log;
     this.maxInFlight = options.maxInFlight ?? 10;
+    // Each request in flight listens, so their number is no sign of a leak.
+    setMaxListeners(0, this.ending.signal);
     this.session = new AgentSession({
       endpoint: options.endpoint,
       caFile: options.caFile,
