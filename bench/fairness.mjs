@@ -9,6 +9,7 @@ import { median, progress, report } from './measure.mjs';
 
 export const SMOKE = { bursts: [2, 2], running: 1, wirings: ['embedded'], losesMember: false };
 
+const SITES = 4;
 const WATCH_MS = 2_000;
 const REPLACEMENT_LIMIT_MS = 30 * 60_000;
 /** The quiet tenant acts once the burst is under way. */
@@ -20,12 +21,12 @@ const TROUBLED = `
 
 /** @returns {Promise<number>} milliseconds until another machine has taken the place of a destroyed one */
 async function replaceMember(stack, { name }) {
-  const [{ ref, id }] = await stack.query(
-    'SELECT provider_machine_ref AS ref, c.id FROM machines m JOIN clusters c ON c.id = cluster_id WHERE c.name = $1',
+  const [{ machineId, id }] = await stack.query(
+    'SELECT m.id AS "machineId", c.id FROM machines m JOIN clusters c ON c.id = cluster_id WHERE c.name = $1',
     [name],
   );
   const start = Date.now();
-  await stack.loseMachine(ref);
+  await stack.loseMachine(machineId);
   const replaced = 'SELECT FROM remediations WHERE cluster_id = $1 AND ended_at IS NOT NULL';
   while ((await stack.query(replaced, [id])).length === 0) {
     if (Date.now() - start > REPLACEMENT_LIMIT_MS) throw new Error(`the member of ${name} was not replaced`);
@@ -74,7 +75,9 @@ export async function run({
     const place = wiring === 'embedded' ? 'one server' : 'two workers on Redis';
     const measure = (count, isDuring) => {
       progress(`a burst of ${count} with ${place}`);
-      return withStack({ wiring }, (stack) => burst(stack, count, { running, losesMember }, isDuring));
+      return withStack({ wiring, sites: SITES }, (stack) =>
+        burst(stack, count, { running, losesMember }, isDuring),
+      );
     };
     const small = await measure(bursts[0], false);
     const large = await measure(bursts[1], true);

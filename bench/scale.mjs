@@ -18,8 +18,7 @@ import {
 } from './fleet/workload.mjs';
 import { progress, report } from './measure.mjs';
 
-/** At the default of 60 s, scrapes of 3,000 machines saturate the simulator's one thread, and probes time out. */
-const SETTINGS = { MONITORING_INTERVAL_SECONDS: 300 };
+const SITES = 4;
 
 /**
  * Any backup that began after the request to delete a cluster is final, also a scheduled one. The cluster's row is gone,
@@ -138,14 +137,14 @@ function reportsOf(result, baseline) {
 export async function run({
   sizes = [100, Number(process.env.BENCH_SCALE_CLUSTERS ?? 1000)],
   tenants = 20,
-  idleMs = SETTINGS.MONITORING_INTERVAL_SECONDS * 1000,
+  idleMs = 300_000,
   killShare = 0.5,
 } = {}) {
   const results = [];
   for (const count of sizes) {
     progress(`starting an installation for ${count} clusters`);
     results.push(
-      await withStack({ wiring: 'production', settings: SETTINGS }, (stack) =>
+      await withStack({ wiring: 'production', sites: SITES }, (stack) =>
         lifecycle(stack, count, { tenants, idleMs, killShare }),
       ),
     );

@@ -1,4 +1,4 @@
-// An installation for the fleet benchmarks: PostgreSQL, servers, one agent, and simulated machines that answer instantly.
+// An installation for the fleet benchmarks: PostgreSQL, servers, and sites of simulated machines that answer instantly.
 //   BENCH_PROFILE_DIR  receives the logs, a CPU profile of each process and the SQL statistics
 import { execFile } from 'node:child_process';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
@@ -12,6 +12,7 @@ import { startPostgres } from '../../dist/embedded/database/postgres.js';
 import { freePort } from '../ports.mjs';
 import { Processes } from './processes.mjs';
 import { cpuMs, memoryMb } from './usage.mjs';
+import { call } from './workload.mjs';
 
 const HOST = '127.0.0.1';
 const READY_MS = 120_000;
@@ -47,7 +48,11 @@ function serviceAccountKey() {
   return warmKey;
 }
 
-/** @typedef {{ root?: string, wiring?: 'embedded' | 'api' | 'production', coldKeys?: boolean, settings?: object }} StackOptions */
+/**
+ * Each of the `sites` is a provider with an agent and a simulator process. One process has only one thread, and keeps
+ * about 20 files open for each machine.
+ * @typedef {{ root?: string, wiring?: 'embedded' | 'api' | 'production', coldKeys?: boolean, settings?: object, sites?: number }} StackOptions
+ */
 
 class Stack {
   operatorToken = secret('qt_');
@@ -61,8 +66,11 @@ class Stack {
     wiring = 'embedded',
     coldKeys = false,
     settings,
+    sites = 1,
   }) {
     Object.assign(this, { root, wiring, coldKeys, settings });
+    /** The providers' aliases. */
+    this.sites = Array.from({ length: sites }, (_, index) => (index === 0 ? 'default' : `site-${index}`));
     this.dir = mkdtempSync(path.join(tmpdir(), 'quorate-bench-'));
     // PostgreSQL may run as another user.
     chmodSync(this.dir, 0o711);
@@ -75,14 +83,13 @@ class Stack {
 
   async start() {
     const servers = Object.keys(SERVERS[this.wiring]);
-    this.ports = await freePorts([...servers, 'grpc', 'kube', 'talos', 'simulator', 'discovery', 'redis']);
+    this.ports = await freePorts([...servers, 'grpc', 'kube', 'talos', 'discovery', 'redis', ...this.sites]);
     this.url = `http://${HOST}:${this.ports[servers[0]]}`;
-    this.simulatorUrl = `http://${HOST}:${this.ports.simulator}`;
-    this.#startSimulator();
+    this.sites.forEach((site) => this.#startSimulator(site));
     await this.#startDatabase();
     await this.#startServers();
     for (const name of servers) await this.#untilReady(name);
-    await this.#startAgent();
+    for (const site of this.sites) await this.#startAgent(site);
   }
 
   #node(name, group, args, env) {
@@ -99,13 +106,17 @@ class Stack {
     return promisify(execFile)(process.execPath, args, { cwd: this.root, env: { ...process.env, ...env } });
   }
 
-  #startSimulator() {
-    this.#node('simulator', 'simulator', ['dist/simulator/main.js'], {
+  #simulatorUrl(site) {
+    return `http://${HOST}:${this.ports[site]}`;
+  }
+
+  #startSimulator(site) {
+    this.#node(`simulator-${site}`, 'simulator', ['dist/simulator/main.js'], {
       SIMULATOR_HOST: HOST,
-      SIMULATOR_PORT: this.ports.simulator,
+      SIMULATOR_PORT: this.ports[site],
       SIMULATOR_DISCOVERY_PORT: this.ports.discovery,
       SIMULATOR_TOKEN: this.#simulatorToken,
-      SIMULATOR_STATE_DIR: path.join(this.dir, 'simulator'),
+      SIMULATOR_STATE_DIR: path.join(this.dir, `simulator-${site}`),
       SIMULATOR_LATENCY_MS: 0,
       SIMULATOR_KUBERNETES: 'simulated',
       SIMULATOR_ETCD: 'modelled',
@@ -140,7 +151,7 @@ class Stack {
       DISCOVERY_URL: `http://${HOST}:${ports.discovery}/`,
       EMBEDDED_DISCOVERY_URL: `http://${HOST}:${ports.discovery}/`,
       DISCOVERY_PORT: ports.discovery,
-      IMAGE_FACTORY_URL: `${this.simulatorUrl}/image-factory/`,
+      IMAGE_FACTORY_URL: `${this.#simulatorUrl('default')}/image-factory/`,
       DATABASE_URL: login('quorate_app'),
       DATABASE_SYSTEM_URL: login('quorate_system'),
       SECRETS_KEY: randomBytes(32).toString('base64'),
@@ -197,18 +208,27 @@ class Stack {
     throw new Error(`${name} is not ready after ${READY_MS / 1000} s`);
   }
 
-  async #startAgent() {
+  /** @returns {Promise<string>} the new provider's join token */
+  async #addProvider(name) {
+    // Simulated machines pull from their own site's factory, but Quorate registers the schematic only with the first.
+    await fetch(`${this.#simulatorUrl(name)}/image-factory/schematics`, { method: 'POST', body: 'customization: {}' });
+    await call(this, this.operatorToken, 'POST', '/platform/providers', { name, alias: name });
+    return (await call(this, this.operatorToken, 'POST', `/platform/providers/${name}/join-tokens`, {}))
+      .token;
+  }
+
+  async #startAgent(site) {
     const caFile = path.join(this.dir, 'provider-ca.pem');
     writeFileSync(caFile, await (await fetch(`${this.url}/api/v1/provider-ca`)).text());
-    this.#node('agent', 'simulator', ['dist/agent/main.js'], {
+    this.#node(`agent-${site}`, 'simulator', ['dist/agent/main.js'], {
       AGENT_NAME: 'bench',
       AGENT_SITE: 'bench',
       AGENT_ENDPOINT: `localhost:${this.ports.grpc}`,
       AGENT_CA_FILE: caFile,
-      AGENT_JOIN_TOKEN: this.#joinToken,
-      AGENT_STATE_DIR: path.join(this.dir, 'agent'),
+      AGENT_JOIN_TOKEN: site === 'default' ? this.#joinToken : await this.#addProvider(site),
+      AGENT_STATE_DIR: path.join(this.dir, `agent-${site}`),
       AGENT_MAX_IN_FLIGHT: 32,
-      SIMULATOR_URL: this.simulatorUrl,
+      SIMULATOR_URL: this.#simulatorUrl(site),
       SIMULATOR_TOKEN: this.#simulatorToken,
     });
   }
@@ -218,16 +238,25 @@ class Stack {
     return (await this.admin.query(text, values)).rows;
   }
 
-  /** @returns {Promise<object[]>} the machines that exist in the simulator */
-  async machines() {
+  #callSimulator(site, method, route) {
     const headers = { authorization: `Bearer ${this.#simulatorToken}` };
-    return (await (await fetch(`${this.simulatorUrl}/machines`, { headers })).json()).machines;
+    return fetch(`${this.#simulatorUrl(site)}${route}`, { method, headers });
   }
 
-  /** Destroys a machine behind its provider's back. @param {string} ref */
-  async loseMachine(ref) {
-    const headers = { authorization: `Bearer ${this.#simulatorToken}` };
-    const answer = await fetch(`${this.simulatorUrl}/machines/${ref}`, { method: 'DELETE', headers });
+  /** @returns {Promise<object[]>} the machines that exist in the simulators, each with its `site` */
+  async machines() {
+    const found = [];
+    for (const site of this.sites) {
+      const { machines } = await (await this.#callSimulator(site, 'GET', '/machines')).json();
+      found.push(...machines.map((machine) => ({ ...machine, site })));
+    }
+    return found;
+  }
+
+  /** Destroys a machine behind its provider's back. @param {string} id */
+  async loseMachine(id) {
+    const { site, ref } = (await this.machines()).find(({ machineId }) => machineId === id);
+    const answer = await this.#callSimulator(site, 'DELETE', `/machines/${ref}`);
     if (!answer.ok) throw new Error(`cannot destroy ${ref}: ${answer.status}`);
   }
 

@@ -11,20 +11,21 @@ const SMALL_LIMIT_MS = 5 * 60_000;
 export const MACHINES_PER_CLUSTER = 3;
 
 /** @typedef {{ name: string, token: string }} Tenant */
-/** @typedef {{ name: string, tenant: Tenant, backupInterval?: string }} Cluster */
+/** @typedef {{ name: string, tenant: Tenant, index?: number, backupInterval?: string }} Cluster */
 
-/** @type {(cluster: Cluster) => string} */
-const template = ({ name, backupInterval }) => `kind: Cluster
+/** Clusters are spread over the sites. @type {(stack: object, cluster: Cluster) => string} */
+const template = ({ sites }, { name, index = 0, backupInterval }) => `kind: Cluster
 name: ${name}
 kubernetes: { version: v1.36.3 }
 talos: { version: v1.13.8 }
 ${backupInterval ? `features: { backupConfiguration: { interval: ${backupInterval} } }` : ''}
 ---
 kind: ControlPlane
-managed: { enabled: true, size: m }
+managed: { enabled: true, size: m, provider: ${sites[index % sites.length]} }
 `;
 
-async function call({ url }, token, method, path, body) {
+/** @type {(stack: object, token: string, method: string, path: string, body?: object) => Promise<object>} */
+export async function call({ url }, token, method, path, body) {
   const headers = { authorization: `Bearer ${token}`, ...(body && { 'content-type': 'application/json' }) };
   const answer = await fetch(`${url}/api/v1/tenants${path}`, { method, headers, body: JSON.stringify(body) });
   if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${await answer.text()}`);
@@ -50,6 +51,7 @@ export async function createTenants(stack, count) {
 export const spread = (prefix, count, tenants, backupInterval) =>
   Array.from({ length: count }, (_, index) => ({
     name: `${prefix}-${index}`,
+    index,
     tenant: tenants[index % tenants.length],
     backupInterval,
   }));
@@ -61,7 +63,7 @@ async function request(stack, clusters, toRequest) {
   const client = async () => {
     for (const cluster of queue) {
       const { tenant } = cluster;
-      const [method, path, body] = toRequest(cluster);
+      const [method, path, body] = toRequest(cluster, stack);
       const at = Date.now();
       started.set((await call(stack, tenant.token, method, `/${tenant.name}${path}`, body)).id, at);
     }
@@ -100,16 +102,18 @@ async function complete(stack, verb, pending) {
 const operation = (verb, toRequest) => async (stack, clusters) =>
   complete(stack, verb, await request(stack, clusters, toRequest));
 
-export const create = operation('created', (cluster) => [
+export const create = operation('created', (cluster, stack) => [
   'POST',
   '/templates:sync',
-  { template: template(cluster) },
+  { template: template(stack, cluster) },
 ]);
 /** @returns {Promise<number>} milliseconds until the response */
 export async function timeSync(stack, cluster) {
   const { tenant } = cluster;
   const start = performance.now();
-  await call(stack, tenant.token, 'POST', `/${tenant.name}/templates:sync`, { template: template(cluster) });
+  await call(stack, tenant.token, 'POST', `/${tenant.name}/templates:sync`, {
+    template: template(stack, cluster),
+  });
   return performance.now() - start;
 }
 
