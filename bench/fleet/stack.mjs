@@ -49,8 +49,8 @@ function serviceAccountKey() {
 }
 
 /**
- * Each of the `sites` is a provider with an agent and a simulator process. One process has only one thread, and keeps
- * about 20 files open for each machine.
+ * Each of the `sites` is a provider with an agent and a simulator process. One process has only one thread, which cannot
+ * serve a thousand machines on a busy host.
  * @typedef {{ root?: string, wiring?: 'embedded' | 'api' | 'production', coldKeys?: boolean, settings?: object, sites?: number }} StackOptions
  */
 
@@ -211,7 +211,10 @@ class Stack {
   /** @returns {Promise<string>} the new provider's join token */
   async #addProvider(name) {
     // Simulated machines pull from their own site's factory, but Quorate registers the schematic only with the first.
-    await fetch(`${this.#simulatorUrl(name)}/image-factory/schematics`, { method: 'POST', body: 'customization: {}' });
+    await fetch(`${this.#simulatorUrl(name)}/image-factory/schematics`, {
+      method: 'POST',
+      body: 'customization: {}',
+    });
     await call(this, this.operatorToken, 'POST', '/platform/providers', { name, alias: name });
     return (await call(this, this.operatorToken, 'POST', `/platform/providers/${name}/join-tokens`, {}))
       .token;

@@ -223,7 +223,7 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
       for (let n = 0; n < count; n += 1) {
         const cluster = await world.cluster(tenant);
         await world.sql(
-          `UPDATE reconcile_keys SET urgency = $2, bulk_since = now(), started_at = now() - interval '1 second' WHERE key = $1`,
+          `UPDATE reconcile_keys SET urgency = $2, bulk_since = now() - interval '2 minutes', started_at = now() - interval '1 second' WHERE key = $1`,
           [cluster.key, urgency],
         );
         made.push(cluster);
@@ -246,6 +246,18 @@ describe(`reconcile queue on ${process.env['TEST_REDIS_URL'] === undefined ? 'Po
         expect(reconciler.observed.slice(0, 3)).toEqual([crowd.ids[0], guest.ids[0], crowd.ids[1]]);
       },
     );
+
+    test("a tenant's only new operation goes before the oldest of another tenant's backlog", async () => {
+      const crowd = await clusters(2, 'bulk');
+      const guest = await clusters(1, 'bulk');
+      await world.sql('UPDATE reconcile_keys SET bulk_since = now() WHERE key = ANY($1)', [guest.keys]);
+      const queue = await world.queue(1);
+      await queue.enqueue(crowd.keys);
+      await queue.enqueue(guest.keys);
+      await replica(queue, 1, reconciler);
+      await observed(3);
+      expect(reconciler.observed.slice(0, 3)).toEqual([...guest.ids, ...crowd.ids]);
+    });
 
     test.each([
       ['bulk', 'urgent'],

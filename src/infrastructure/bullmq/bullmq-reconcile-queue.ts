@@ -30,7 +30,7 @@ interface Placed {
 }
 
 /** Each doubling of the turn is one priority, so a key that moves up gets few additional jobs. 0 goes first. */
-const priorityOf = (turn: number): number => Math.ceil(Math.log2(turn + 1));
+const priorityOf = (turn: number): number => (turn === 0 ? 0 : 1 + Math.ceil(Math.log2(turn)));
 
 /** A waiting job keeps its priority, so a job with another one must not be deduplicated with it. */
 const hintIdOf = ({ key, priority }: Placed): string => `${key}:${priority}`;

@@ -4,7 +4,7 @@ export type WorkClass = (typeof WORK_CLASSES)[number];
 
 export interface QueuePlace {
   readonly workClass: WorkClass;
-  /** How many of its tenant's keys go first in that class. Lower turns run first, so tenants alternate. */
+  /** Its rank among its tenant's keys of that class. Lower turns run first, so tenants alternate. */
   readonly turn: number;
 }
 

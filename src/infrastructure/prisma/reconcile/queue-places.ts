@@ -5,16 +5,19 @@ import { ReconcileBatch } from './reconcile-batch';
 import type { ReconcilePool } from './reconcile-pool';
 import type { WorkerStandby } from './worker-standby';
 
-/** A key competes with those of its tenant that are due or being reconciled. The oldest bulk work goes first. */
+/**
+ * A key competes with those of its tenant that are due or being reconciled. The oldest bulk work goes first. Turn 0 of
+ * bulk work is kept for a tenant's only operation, and only for its first minute, so that no tenant's backlog starves.
+ */
 const PLACES = `
   WITH rivals AS (
     SELECT key, tenant_id, due_at, bulk_since, ${IS_BULK} AS is_bulk FROM reconcile_keys k
     WHERE (due_at <= now() OR key = ANY($1)) AND tenant_id IN (SELECT tenant_id FROM reconcile_keys WHERE key = ANY($1))
   ),
   turns AS (
-    SELECT key, is_bulk, row_number() OVER (
-      PARTITION BY tenant_id, is_bulk ORDER BY CASE WHEN is_bulk THEN bulk_since END, due_at, key)::int - 1 AS turn
-    FROM rivals
+    SELECT key, is_bulk, row_number() OVER (own ORDER BY CASE WHEN is_bulk THEN bulk_since END, due_at, key)::int
+      - (NOT is_bulk OR (count(*) OVER own = 1 AND bulk_since > now() - interval '1 minute') IS TRUE)::int AS turn
+    FROM rivals WINDOW own AS (PARTITION BY tenant_id, is_bulk)
   )
   SELECT key, CASE WHEN is_bulk THEN 'bulk' ELSE 'urgent' END AS "workClass", turn FROM turns WHERE key = ANY($1)`;
 
