@@ -133,12 +133,12 @@ export class PrismaEndpointRepository extends EndpointRepository {
   private async readRoutes(endpointHost?: string): Promise<Map<string, Endpoints>> {
     const machines = await this.prisma.$queryRaw<RoutedMachine[]>`
       SELECT c.endpoint_host AS host, m.kubernetes_endpoint AS endpoint, m.gone_at AS "goneAt", m.history,
-             m.config_applied_at AS "configAppliedAt", m.kubernetes -> 'versions' AS kubernetes, to_jsonb(facts) AS facts
+             m.config_applied_at AS "configAppliedAt", m.kubernetes -> 'versions' AS kubernetes, to_jsonb(probed) AS facts
       FROM clusters c
       JOIN machines m ON m.cluster_id = c.id
       JOIN machine_sets s ON s.id = m.machine_set_id AND s.role = 'control-plane'
         AND NOT EXISTS (SELECT FROM machine_requests r WHERE r.id = m.request_id AND r.gate_opened_at IS NOT NULL)
-      CROSS JOIN LATERAL jsonb_to_record(m.facts) AS facts (contact text, "kubernetesReady" boolean)
+      CROSS JOIN LATERAL jsonb_to_record(m.facts) AS probed (contact text, "kubernetesReady" boolean)
       ${endpointHost === undefined ? Prisma.empty : Prisma.sql`WHERE c.endpoint_host = ${endpointHost}`}`;
     const routes = new Map<string, { ready: string[]; others: string[] }>();
     for (const { host, endpoint, facts } of machines.filter(mayExist).filter(rowHasConfig)) {
