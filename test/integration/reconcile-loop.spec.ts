@@ -268,6 +268,17 @@ describe('reconcile loop', () => {
     },
   );
 
+  test('an upgrade whose disruptive step fails is urgent', async () => {
+    const { key } = await world.cluster(tenant);
+    const reconciler = new FakeReconciler();
+    reconciler.plans = [
+      plan({ steps: [step('Upgrade', { disruptive: true })], urgency: 'bulk-with-checks' }),
+    ];
+    reconciler.execute = () => Promise.reject(new Error('the answer was lost'));
+    expect(await world.loop({ reconciler }).run(key)).toBe('failed');
+    expect(await new PgQueuePlaces(world.pool).placeOf(key)).toMatchObject({ workClass: 'urgent' });
+  });
+
   test('a waiting cluster backs off until it changes or a deadline is due', async () => {
     const { key } = await world.cluster(tenant);
     const reconciler = new FakeReconciler();

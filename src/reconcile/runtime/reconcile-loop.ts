@@ -161,10 +161,11 @@ export class ReconcileLoop<Snapshot, S extends Step> {
         }
         journalled = true;
         taken.push(plan.steps.map(({ type, target }) => `${type} ${target}`).join());
+        const isDisruptive = plan.steps.some((step) => step.disruptive);
+        acquired.urgency = urgencyAfter(plan, isDisruptive);
         const stale = await this.take(failedLast(plan.steps, failedTargets), snapshot, lease, staleCodes);
-        if (!stale && plan.steps.some((step) => step.disruptive)) {
-          // At most one disruptive step per reconcile. The next reconcile observes its effect, which may be urgent.
-          acquired.urgency = acquired.urgency === 'bulk' ? 'bulk' : 'urgent';
+        if (!stale && isDisruptive) {
+          // At most one disruptive step per reconcile. The next reconcile observes its effect.
           return { is: 'requeued', dueInMs: REQUEUE_MS };
         }
       }
@@ -301,6 +302,10 @@ export class ReconcileLoop<Snapshot, S extends Step> {
 }
 
 const urgencyOf = ({ urgency = 'urgent' }: Plan): Urgency => urgency;
+
+/** A running cluster is checked at once after a disruption, also if the step's answer is lost. */
+const urgencyAfter = (plan: Plan, isDisruptive: boolean): Urgency =>
+  isDisruptive && plan.urgency === 'bulk-with-checks' ? 'urgent' : urgencyOf(plan);
 
 const mayTakeSteps = ({ urgency, takeBulkSlot }: Attempt): boolean => urgency === 'urgent' || takeBulkSlot();
 
