@@ -183,3 +183,16 @@ test.each([
     expect(cluster.signals.includes('lagging')).toBe(lags);
   },
 );
+
+test.each([
+  ['whose worker keeps lagging', `unobserved_since = now() - interval '6 min'`, ['queued']],
+  [
+    'that a worker has taken after a wait',
+    `queued_since = now() - interval '6 min', owner = 'w', lease_expires_at = now() + interval '1 hour'`,
+    ['in-pass'],
+  ],
+])('bulk work %s (%s) has the signals %j', async (_, columns, signals) => {
+  await setTimes({ due: '9 s', reconciled: '-1 s' });
+  await api.sql.query(`UPDATE reconcile_keys SET urgency = 'bulk', ${columns}`);
+  expect((await read('fleet/clusters', staff)).body.items[0].signals).toEqual(signals);
+});

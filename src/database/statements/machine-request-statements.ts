@@ -14,7 +14,7 @@ export const OPEN = Prisma.sql`(phase <> 'Provisioned' OR gate_opened_at IS NOT 
 
 export const HELD = Prisma.sql`(lease_holder IS NOT NULL AND lease_expires_at > now())`;
 
-/** Whether a request belongs to a set that has had machines and still wants some, unlike one of a creation or deletion. */
+/** Whether a request repairs a set, or removes a machine of one that stays. A pool that only grows is like a creation. */
 const IS_URGENT = Prisma.sql`CASE WHEN deprovision_requested_at IS NULL
   THEN spec ->> 'isRepair' IS NOT NULL OR rejoin_asked_at IS NOT NULL
   ELSE only_if_stopped OR EXISTS (

@@ -43,7 +43,7 @@ export const OperationView = z
 export type OperationView = z.output<typeof OperationView>;
 
 const describeQueued = (message: string): string =>
-  `queued until the platform can continue${message === '' ? '' : `; last status: ${message}`}`;
+  `queued and waiting for its turn${message === '' ? '' : `; status before the wait: ${message}`}`;
 
 export function presentOperation(row: OperationRow): OperationView {
   return {
