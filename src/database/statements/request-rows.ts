@@ -37,7 +37,7 @@ export function requestsOf(
     const setId = setOfRequestSet.get(r.requestSetId) ?? '';
     const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
     const set = sets.find(({ id }) => id === setId);
-    const provider = providers.find(({ id }) => id === r.providerId);
+    const seenAt = providers.find(({ id }) => id === r.providerId)?.lastHeartbeatAt ?? null;
     const isManaged = set?.sourceKind === 'managed';
     const placement = isManaged ? placementOf(records, r) : UNMOVED;
     const mustMove = isMoving && placement.moveSide === 'source' && !isProtectedBy(marks, r.id);
@@ -49,8 +49,8 @@ export function requestsOf(
       ...(isReshaped && isManaged && { formerShape: shape }),
       ...placement,
       className: storedClassOf(set, r) ?? supplies.get(setId)?.className,
-      providerHealth: evaluateHeartbeat(provider?.lastHeartbeatAt ?? null, now),
-      ...given('providerSeenAt', provider?.lastHeartbeatAt ?? null),
+      providerHealth: evaluateHeartbeat(seenAt, now),
+      ...given('providerSeenAt', seenAt),
       ...endDecisionOf(r, end, cluster.tenantId),
     };
   });
