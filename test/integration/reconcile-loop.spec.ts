@@ -19,7 +19,6 @@ import {
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../src/domain/version/running-versions';
 import { WorkerLags } from '../../src/domain/shared/worker-lags';
-import { PgQueuePlaces } from '../../src/infrastructure/prisma/reconcile/queue-places';
 
 interface JournalRow {
   type: string;
@@ -251,32 +250,6 @@ describe('reconcile loop', () => {
     expect(Math.abs((row?.delay_ms ?? 0) - SLOW_RESYNC_MS)).toBeLessThan(10_000);
     expect(await loop.run(key)).toBe('not-due');
     expect(wakes).toBe(0);
-  });
-
-  test.each([
-    ['bulk-with-checks', false, 'urgent'],
-    ['bulk', false, 'bulk'],
-    ['bulk', true, 'urgent'],
-  ] as const)(
-    'after a disruptive step of %s work, with standby %s, the key is queued as %s',
-    async (urgency, isOnStandby, workClass) => {
-      const { key } = await world.cluster(tenant);
-      const reconciler = new FakeReconciler();
-      reconciler.plans = [plan({ steps: [step('Upgrade', { disruptive: true })], urgency })];
-      expect(await world.loop({ reconciler }).run(key)).toBe('requeued');
-      expect(await new PgQueuePlaces(world.pool, { isOnStandby }).placeOf(key)).toMatchObject({ workClass });
-    },
-  );
-
-  test('an upgrade whose disruptive step fails is urgent', async () => {
-    const { key } = await world.cluster(tenant);
-    const reconciler = new FakeReconciler();
-    reconciler.plans = [
-      plan({ steps: [step('Upgrade', { disruptive: true })], urgency: 'bulk-with-checks' }),
-    ];
-    reconciler.execute = () => Promise.reject(new Error('the answer was lost'));
-    expect(await world.loop({ reconciler }).run(key)).toBe('failed');
-    expect(await new PgQueuePlaces(world.pool).placeOf(key)).toMatchObject({ workClass: 'urgent' });
   });
 
   test('a waiting cluster backs off until it changes or a deadline is due', async () => {

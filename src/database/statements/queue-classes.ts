@@ -1,7 +1,7 @@
 /** SQL that tells the class of a reconcile key `k`, and since when its work has waited. */
 
-/** When an object that does bulk work must next be checked. With the delay of the sweep, that is once a minute. */
-const CHECK_AT = `k.started_at + interval '50 seconds'`;
+/** When an object that does bulk work must next be checked: once a minute with the sweep's delay, unless it is watched. */
+const CHECK_AT = `coalesce(k.check_at, k.started_at + interval '50 seconds')`;
 
 /** Whether the key's next reconcile is bulk work. */
 export const IS_BULK = `(k.urgency = 'bulk'

@@ -53,7 +53,7 @@ import { FRESH_MS } from './disruption/await-health-checks';
 import { explainVolumes } from './status/volume-status';
 import { withoutServiceLoss } from './disruption/without-service-loss';
 import { withLongProbes } from './remediation/probe-before-reboot';
-import { urgencyOf } from './status/urgency';
+import { withUrgency } from './status/urgency';
 
 /** A plan without its diagnosis. */
 type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
@@ -63,7 +63,7 @@ export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
   const draft = isDeleting ? planDeletion(snapshot) : planActive(snapshot);
   const diagnosed = addDiagnosis(snapshot, draft);
   const held = applyHolds(snapshot, diagnosed);
-  return { ...allowBackoff(snapshot, held), urgency: urgencyOf(snapshot, held) };
+  return withUrgency(snapshot, allowBackoff(snapshot, held));
 }
 
 function planActive(snapshot: ClusterSnapshot): DraftPlan {

@@ -1,5 +1,5 @@
 /**
- * Probes settled objects between reconciles, with one cheap call per machine and batched database updates. An object
+ * Probes settled and queued objects between reconciles, with one cheap call per machine and batched updates. An object
  * that fails its probe is reconciled immediately.
  *
  * The watch list is in memory only. Each successful probe postpones `due_at`, so if this process dies the keys become
@@ -25,7 +25,7 @@ export function areAllHealthy(parts: readonly (boolean | undefined)[]): boolean 
 
 export interface IdleKeys {
   /**
-   * Sets keys to be due in `dueInMs`, except those reconciled or hinted since the given lease.
+   * Sets the keys' next check to `dueInMs` from now, except those reconciled or hinted since the given lease.
    * @returns the keys that were updated.
    */
   postpone(leases: readonly Lease[], dueInMs: number): Promise<string[]>;

@@ -34,6 +34,8 @@ export interface Release {
   readonly urgency?: Urgency | undefined;
   /** Its steps still wait for a bulk slot. */
   readonly isQueued?: boolean;
+  /** It is watched while it waits for that slot, and needs no other check for this long. */
+  readonly checkInMs?: number | undefined;
   /** Nothing is left to do, so later bulk work queues behind its tenant's other work. */
   readonly isSettled?: boolean;
 }

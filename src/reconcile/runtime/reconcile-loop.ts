@@ -43,18 +43,18 @@ export interface LoopParts<Snapshot, S extends Step> {
   readonly log: ReconcileLog;
   readonly now: () => Date;
   readonly jitter: Jitter;
-  /** Probes settled objects. Without it, only a full reconcile checks them. */
+  /** Probes settled and queued objects. Without it, only a full reconcile checks them. */
   readonly idle?: Pick<IdleWatch, 'keep'>;
 }
 
 type Acquired = Extract<Acquisition, { is: 'acquired' }>;
+type Watched = { readonly watch: ObjectWatch; readonly forMs: number };
 type Outcome =
-  | { readonly is: 'settled' }
-  | { readonly is: 'settled'; readonly watch: ObjectWatch; readonly forMs: number }
+  | { readonly is: 'settled'; readonly watched?: Watched | undefined }
   | { readonly is: 'requeued'; readonly dueInMs: number }
   | { readonly is: 'failed'; readonly dueInMs: number; readonly error: string }
   | { readonly is: 'lagging'; readonly dueInMs: number; readonly isUnobserved: boolean }
-  | { readonly is: 'queued'; readonly dueInMs: 0 }
+  | { readonly is: 'queued'; readonly dueInMs: 0; readonly watched: Watched | undefined }
   | { readonly is: 'gone' };
 
 /** One reconcile in progress. */
@@ -157,7 +157,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
           });
         }
         if (!mayTakeSteps(acquired)) {
-          return { is: 'queued', dueInMs: 0 };
+          return { is: 'queued', dueInMs: 0, watched: await this.watch(plan, snapshot) };
         }
         journalled = true;
         taken.push(plan.steps.map(({ type, target }) => `${type} ${target}`).join());
@@ -214,12 +214,10 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     snapshot: Snapshot,
     seen: Pick<Wait, 'previousMs' | 'hasChanged'>,
   ): Promise<Outcome> {
-    const { idle, reconciler } = this.parts;
-    if (idle !== undefined && plan.watchedForMs !== undefined) {
-      const watch = await reconciler.watch?.(snapshot);
-      if (watch !== undefined) {
-        return { is: 'settled', watch, forMs: plan.watchedForMs };
-      }
+    const { reconciler } = this.parts;
+    const watched = await this.watch(plan, snapshot);
+    if (watched !== undefined) {
+      return { is: 'settled', watched };
     }
     const { requeueAfterMs: soonestMs, longestWaitMs: longestMs } = plan;
     if (soonestMs === undefined) {
@@ -230,6 +228,15 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     }
     const waitMs = pollIntervalMs({ soonestMs, longestMs, ...seen }, this.parts.jitter);
     return { is: 'requeued', dueInMs: Math.max(reconciler.planValidForMs(plan, snapshot, waitMs), 1) };
+  }
+
+  private async watch({ watchedForMs: forMs }: Plan<S>, snapshot: Snapshot): Promise<Watched | undefined> {
+    const { idle, reconciler } = this.parts;
+    if (idle === undefined || forMs === undefined) {
+      return undefined;
+    }
+    const watch = await reconciler.watch?.(snapshot);
+    return watch && { watch, forMs };
   }
 
   private async failed(acquired: Acquired, error: unknown): Promise<Outcome> {
@@ -262,13 +269,13 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     if (outcome.is === 'gone') {
       return leases.forget(lease);
     }
-    const watched = outcome.is === 'settled' && 'watch' in outcome ? outcome : undefined;
+    const watched = 'watched' in outcome ? outcome.watched : undefined;
     const dueInMs = await leases.release(lease, {
-      dueInMs: watched
-        ? WATCHED_MS
-        : outcome.is === 'settled'
-          ? slowResyncMs(jitter)
+      dueInMs:
+        outcome.is === 'settled'
+          ? ((watched && WATCHED_MS) ?? slowResyncMs(jitter))
           : Math.min(outcome.dueInMs, this.options.longestPollMs ?? Infinity),
+      checkInMs: outcome.is === 'queued' ? watched && WATCHED_MS : undefined,
       ...resultOf(outcome, acquired),
       urgency: acquired.urgency,
       isQueued: outcome.is === 'queued',

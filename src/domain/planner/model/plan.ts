@@ -49,7 +49,7 @@ export interface Plan<S extends Step = Step> {
   readonly requeueAfterMs: number | undefined;
   /** The upper limit of the delay between reconciles, which grows while nothing changes. If absent, the delay is fixed. */
   readonly longestWaitMs?: number;
-  /** How long an idle cluster gets only cheap health probes before its next full reconcile. If absent, it gets none. */
+  /** How long the object gets only cheap health probes, while it is idle or its steps are queued. If absent, it gets none. */
   readonly watchedForMs?: number;
   /** Applies to the steps and to the next reconcile. If absent, they are urgent. */
   readonly urgency?: Urgency;

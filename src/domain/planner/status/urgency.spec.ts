@@ -32,3 +32,12 @@ test.each<[string, string, SnapshotBuilder]>([
 ])('the work of %s is %s', (_, urgency, given) => {
   expect(planCluster(given.build()).urgency).toBe(urgency);
 });
+
+test.each<[string, boolean, SnapshotBuilder]>([
+  ['an upgrade that is about to begin', true, upgrading(living(3))],
+  ['an upgrade that has taken a worker down', false, rebooting(pool(3), 'x')],
+  ['an upgrade beside a pool that grows', false, upgrading(pool(4))],
+  ['a new cluster whose etcd has started', false, aCluster(3).with({ bootstrappedAt: T0 })],
+])('cheap probes are enough while %s is queued: %s', (_, isWatched, given) => {
+  expect(planCluster(given.build()).watchedForMs !== undefined).toBe(isWatched);
+});

@@ -27,8 +27,23 @@ const URGENT_STEPS: readonly ClusterStep['type'][] = [
   'CreateRequests',
 ];
 
+/** A queued upgrade is planned again after this time, in case other work has become due. */
+const QUEUED_RESYNC_MS = 10 * 60_000;
+
+/** While the upgrade of a cluster with only ready machines is queued, the probes of an idle cluster are enough. */
+export function withUrgency(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
+  const urgency = urgencyOf(snapshot, plan);
+  const { cluster, machines } = snapshot;
+  const isWatched =
+    urgency === 'bulk-with-checks' &&
+    plan.steps.length > 0 &&
+    cluster.wasReady &&
+    machines.every((machine) => isMachineReady(machine) && !isUpgrading(machine));
+  return { ...plan, urgency, ...(isWatched && { watchedForMs: QUEUED_RESYNC_MS }) };
+}
+
 /** Creations, deletions and the upgrades of healthy clusters are bulk work. */
-export function urgencyOf(snapshot: ClusterSnapshot, { state, steps }: ClusterPlan): Urgency {
+function urgencyOf(snapshot: ClusterSnapshot, { state, steps }: ClusterPlan): Urgency {
   const { wasReady, bootstrappedAt } = snapshot.cluster;
   if (state === 'Deleting') {
     return 'bulk';

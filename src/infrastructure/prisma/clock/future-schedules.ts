@@ -39,7 +39,7 @@ const KEYS: Schedule = {
   isAhead: 'key_is_ahead(due_at, started_at, finished_at)',
   // A running reconcile loses its lease, as in a crash. `due_at` is after `started_at`, as for any requested reconcile.
   repair: `due_at = now(), started_at = now() - interval '1 microsecond', finished_at = NULL, fence = fence + 1,
-           lease_expires_at = CASE WHEN owner IS NOT NULL THEN '-infinity'::timestamptz END`,
+           check_at = NULL, lease_expires_at = CASE WHEN owner IS NOT NULL THEN '-infinity'::timestamptz END`,
 };
 
 const OTHERS: readonly Schedule[] = [

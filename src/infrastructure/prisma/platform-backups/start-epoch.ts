@@ -24,7 +24,7 @@ export const LOSS_STEP = RESTORE_STEP / 2n;
 const statementsOf = (step: bigint): readonly string[] => [
   // Keep each lease's owner, so that the next worker sees a takeover and closes the unfinished steps in the journal.
   `UPDATE reconcile_keys SET fence = fence + ${step}, lease_expires_at = '-infinity', due_at = now(), failures = 0,
-     unobserved_since = NULL, urgency = 'urgent', queued_since = NULL`,
+     unobserved_since = NULL, urgency = 'urgent', queued_since = NULL, check_at = NULL`,
   // A lease without an owner or an expiry stops provider agents from acting on the machine requests.
   `UPDATE machine_requests SET fencing_token = fencing_token + ${step}, lease_holder = NULL, lease_expires_at = '9999-12-31Z', power_action = NULL`,
   // A machine may have installed Talos and joined etcd since the last record, so none is restarted to join again.

@@ -49,8 +49,9 @@ const EXTEND = `
 const RELEASE = `
   WITH given AS (
     SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::float8[], $5::int[], $6::text[], $7::boolean[],
-                         $8::text[], $9::boolean[], $10::boolean[])
-      AS given (key, owner, fence, due_in_ms, failures, last_error, is_unobserved, urgency, is_queued, is_settled)
+                         $8::text[], $9::boolean[], $10::boolean[], $11::float8[])
+      AS given (key, owner, fence, due_in_ms, failures, last_error, is_unobserved, urgency, is_queued, is_settled,
+                check_in_ms)
   ),
   held AS (
     SELECT k.key FROM reconcile_keys k JOIN given ON k.key = given.key AND k.owner = given.owner AND k.fence = given.fence
@@ -66,6 +67,7 @@ const RELEASE = `
       bulk_since = CASE WHEN given.urgency <> 'urgent' THEN least(k.bulk_since, k.started_at)
                         WHEN NOT given.is_settled THEN k.bulk_since END,
       queued_since = CASE WHEN given.is_queued THEN least(k.queued_since, k.started_at) END,
+      check_at = now() + ${ms('given.check_in_ms')},
       due_at = CASE WHEN k.due_at > k.started_at THEN k.due_at ELSE now() + ${ms('given.due_in_ms')} END
   FROM held JOIN given USING (key) WHERE k.key = held.key
   RETURNING k.key, extract(epoch FROM k.due_at - now())::float8 * 1000 AS due_in_ms`;
@@ -81,14 +83,19 @@ const REVOKE_ALL = `
   UPDATE reconcile_keys k SET fence = k.fence + 1, lease_expires_at = '-infinity'
   FROM held WHERE k.key = held.key`;
 
+/** A queued key stays due and keeps its place, so only its check is postponed. A hint has made it urgent. */
 const POSTPONE = `
   WITH given AS (SELECT * FROM unnest($1::text[], $2::bigint[]) AS given (key, fence)),
   free AS (
     SELECT k.key FROM reconcile_keys k JOIN given USING (key)
-    WHERE k.fence = given.fence AND k.owner IS NULL AND k.due_at > now()
+    WHERE k.fence = given.fence AND k.owner IS NULL
+      AND (k.due_at > now() OR (k.check_at > now() AND k.urgency = 'bulk-with-checks'))
     ORDER BY k.key FOR NO KEY UPDATE OF k
   )
-  UPDATE reconcile_keys k SET due_at = now() + ${ms('$3')} FROM free WHERE k.key = free.key
+  UPDATE reconcile_keys k
+  SET due_at = CASE WHEN k.check_at IS NULL THEN now() + ${ms('$3')} ELSE k.due_at END,
+      check_at = CASE WHEN k.check_at IS NOT NULL THEN now() + ${ms('$3')} END
+  FROM free WHERE k.key = free.key
   RETURNING k.key`;
 
 interface AcquiredRow {
@@ -187,6 +194,7 @@ export class PgLeaseRepository extends LeaseRepository implements IdleKeys {
       given.map((g) => g.urgency ?? null),
       given.map((g) => g.isQueued === true),
       given.map((g) => g.isSettled === true),
+      given.map((g) => g.checkInMs ?? null),
     ];
     const rows = await this.rows<{ key: string; due_in_ms: number }>('lease-release', RELEASE, values);
     const byKey = new Map(rows.map((row) => [row.key, row.due_in_ms]));
