@@ -79,13 +79,19 @@ describe('a queued upgrade whose last reconcile was a minute ago', () => {
     expect(await workClass()).toBe('urgent');
   });
 
-  test.each([
-    ['its watcher has died', `check_at = now()`],
-    ['it has changed', `urgency = 'urgent'`],
-  ])('is checked as urgent work, and no longer postponed, once %s', async (_, change) => {
+  test('is checked as urgent work, and no longer postponed, once its watcher has died', async () => {
     const { key, kept, workClass } = await queued(600_000);
-    await world.sql(`UPDATE reconcile_keys SET ${change} WHERE key = $1`, [key]);
+    await world.sql('UPDATE reconcile_keys SET check_at = now() WHERE key = $1', [key]);
     expect(await world.leases.postpone(kept, WATCHED_MS)).toEqual([]);
+    expect(await workClass()).toBe('urgent');
+  });
+
+  test('is checked as urgent work a minute after a worker took it and died', async () => {
+    const { key, workClass } = await queued(600_000);
+    await world.leases.acquire(key, 'killed', 0);
+    await world.sql(`UPDATE reconcile_keys SET started_at = now() - interval '1 minute' WHERE key = $1`, [
+      key,
+    ]);
     expect(await workClass()).toBe('urgent');
   });
 });

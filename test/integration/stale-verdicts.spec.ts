@@ -37,6 +37,7 @@ interface Times {
   readonly failures?: number;
   readonly probed?: string;
   readonly unobserved?: string;
+  readonly check?: string;
 }
 
 async function setTimes({
@@ -45,11 +46,12 @@ async function setTimes({
   failures = 0,
   probed = reconciled,
   unobserved,
+  check,
 }: Times): Promise<void> {
   await api.sql.query(
     `UPDATE reconcile_keys SET due_at = now() + $1, started_at = now() + $2, finished_at = now() + $2, failures = $3,
-       unobserved_since = now() + $4`,
-    [due, reconciled, failures, unobserved],
+       unobserved_since = now() + $4, check_at = now() + $5`,
+    [due, reconciled, failures, unobserved, check],
   );
   await api.sql.query('UPDATE machines SET facts_at = now() + $1', [probed]);
 }
@@ -60,6 +62,12 @@ const status = async (): Promise<unknown> => (await read('tenants/acme/clusters/
 
 test.each<[string, Times, string]>([
   ['is idle and watched', { due: '2 min', reconciled: '-25 min' }, 'available'],
+  ['is queued and watched', { due: '-9 min', reconciled: '-9 min', check: '2 min' }, 'available'],
+  [
+    'is queued, and has lost its watcher',
+    { due: '-9 min', reconciled: '-9 min', check: '-6 min' },
+    'unknown',
+  ],
   ['has just become due', { due: '-1 min', reconciled: '-25 min' }, 'available'],
   ['is probed, but a step fails', { due: '4 min', reconciled: '-1 min', failures: 9 }, 'available'],
   [
@@ -91,6 +99,21 @@ test('a requested reconcile that no worker runs does not make the verdict fresh'
   await relay.connect();
   expect((await publishBatch(relay).finally(() => relay.end())).keys).toHaveLength(1);
   expect(await status()).toBe('unknown');
+});
+
+test('a change to a queued and watched cluster is due now, and not since the cluster was queued', async () => {
+  await setTimes({ due: '-9 min', reconciled: '-9 min', check: '2 min' });
+  await api.sql.query(`
+    UPDATE reconcile_keys SET urgency = 'bulk-with-checks';
+    INSERT INTO outbox (tenant_id, kind, object_id, change, hint_key)
+    SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM clusters`);
+  const relay = new Client(api.database.systemUrl);
+  await relay.connect();
+  await publishBatch(relay).finally(() => relay.end());
+  expect(await status()).toBe('available');
+  expect((await api.sql.query('SELECT urgency, check_at FROM reconcile_keys')).rows).toEqual([
+    { urgency: 'urgent', check_at: null },
+  ]);
 });
 
 test('a watch gets the cluster when its verdict goes stale, and when a probe confirms it again', async () => {

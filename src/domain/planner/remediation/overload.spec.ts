@@ -112,6 +112,14 @@ test('between two kills the cluster is at risk, and is not left idle', () => {
   expect(watchedForMs).toBeUndefined();
 });
 
+test('between two kills a queued upgrade is not left to the probes of an idle cluster', () => {
+  const spec = { ...sized('xs'), talosVersion: '1.13.10' };
+  const plan = planOf(xs([KILLED, 60], [killed(9, 4), 20]).with({ spec, unprotectedUpgrade: true }));
+  expect(plan.urgency).toBe('bulk-with-checks');
+  expect(plan.steps).not.toEqual([]);
+  expect(plan.watchedForMs).toBeUndefined();
+});
+
 test('the verdict ends once the API server has not been killed for a while', () => {
   expect(planOf(xs([{ ...DOWN, ...killed(32, 30) }, 60], [killed(32, 30), 1800])).verdict.reason).toBe(
     'Serving',

@@ -30,7 +30,7 @@ const URGENT_STEPS: readonly ClusterStep['type'][] = [
 /** A queued upgrade is planned again after this time, in case other work has become due. */
 const QUEUED_RESYNC_MS = 10 * 60_000;
 
-/** While the upgrade of a cluster with only ready machines is queued, the probes of an idle cluster are enough. */
+/** While the upgrade of an available cluster with only ready machines is queued, the probes of an idle cluster are enough. */
 export function withUrgency(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
   const urgency = urgencyOf(snapshot, plan);
   const { cluster, machines } = snapshot;
@@ -38,6 +38,7 @@ export function withUrgency(snapshot: ClusterSnapshot, plan: ClusterPlan): Clust
     urgency === 'bulk-with-checks' &&
     plan.steps.length > 0 &&
     cluster.wasReady &&
+    plan.verdict.status === 'available' &&
     machines.every((machine) => isMachineReady(machine) && !isUpgrading(machine));
   return { ...plan, urgency, ...(isWatched && { watchedForMs: QUEUED_RESYNC_MS }) };
 }

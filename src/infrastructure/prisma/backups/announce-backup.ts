@@ -21,7 +21,7 @@ export async function announceBackup(
   ]);
 }
 
-/** @returns false unless its backups were fresh already, and it waits for nothing: a cluster that does is due within a minute. */
+/** @returns false unless its backups were fresh already, and it is watched: any other cluster is checked within a minute. */
 async function showInIdleCluster(
   tx: Prisma.TransactionClient,
   clusterId: string,
@@ -34,6 +34,7 @@ async function showInIdleCluster(
       FROM jsonb_array_elements(c.conditions) WITH ORDINALITY AS listed (one, place))
     WHERE id = ${clusterId}::uuid AND conditions @> '[{"type": "BackedUp", "reason": "Fresh"}]'
       AND EXISTS (SELECT FROM reconcile_keys k
-                  WHERE k.key = 'cluster:' || c.id AND k.owner IS NULL AND k.failures = 0 AND k.due_at > now() + interval '61 seconds')`;
+                  WHERE k.key = 'cluster:' || c.id AND k.owner IS NULL AND k.failures = 0
+                    AND coalesce(k.check_at, k.due_at) > now() + interval '61 seconds')`;
   return count > 0;
 }

@@ -14,10 +14,12 @@ export interface PublishedBatch {
 
 /**
  * Marks a key as due. `due_at` always ends up after `started_at`, which tells a running reconcile to run again. A key
- * that is overdue stays so, because that shows its verdict to be stale. A running cluster's change is checked at once.
+ * whose check is overdue stays so, because that shows its verdict to be stale. A running cluster's change is checked at
+ * once.
  */
-const DUE_NOW = `due_at = greatest(least(k.due_at, clock_timestamp()), k.started_at + interval '1 microsecond'),
-  urgency = CASE k.urgency WHEN 'bulk' THEN 'bulk' ELSE 'urgent' END`;
+const DUE_NOW = `due_at = greatest(least(coalesce(k.check_at, k.due_at), clock_timestamp()),
+                    k.started_at + interval '1 microsecond'),
+  check_at = NULL, urgency = CASE k.urgency WHEN 'bulk' THEN 'bulk' ELSE 'urgent' END`;
 
 /** Numbers new outbox rows, makes their clusters due for a reconcile and notifies watches, in one round trip. */
 const PUBLISH = `

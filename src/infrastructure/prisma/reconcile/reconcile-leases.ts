@@ -30,7 +30,7 @@ const ACQUIRE = `
   )
   UPDATE reconcile_keys k
   SET owner = wanted.owner, fence = k.fence + 1, lease_expires_at = now() + ${ms('wanted.lease_ms')},
-      due_at = now(), started_at = now(), finished_at = NULL
+      due_at = now(), started_at = now(), finished_at = NULL, check_at = NULL
   FROM free JOIN wanted USING (key) WHERE k.key = free.key
   RETURNING k.key, k.fence, k.tenant_id, k.failures, free.owner IS NOT NULL AS taken_over,
             coalesce(free.waited_ms, 0) AS waited_ms, free.queued_ms,
@@ -67,7 +67,7 @@ const RELEASE = `
       bulk_since = CASE WHEN given.urgency <> 'urgent' THEN least(k.bulk_since, k.started_at)
                         WHEN NOT given.is_settled THEN k.bulk_since END,
       queued_since = CASE WHEN given.is_queued THEN least(k.queued_since, k.started_at) END,
-      check_at = now() + ${ms('given.check_in_ms')},
+      check_at = CASE WHEN k.due_at <= k.started_at THEN now() + ${ms('given.check_in_ms')} END,
       due_at = CASE WHEN k.due_at > k.started_at THEN k.due_at ELSE now() + ${ms('given.due_in_ms')} END
   FROM held JOIN given USING (key) WHERE k.key = held.key
   RETURNING k.key, extract(epoch FROM k.due_at - now())::float8 * 1000 AS due_in_ms`;
@@ -83,13 +83,12 @@ const REVOKE_ALL = `
   UPDATE reconcile_keys k SET fence = k.fence + 1, lease_expires_at = '-infinity'
   FROM held WHERE k.key = held.key`;
 
-/** A queued key stays due and keeps its place, so only its check is postponed. A hint has made it urgent. */
+/** A queued key stays due and keeps its place, so only its check is postponed. */
 const POSTPONE = `
   WITH given AS (SELECT * FROM unnest($1::text[], $2::bigint[]) AS given (key, fence)),
   free AS (
     SELECT k.key FROM reconcile_keys k JOIN given USING (key)
-    WHERE k.fence = given.fence AND k.owner IS NULL
-      AND (k.due_at > now() OR (k.check_at > now() AND k.urgency = 'bulk-with-checks'))
+    WHERE k.fence = given.fence AND k.owner IS NULL AND coalesce(k.check_at, k.due_at) > now()
     ORDER BY k.key FOR NO KEY UPDATE OF k
   )
   UPDATE reconcile_keys k
