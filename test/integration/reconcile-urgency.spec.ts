@@ -8,6 +8,7 @@ import {
   step,
   type ReconcileFixture,
 } from '../support/reconcile-fixture';
+import { PgLeaseRepository } from '../../src/infrastructure/prisma/reconcile/reconcile-leases';
 
 let world: ReconcileFixture;
 let tenant: string;
@@ -84,6 +85,19 @@ describe('a queued upgrade whose last reconcile was a minute ago', () => {
     await world.sql('UPDATE reconcile_keys SET check_at = now() WHERE key = $1', [key]);
     expect(await world.leases.postpone(kept, WATCHED_MS)).toEqual([]);
     expect(await workClass()).toBe('urgent');
+  });
+
+  test('is not postponed by a statement that began before its hint was written', async () => {
+    const { key, kept } = await queued(600_000);
+    const earlier = await world.pool.connect();
+    try {
+      await earlier.query('BEGIN');
+      await world.sql('UPDATE reconcile_keys SET due_at = now(), check_at = NULL WHERE key = $1', [key]);
+      const leases = new PgLeaseRepository(earlier as unknown as typeof world.pool);
+      expect(await leases.postpone(kept, WATCHED_MS)).toEqual([]);
+    } finally {
+      await earlier.query('ROLLBACK').finally(() => earlier.release());
+    }
   });
 
   test('is checked as urgent work a minute after a worker took it and died', async () => {

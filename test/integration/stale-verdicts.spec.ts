@@ -68,6 +68,11 @@ test.each<[string, Times, string]>([
     { due: '-9 min', reconciled: '-9 min', check: '-6 min' },
     'unknown',
   ],
+  [
+    'is queued and watched after a failure',
+    { due: '-9 min', reconciled: '-9 min', check: '2 min', failures: 1 },
+    'available',
+  ],
   ['has just become due', { due: '-1 min', reconciled: '-25 min' }, 'available'],
   ['is probed, but a step fails', { due: '4 min', reconciled: '-1 min', failures: 9 }, 'available'],
   [

@@ -7,9 +7,9 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = public, pg_temp AS $$
 DECLARE stale boolean;
 BEGIN
   PERFORM set_config('app.dating_verdict', 'on', true);
-  SELECT least(coalesce(k.check_at, k.due_at), k.unobserved_since) < now() - interval '5 minutes'
+  SELECT least(greatest(k.check_at, k.due_at), k.unobserved_since) < now() - interval '5 minutes'
          OR key_is_ahead(k.due_at, k.started_at, k.finished_at)
-         OR (k.failures > 0 AND NOT EXISTS (
+         OR (k.failures > 0 AND (k.check_at > now()) IS NOT TRUE AND NOT EXISTS (
            SELECT FROM machines m WHERE m.cluster_id = cluster
              AND m.facts_at BETWEEN now() - interval '6 minutes' AND now() + interval '5 minutes'))
     INTO stale FROM reconcile_keys k WHERE k.key = 'cluster:' || cluster;

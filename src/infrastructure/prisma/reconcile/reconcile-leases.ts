@@ -83,12 +83,15 @@ const REVOKE_ALL = `
   UPDATE reconcile_keys k SET fence = k.fence + 1, lease_expires_at = '-infinity'
   FROM held WHERE k.key = held.key`;
 
-/** A queued key stays due and keeps its place, so only its check is postponed. */
+/**
+ * A queued key stays due and keeps its place, so only its check is postponed. A hint that was written since the statement
+ * began is later than `now()`, and must not be postponed.
+ */
 const POSTPONE = `
   WITH given AS (SELECT * FROM unnest($1::text[], $2::bigint[]) AS given (key, fence)),
   free AS (
     SELECT k.key FROM reconcile_keys k JOIN given USING (key)
-    WHERE k.fence = given.fence AND k.owner IS NULL AND coalesce(k.check_at, k.due_at) > now()
+    WHERE k.fence = given.fence AND k.owner IS NULL AND coalesce(k.check_at, k.due_at) > clock_timestamp()
     ORDER BY k.key FOR NO KEY UPDATE OF k
   )
   UPDATE reconcile_keys k
