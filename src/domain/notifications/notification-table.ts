@@ -1,4 +1,5 @@
 /** Which events become notifications. Every other event notifies nobody. */
+import { ACTION_EVENTS } from './action-events';
 import type { NotificationType } from './notification';
 import { SIZE_ADVISED } from '../monitoring/advise-size';
 import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
@@ -23,6 +24,8 @@ export interface NotificationRow {
   readonly type: NotificationType;
   /** Follows the name of the cluster or tenant. Operators see only this, and not the event's message. */
   readonly summary: string;
+  /** The tenant's own webhooks do not get it. */
+  readonly onlyOperators?: true;
 }
 
 const HALTED = { subject: 'cluster', type: 'upgrade.halted', summary: 'has halted its upgrade' } as const;
@@ -53,6 +56,10 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: VERDICT_EVENTS['at-risk'], subject: 'cluster', type: 'cluster.at_risk', summary: 'is at risk' },
   { reason: VERDICT_EVENTS.unknown, subject: 'cluster', type: 'cluster.at_risk', summary: 'does not respond to probes' },
   { reason: VERDICT_EVENTS.available, subject: 'cluster', type: 'cluster.recovered', summary: 'is available again' },
+  { reason: ACTION_EVENTS.tenant.required, subject: 'cluster', type: 'cluster.action_required', summary: 'needs action from its tenant' },
+  { reason: ACTION_EVENTS.tenant.resolved, subject: 'cluster', type: 'cluster.action_resolved', summary: 'no longer needs action from its tenant' },
+  { reason: ACTION_EVENTS.platform.required, subject: 'cluster', type: 'cluster.action_required', summary: 'needs action from an operator', onlyOperators: true },
+  { reason: ACTION_EVENTS.platform.resolved, subject: 'cluster', type: 'cluster.action_resolved', summary: 'no longer needs action from an operator', onlyOperators: true },
   { reason: 'OperatorRestore', subject: 'cluster', type: 'cluster.restore_requested', summary: 'is to be restored from a backup by a platform operator' },
   { reason: 'Restored', subject: 'cluster', type: 'cluster.restored', summary: 'was restored from a backup' },
   { reason: CLUSTER_EXPORTED, subject: 'cluster', type: 'cluster.exported', summary: 'was exported with the key of its Secrets' },

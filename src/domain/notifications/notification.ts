@@ -2,6 +2,8 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.down',
   'cluster.at_risk',
   'cluster.recovered',
+  'cluster.action_required',
+  'cluster.action_resolved',
   'cluster.restore_requested',
   'cluster.restored',
   'cluster.exported',

@@ -49,6 +49,9 @@ const IN_PLATFORM = { tenantId: 'platform', tenantKind: 'platform' };
 test.each<[string, Partial<PublishedEvent>, string[]]>([
   ['a fleet upgrade', { ...IN_PLATFORM, cluster: null, reason: 'FleetUpgradeHalted' }, ['platform']],
   ['a support session', { cluster: null, reason: 'SupportSessionOpened' }, ['acme', 'platform']],
+  ['a wait for the tenant', { reason: 'ActionRequired' }, ['acme', 'platform']],
+  ['a wait for an operator', { reason: 'OperatorActionRequired' }, ['platform']],
+  ['the end of a wait for an operator', { reason: 'OperatorActionResolved' }, ['platform']],
   ['a standby cluster', { tenantId: 'standby', tenantKind: 'standby' }, []],
   ["the platform's own cluster", IN_PLATFORM, []],
   ["a fleet upgrade's reason in a tenant", { reason: 'FleetUpgradeHalted' }, []],

@@ -42,7 +42,7 @@ export function routeEvent(event: PublishedEvent, subscribers: readonly Subscrib
     return [];
   }
   return subscribers
-    .filter(({ tenantId, inPlatform }) => inPlatform || tenantId === event.tenantId)
+    .filter(({ tenantId, inPlatform }) => inPlatform || (tenantId === event.tenantId && !row.onlyOperators))
     .filter(({ events, createdAt }) => createdAt <= event.at && isSubscribed(events, row.type))
     .map(({ id, tenantId }) => ({
       webhookId: id,

@@ -14,6 +14,8 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'cluster.down': 'Cluster is down',
   'cluster.at_risk': 'Cluster is at risk',
   'cluster.recovered': 'Cluster is available again',
+  'cluster.action_required': 'Cluster needs action',
+  'cluster.action_resolved': 'Cluster no longer needs action',
   'cluster.restore_requested': 'A platform operator requested a restore',
   'cluster.restored': 'Data was restored',
   'cluster.exported': 'Cluster was exported',
