@@ -1,4 +1,4 @@
-/** The worker's jobs for notifications: alerts about providers, delivery to webhooks, and the limits of their logs. */
+/** The worker's jobs for notifications: alerts about providers and tokens, delivery to webhooks, and the limits of their logs. */
 import { Module } from '@nestjs/common';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
@@ -7,6 +7,7 @@ import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-web
 import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { NotificationRepository } from '../modules/notifications/notification.repository';
 import { queueNotifications } from '../modules/notifications/queue-notifications';
+import { TokenWarningRepository } from '../modules/notifications/token-warning.repository';
 import { WebhookDeliveries } from '../modules/notifications/webhook-deliveries';
 import { Config } from '../platform/config/config';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
@@ -40,6 +41,7 @@ export class NotificationWorkerModule {
     );
     const onError = (error: unknown): void =>
       log.warn({ error: reasonOf(error) }, 'cannot deliver notifications');
+    const onDropped = (count: number): void => outcomes.inc({ outcome: 'dropped' }, count);
     const deliveries = new WebhookDeliveries({
       repository,
       secrets: new StoredWebhookSecrets(secrets),
@@ -47,15 +49,16 @@ export class NotificationWorkerModule {
         new GuardedWebhookNetworks(values.TENANT_BUCKET_NETWORKS, outboundProxy(values)),
       ),
       onAttempt: (outcome) => outcomes.inc({ outcome }),
+      onDropped,
       onError,
     });
     jobs.register('notifications', async () => {
       await queueNotifications(repository).catch(onError);
       await deliveries.startDue();
     });
-    jobs.register('notificationCleanup', async () =>
-      outcomes.inc({ outcome: 'dropped' }, await repository.prune()),
-    );
+    jobs.register('notificationCleanup', async () => onDropped(await repository.prune()));
+    const tokens = new TokenWarningRepository(prisma);
+    jobs.register('tokenWarnings', () => tokens.warn(new Date()));
     const monitor = new ProviderMonitor(
       new CapacityRepository(prisma),
       new SizeRepository(prisma),

@@ -322,8 +322,14 @@ describe('a loss with one dead and one serving cluster', () => {
 
 /** What a webhook of the platform would get for the platform's own events. */
 async function notifications(): Promise<string[]> {
-  const { rows } = await api.sql.query<{ tenantId: string; reason: string; message: string; at: Date }>(
-    `SELECT e.tenant_id AS "tenantId", reason, message, first_at AS at FROM events e JOIN outbox o ON o.object_id = e.id
+  const { rows } = await api.sql.query<{
+    tenantId: string;
+    reason: string;
+    message: string;
+    topic: string;
+    at: Date;
+  }>(
+    `SELECT e.tenant_id AS "tenantId", reason, message, topic, first_at AS at FROM events e JOIN outbox o ON o.object_id = e.id
      WHERE e.tenant_id = $1 ORDER BY o.id`,
     [api.tenantIds.platform],
   );
@@ -336,9 +342,19 @@ async function notifications(): Promise<string[]> {
   };
   return rows
     .flatMap((row) =>
-      routeEvent({ ...row, tenant: 'platform', tenantKind: 'platform', cluster: null, clusterId: null }, [
-        webhook,
-      ]),
+      routeEvent(
+        {
+          ...row,
+          tenant: 'platform',
+          tenantKind: 'platform',
+          cluster: null,
+          clusterId: null,
+          outboxSeq: '1',
+          isDeleting: false,
+          earlierReasons: [],
+        },
+        [webhook],
+      ),
     )
     .map(({ notification: { type, data } }) => [type, data.summary, data.detail].join(' | '));
 }

@@ -66,7 +66,12 @@ test('a lost one-machine control plane is rebuilt from its newest intact backup'
   expect((await world.backups(id)).filter(({ broken }) => broken !== null).map((b) => b.id)).toEqual(
     newer.reverse(),
   );
-  expect((await world.events(id, 'BackupBroken'))[0]).toMatch(/using the one from .* instead$/);
+  expect(await world.events(id, 'BackupBroken')).toEqual(
+    expect.arrayContaining([
+      expect.stringMatching(/nothing was changed$/),
+      expect.stringMatching(/using the one from .* instead$/),
+    ]),
+  );
   expect((await world.backups(id)).some((b) => b.id === good)).toBe(true);
   expect(told).toMatch(/^etcd was restored to the backup from .*; writes from then until .* are lost$/);
 });

@@ -8,6 +8,7 @@ import type { Row } from './database/match-row';
 import { findDelay } from './departures/delay-invariants';
 import { noteHolds } from './departures/wipe-invariants';
 import { INCIDENTS, type IncidentKind } from './incidents';
+import { findOpenIncident } from './incident-invariant';
 import { watchAction } from './invariants';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { PARTIAL_FAULTS } from './partial-faults';
@@ -184,11 +185,21 @@ export class Simulation {
     if (this.broken === undefined && !this.hasConverged) {
       world.break(`converges: ${this.unsettled}`);
     }
+    await this.awaitEndOfIncidents();
     this.clusters.forEach(({ tenant, name }) => void this.order(orders.delete(tenant, name)));
     this.atDeletion.forEach((happen) => happen());
     await this.until(clock.now + CONVERGENCE_LIMIT_MS, () => this.leftovers === '');
     if (this.broken === undefined && this.leftovers !== '') {
       world.break(`leavesNothing: ${this.leftovers}`);
+    }
+  }
+
+  /** A cluster is Ready before its overdue backup is taken, or its lost worker is replaced. */
+  private async awaitEndOfIncidents(): Promise<void> {
+    await this.waitFor(() => findOpenIncident(this.world) === undefined);
+    const open = findOpenIncident(this.world);
+    if (this.broken === undefined && open !== undefined) {
+      this.world.break(open);
     }
   }
 

@@ -64,16 +64,20 @@ async function putOperation(
   return { kind: 'Operation', objectId: id, change: 'updated' };
 }
 
+/** The topic tells events with the same reason apart, so that no code has to read their messages. */
+export type EventWithTopic = ClusterEvent & { readonly topic?: string };
+
 /** `WITH` queries that record a cluster event if `source` has a row. Repeated events share one row with a count. */
 export const eventWrites = (
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
-  { type, reason, message }: ClusterEvent,
+  { type, reason, message, topic }: EventWithTopic,
   source: Prisma.Sql = Prisma.empty,
 ): Prisma.Sql => Prisma.sql`
   event AS (
-    INSERT INTO events AS old (id, tenant_id, cluster_id, type, reason, message)
-    SELECT ${newId()}::uuid, ${tenantId}::uuid, ${clusterId}::uuid, ${type}, ${reason}, ${message} ${source}
-    ON CONFLICT (tenant_id, cluster_id, type, reason, message) DO UPDATE SET count = old.count + 1, last_at = now()
+    INSERT INTO events AS old (id, tenant_id, cluster_id, type, reason, message, topic)
+    SELECT ${newId()}::uuid, ${tenantId}::uuid, ${clusterId}::uuid, ${type}, ${reason}, ${message}, ${topic ?? null} ${source}
+    ON CONFLICT (tenant_id, cluster_id, type, reason, message)
+      DO UPDATE SET count = old.count + 1, last_at = now(), topic = excluded.topic
     RETURNING tenant_id, id, count
   ),
   announced AS (
@@ -84,7 +88,7 @@ export const eventWrites = (
 export async function recordEvent(
   tx: Tx,
   cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
-  event: ClusterEvent,
+  event: EventWithTopic,
 ): Promise<void> {
   await tx.$executeRaw`WITH ${eventWrites(cluster, event)} SELECT`;
 }

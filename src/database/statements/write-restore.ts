@@ -158,6 +158,7 @@ export async function refuseRestore(
   { broken, message }: RestoreRefusal,
 ): Promise<void> {
   await markBroken(tx, cluster, broken);
+  await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
   await replaceRestore(tx, cluster, cluster.restore?.superseded);
   await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
 }

@@ -10,7 +10,6 @@ import { evaluateLostMember, NO_RESTORE_NEEDED, NOT_RESTORED } from '../moves/ev
 import { evaluateMoveMember, isMoveParked } from '../moves/evaluate-move-member';
 import type { DomainError, ErrorKind } from '../shared/errors';
 import { DAY_MS } from '../shared/units';
-import { PLANNED_MAINTENANCE } from '../notifications/notification-table';
 import {
   evaluateConfigMember,
   isConfigParked,
@@ -181,7 +180,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     // Tenants must not learn of providers, and the refusal of a move can name one.
     notices: {
       planned: (start, now) =>
-        `${PLANNED_MAINTENANCE}: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
+        `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
       skipped: () => 'the planned maintenance does not take place',
     },
   }),

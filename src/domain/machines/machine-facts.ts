@@ -1,4 +1,5 @@
 /** The result of probing a machine's Talos API. Stored as `machines.facts`; only probes write it. */
+import type { DiskSpace } from './disk-space';
 import type { BlockingWebhook } from '../kubernetes/blocking-webhooks';
 import type { ComponentVersions } from '../kubernetes/components';
 import type { ObservedLink } from '../link/link-state';
@@ -189,6 +190,8 @@ export interface MachineFacts {
   readonly nodeReady?: boolean;
   /** The Node takes no new pods. */
   readonly isCordoned?: true;
+  /** Only of a worker. */
+  readonly diskSpace?: DiskSpace;
   /** A call got no answer in time, although Quorate was ready for one. */
   readonly timedOut?: true;
   /** The probe gave the machine several times the ordinary time. */

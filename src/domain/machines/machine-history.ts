@@ -1,6 +1,7 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import type { Overlay } from '../schematic/schematic';
 import { waitsForExtension } from './boot-waits';
+import { isDiskFull } from './disk-space';
 import { advanceDisk, type DiskState } from './installation';
 import type { MachineFacts } from './machine-facts';
 import { evaluateMachineHealth, lacksNode, worksWhileBooting } from './evaluate-machine-health';
@@ -32,6 +33,8 @@ export interface MachineHistory extends StartupProgress {
   readonly registeredKubelet?: string;
   /** Absent until Talos is seen on its disk, and for a machine that only earlier releases have probed. */
   readonly disk?: DiskState;
+  /** A worker's /var was seen full, and not with enough space since. */
+  readonly hasFullDisk?: true;
   /** When the machine was first seen healthy, or healthy but for an extension service. From then on it may hold data. */
   readonly healthyAt?: Date;
   /** When the Talos API last recovered after a failed probe. */
@@ -148,6 +151,7 @@ export function remember(
     ...rememberNode(history, facts),
     ...rememberNodeId(history, facts),
     ...rememberDisk(history, facts),
+    ...(isDiskFull(history.hasFullDisk === true, facts.diskSpace) && { hasFullDisk: true }),
     ...rememberChain(history, facts, status === 'True'),
     ...rememberOutages(history, facts, timing),
     ...(healthyAt && { healthyAt }),

@@ -71,13 +71,16 @@ export const adviseSize = (
     size: shortage.size,
   }));
 
-/** The same advice in words that stay the same while it holds, so that it is announced only once. */
+/** The same advice with a topic that stays the same while it holds, so that it is announced only once. */
 export const sizeNotices = (
   lastHour: readonly Sample[],
   size: ChosenSize | null,
   tiers = BUILT_IN_TIERS,
-): string[] =>
-  findShortages(lastHour, size, tiers).map((shortage) => describe(shortage, `at least ${SUSTAINED_MINUTES}`));
+): { readonly topic: string; readonly message: string }[] =>
+  findShortages(lastHour, size, tiers).map((shortage) => ({
+    topic: `${shortage.resource.name}:${shortage.size ?? ''}`,
+    message: describe(shortage, `at least ${SUSTAINED_MINUTES}`),
+  }));
 
 const describe = ({ resource: { name, limit }, fix }: Shortage, minutes: string): string =>
   `${name} use was above ${limit * 100}% for ${minutes} minutes of the last hour. ${fix}`;

@@ -1,6 +1,14 @@
-/** Which events become notifications. Every other event notifies nobody. */
+/** Which events become notifications, and which of those open and end an incident. Every other event notifies nobody. */
 import { ACTION_EVENTS } from './action-events';
-import type { NotificationType } from './notification';
+import { BACKUP_EVENTS, DISK_EVENTS } from './condition-incidents';
+import {
+  CLUSTER_INCIDENTS,
+  type ClusterIncident,
+  type Incident,
+  type NotificationType,
+} from './notification';
+import { TOKEN_EXPIRING } from './token-warning';
+import type { RolloutKind } from '../fleet-upgrades/rollout';
 import { SIZE_ADVISED } from '../monitoring/advise-size';
 import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
 import { PROVIDER_EVENTS } from '../providers/provider-alerts';
@@ -12,63 +20,93 @@ export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
 export const CLUSTER_CREATED = 'ClusterCreated';
 export const CLUSTER_DELETED = 'ClusterDeleted';
 
-/** The only event that notifies even if its cluster is deleted. */
 export const CLUSTER_EXPORTED = 'ClusterExported';
+
+/** Stands for the end of an incident that was open when its cluster was deleted. The topic is the incident. */
+export const INCIDENT_CLOSED = 'IncidentClosed';
 
 export interface NotificationRow {
   readonly reason: string;
-  /** What the event's message must start with. The first row that matches applies. */
-  readonly prefix?: string;
+  /** The topic that the event must have. The first row that matches applies. */
+  readonly topic?: RolloutKind | ClusterIncident;
   /** What the event must be about. */
   readonly subject: 'cluster' | 'tenant' | 'platform';
   readonly type: NotificationType;
   /** Follows the name of the cluster or tenant. Operators see only this, and not the event's message. */
   readonly summary: string;
-  /** The tenant's own webhooks do not get it. */
-  readonly onlyOperators?: true;
+  /** Without it, the webhooks of both the tenant and the platform get the notification. */
+  readonly only?: 'tenant' | 'platform';
+  readonly opens?: Incident;
+  readonly ends?: Incident;
+  /** It is also sent once the cluster's deletion was requested, as the end of an incident always is. */
+  readonly despiteDeletion?: true;
 }
 
 const HALTED = { subject: 'cluster', type: 'upgrade.halted', summary: 'has halted its upgrade' } as const;
 
-/** How the events of each kind of rollout begin, which `describe_rollout` in the database decides. */
 const ROLLOUTS = [
-  { prefix: 'drain ', name: "A provider's drain" },
-  { prefix: 'recovery ', name: 'The recovery of a lost site' },
-  { prefix: 'config rollout ', name: 'A config rollout' },
-  { prefix: '', name: 'A fleet upgrade' },
-];
+  { topic: 'drain', name: "A provider's drain" },
+  { topic: 'lost-site', name: 'The recovery of a lost site' },
+  { topic: 'config', name: 'A config rollout' },
+  { name: 'A fleet upgrade' },
+] as const;
 
 const ofRollouts = (reason: string, type: NotificationType, outcome: string): NotificationRow[] =>
-  ROLLOUTS.map(({ prefix, name }) => ({
+  ROLLOUTS.map(({ name, ...match }) => ({
+    ...match,
     reason,
-    prefix,
     subject: 'platform',
     type,
     summary: `${name} ${outcome}`,
   }));
 
-/** Starts the message of an `UpgradePlanned` event that announces a move. */
-export const PLANNED_MAINTENANCE = 'planned maintenance';
+const CLOSED_BY_DELETION: Readonly<Record<ClusterIncident, Pick<NotificationRow, 'summary' | 'only'>>> = {
+  availability: { summary: 'was deleted, which ends the alert about its availability' },
+  workers: { summary: 'was deleted, which ends the alert about its lost workers' },
+  'worker-disks': { summary: "was deleted, which ends the alert about its workers' disks" },
+  backups: { summary: 'was deleted, which ends the alert about its overdue backup' },
+  'tenant-action': { summary: 'was deleted, and no longer needs action from its tenant' },
+  'operator-action': {
+    summary: 'was deleted, and no longer needs action from an operator',
+    only: 'platform',
+  },
+};
+
+const closedByDeletion = (incident: ClusterIncident): NotificationRow => ({
+  reason: INCIDENT_CLOSED,
+  topic: incident,
+  subject: 'cluster',
+  type: 'cluster.incident_closed',
+  ends: incident,
+  ...CLOSED_BY_DELETION[incident],
+});
 
 // prettier-ignore
 export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
-  { reason: VERDICT_EVENTS.unavailable, subject: 'cluster', type: 'cluster.down', summary: 'is down' },
-  { reason: VERDICT_EVENTS['at-risk'], subject: 'cluster', type: 'cluster.at_risk', summary: 'is at risk' },
-  { reason: VERDICT_EVENTS.unknown, subject: 'cluster', type: 'cluster.at_risk', summary: 'does not respond to probes' },
-  { reason: VERDICT_EVENTS.available, subject: 'cluster', type: 'cluster.recovered', summary: 'is available again' },
-  { reason: ACTION_EVENTS.tenant.required, subject: 'cluster', type: 'cluster.action_required', summary: 'needs action from its tenant' },
-  { reason: ACTION_EVENTS.tenant.resolved, subject: 'cluster', type: 'cluster.action_resolved', summary: 'no longer needs action from its tenant' },
-  { reason: ACTION_EVENTS.platform.required, subject: 'cluster', type: 'cluster.action_required', summary: 'needs action from an operator', onlyOperators: true },
-  { reason: ACTION_EVENTS.platform.resolved, subject: 'cluster', type: 'cluster.action_resolved', summary: 'no longer needs action from an operator', onlyOperators: true },
+  { reason: VERDICT_EVENTS.unavailable, subject: 'cluster', type: 'cluster.down', summary: 'is down', opens: 'availability' },
+  { reason: VERDICT_EVENTS['at-risk'], subject: 'cluster', type: 'cluster.at_risk', summary: 'is at risk', opens: 'availability' },
+  { reason: VERDICT_EVENTS.unknown, subject: 'cluster', type: 'cluster.at_risk', summary: 'does not respond to probes', opens: 'availability' },
+  { reason: VERDICT_EVENTS.available, subject: 'cluster', type: 'cluster.recovered', summary: 'is available again', ends: 'availability' },
+  { reason: ACTION_EVENTS.tenant.required, subject: 'cluster', type: 'cluster.action_required', summary: 'needs action from its tenant', opens: 'tenant-action', despiteDeletion: true },
+  { reason: ACTION_EVENTS.tenant.resolved, subject: 'cluster', type: 'cluster.action_resolved', summary: 'no longer needs action from its tenant', ends: 'tenant-action' },
+  { reason: ACTION_EVENTS.platform.required, subject: 'cluster', type: 'cluster.action_required', summary: 'needs action from an operator', only: 'platform', opens: 'operator-action', despiteDeletion: true },
+  { reason: ACTION_EVENTS.platform.resolved, subject: 'cluster', type: 'cluster.action_resolved', summary: 'no longer needs action from an operator', only: 'platform', ends: 'operator-action' },
+  ...CLUSTER_INCIDENTS.map(closedByDeletion),
   { reason: 'OperatorRestore', subject: 'cluster', type: 'cluster.restore_requested', summary: 'is to be restored from a backup by a platform operator' },
   { reason: 'Restored', subject: 'cluster', type: 'cluster.restored', summary: 'was restored from a backup' },
-  { reason: CLUSTER_EXPORTED, subject: 'cluster', type: 'cluster.exported', summary: 'was exported with the key of its Secrets' },
+  { reason: CLUSTER_EXPORTED, subject: 'cluster', type: 'cluster.exported', summary: 'was exported with the key of its Secrets', despiteDeletion: true },
   { reason: SIZE_ADVISED, subject: 'cluster', type: 'cluster.undersized', summary: 'is outgrowing its control plane' },
   { reason: 'RemediationReplaced', subject: 'cluster', type: 'machine.replaced', summary: 'had a machine replaced' },
-  { reason: WORKER_EVENTS.lost, subject: 'cluster', type: 'workers.lost', summary: 'has lost workers' },
-  { reason: WORKER_EVENTS.recovered, subject: 'cluster', type: 'workers.recovered', summary: 'has its workers again' },
-  { reason: 'BackupMissed', subject: 'cluster', type: 'backup.overdue', summary: 'is overdue for a backup' },
-  { reason: 'UpgradePlanned', prefix: PLANNED_MAINTENANCE, subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
+  { reason: WORKER_EVENTS.lost, subject: 'cluster', type: 'workers.lost', summary: 'has lost workers', opens: 'workers' },
+  { reason: WORKER_EVENTS.recovered, subject: 'cluster', type: 'workers.recovered', summary: 'has its workers again', ends: 'workers' },
+  { reason: DISK_EVENTS.opened, subject: 'cluster', type: 'workers.disk_full', summary: 'has a worker whose disk is full', opens: 'worker-disks' },
+  { reason: DISK_EVENTS.ended, subject: 'cluster', type: 'workers.disk_recovered', summary: 'no longer has a worker whose disk is full', ends: 'worker-disks' },
+  { reason: BACKUP_EVENTS.opened, subject: 'cluster', type: 'backup.overdue', summary: 'is overdue for a backup', opens: 'backups' },
+  { reason: BACKUP_EVENTS.ended, subject: 'cluster', type: 'backup.recovered', summary: 'is no longer overdue for a backup', ends: 'backups' },
+  { reason: 'BackupBroken', subject: 'cluster', type: 'backup.unreadable', summary: 'has a backup that cannot be restored' },
+  { reason: 'RestoreDrillFailed', subject: 'cluster', type: 'backup.unreadable', summary: 'has a backup that failed its restore drill' },
+  { reason: 'BackupWhole', subject: 'cluster', type: 'backup.readable', summary: 'has a backup that can be read again' },
+  { reason: 'UpgradePlanned', topic: 'drain', subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
   { reason: 'UpgradePlanned', subject: 'cluster', type: 'upgrade.planned', summary: 'has an upgrade planned' },
   { reason: 'TalosUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Talos upgrade' },
   { reason: 'KubernetesUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Kubernetes upgrade' },
@@ -85,11 +123,13 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: CLUSTER_CREATED, subject: 'cluster', type: 'cluster.created', summary: 'was created' },
   { reason: CLUSTER_DELETED, subject: 'cluster', type: 'cluster.deleted', summary: 'was deleted' },
   { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
+  { reason: TOKEN_EXPIRING, subject: 'tenant', type: 'token.expiring', summary: 'has an API token that expires soon', only: 'tenant' },
+  { reason: TOKEN_EXPIRING, subject: 'platform', type: 'token.expiring', summary: 'An API token of the platform expires soon' },
   ...ofRollouts('FleetUpgradeSucceeded', 'fleet_upgrade.finished', 'finished'),
   ...ofRollouts('FleetUpgradeHalted', 'fleet_upgrade.halted', 'halted'),
   ...ofRollouts('FleetUpgradeStalled', 'fleet_upgrade.stalled', 'makes no progress'),
-  { reason: PROVIDER_EVENTS.offline, subject: 'platform', type: 'provider.offline', summary: 'A provider is offline' },
-  { reason: PROVIDER_EVENTS.lacksCapacity, subject: 'platform', type: 'provider.lacks_capacity', summary: 'A provider lacks capacity' },
-  { reason: PROVIDER_EVENTS.online, subject: 'platform', type: 'provider.recovered', summary: 'A provider is online again' },
-  { reason: PROVIDER_EVENTS.hasCapacity, subject: 'platform', type: 'provider.recovered', summary: 'A provider has enough capacity again' },
+  { reason: PROVIDER_EVENTS.offline, subject: 'platform', type: 'provider.offline', summary: 'A provider is offline', opens: 'provider-heartbeat' },
+  { reason: PROVIDER_EVENTS.lacksCapacity, subject: 'platform', type: 'provider.lacks_capacity', summary: 'A provider lacks capacity', opens: 'provider-capacity' },
+  { reason: PROVIDER_EVENTS.online, subject: 'platform', type: 'provider.recovered', summary: 'A provider is online again', ends: 'provider-heartbeat' },
+  { reason: PROVIDER_EVENTS.hasCapacity, subject: 'platform', type: 'provider.recovered', summary: 'A provider has enough capacity again', ends: 'provider-capacity' },
 ];

@@ -4,6 +4,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.recovered',
   'cluster.action_required',
   'cluster.action_resolved',
+  'cluster.incident_closed',
   'cluster.restore_requested',
   'cluster.restored',
   'cluster.exported',
@@ -11,7 +12,12 @@ export const TENANT_NOTIFICATION_TYPES = [
   'machine.replaced',
   'workers.lost',
   'workers.recovered',
+  'workers.disk_full',
+  'workers.disk_recovered',
   'backup.overdue',
+  'backup.recovered',
+  'backup.unreadable',
+  'backup.readable',
   'upgrade.planned',
   'upgrade.finished',
   'upgrade.halted',
@@ -21,6 +27,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'version.support_ending',
   'maintenance_window.overridden',
   'support_session.opened',
+  'token.expiring',
 ] as const;
 
 /** Only a webhook that lists these receives them, so that one for alerts gets no routine events. */
@@ -43,6 +50,25 @@ export type NotificationType = (typeof NOTIFICATION_TYPES)[number];
 
 export const TEST_TYPE = 'webhook.test';
 
+/** The problems of a cluster that have an end. `notification-table.ts` says which events open and end each. */
+export const CLUSTER_INCIDENTS = [
+  'availability',
+  'workers',
+  'worker-disks',
+  'backups',
+  'tenant-action',
+  'operator-action',
+] as const;
+export type ClusterIncident = (typeof CLUSTER_INCIDENTS)[number];
+export type Incident = ClusterIncident | 'provider-heartbeat' | 'provider-capacity';
+
+/** Each of these types serves several incidents of a cluster, so its payload names the incident. */
+export const TYPES_WITH_INCIDENT: readonly NotificationType[] = [
+  'cluster.action_required',
+  'cluster.action_resolved',
+  'cluster.incident_closed',
+];
+
 /** The payload of a webhook in the standard format. */
 export interface Notification {
   readonly type: NotificationType | typeof TEST_TYPE;
@@ -53,6 +79,7 @@ export interface Notification {
     readonly cluster: string | null;
     /** Only for a cluster's creation and deletion. */
     readonly clusterId?: string;
+    readonly incident?: ClusterIncident;
     readonly summary: string;
     readonly detail: string | null;
   };

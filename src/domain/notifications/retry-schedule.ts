@@ -17,6 +17,12 @@ const RETRY_DELAYS_MS = [
 export const retryDelayMs = ({ type }: Pick<Notification, 'type'>, attempts: number): number | undefined =>
   type === TEST_TYPE ? undefined : RETRY_DELAYS_MS[attempts - 1];
 
+/**
+ * How long a new notification waits for the earlier ones of its cluster. A request in progress and a last attempt at the
+ * oldest one can follow, and together they stay under a minute.
+ */
+export const ORDER_WAIT_MS = 30_000;
+
 /** The status by which a receiver says that it wants no more requests. */
 export const GONE = 410;
 

@@ -13,7 +13,11 @@ const DOWN: PublishedEvent = {
   clusterId: null,
   reason: 'ClusterUnavailable',
   message: 'no quorum',
+  topic: null,
   at: AT,
+  outboxSeq: '1',
+  isDeleting: false,
+  earlierReasons: [],
 };
 const subscriber = (id: string, more: Partial<Subscriber> = {}): Subscriber => ({
   id,
@@ -30,13 +34,16 @@ const route = (event: Partial<PublishedEvent>, subscribers = EVERYONE) =>
 test("a cluster's event goes to its tenant with the message, and to operators without it", () => {
   const data = { tenant: 'acme', cluster: 'shop', summary: 'Cluster acme/shop is down' };
   const sent = { type: 'cluster.down', timestamp: '2026-12-01T10:00:00.000Z' };
+  const order = { outboxSeq: '1', incident: 'availability', endsIncident: false };
   expect(route({})).toEqual([
     {
+      ...order,
       webhookId: 'acme',
       tenantId: 'acme',
       notification: { ...sent, data: { ...data, detail: 'no quorum' } },
     },
     {
+      ...order,
       webhookId: 'platform',
       tenantId: 'platform',
       notification: { ...sent, data: { ...data, detail: null } },
@@ -52,6 +59,20 @@ test.each<[string, Partial<PublishedEvent>, string[]]>([
   ['a wait for the tenant', { reason: 'ActionRequired' }, ['acme', 'platform']],
   ['a wait for an operator', { reason: 'OperatorActionRequired' }, ['platform']],
   ['the end of a wait for an operator', { reason: 'OperatorActionResolved' }, ['platform']],
+  ["a tenant's token", { cluster: null, reason: 'TokenExpiring' }, ['acme']],
+  ["the platform's token", { ...IN_PLATFORM, cluster: null, reason: 'TokenExpiring' }, ['platform']],
+  ['a broken backup', { reason: 'BackupBroken' }, ['acme', 'platform']],
+  ['an outage during a deletion', { isDeleting: true }, []],
+  [
+    'a deletion that waits for a person',
+    { isDeleting: true, reason: 'ActionRequired' },
+    ['acme', 'platform'],
+  ],
+  [
+    'a recovery just before a deletion',
+    { isDeleting: true, reason: 'ClusterRecovered' },
+    ['acme', 'platform'],
+  ],
   ['a standby cluster', { tenantId: 'standby', tenantKind: 'standby' }, []],
   ["the platform's own cluster", IN_PLATFORM, []],
   ["a fleet upgrade's reason in a tenant", { reason: 'FleetUpgradeHalted' }, []],
@@ -114,4 +135,59 @@ test.each([
     ['portal', { tenant: 'acme', cluster: 'shop', clusterId: 'c-1', summary, detail: null }],
   ]);
   expect(route({ reason, tenantId: 'standby', tenantKind: 'standby' }, [portal])).toEqual([]);
+});
+
+test('every incident that an event opens has an event that ends it without a deletion', () => {
+  const rows = NOTIFICATION_TABLE.filter(({ type }) => type !== 'cluster.incident_closed');
+  expect(new Set(rows.map(({ ends }) => ends))).toEqual(new Set(rows.map(({ opens }) => opens)));
+});
+
+test("a deletion closes each open incident, and an operator's only for operators", () => {
+  const earlierReasons = [
+    'ClusterRecovered',
+    'WorkersLost',
+    'ClusterAtRisk',
+    'WorkersRecovered',
+    'OperatorActionRequired',
+  ];
+  const routed = route({ reason: 'ClusterDeleted', clusterId: 'c-1', earlierReasons });
+  expect(
+    routed.map(({ webhookId, notification: { type, data } }) => [webhookId, type, data.incident]),
+  ).toEqual([
+    ['acme', 'cluster.incident_closed', 'availability'],
+    ['platform', 'cluster.incident_closed', 'availability'],
+    ['platform', 'cluster.incident_closed', 'operator-action'],
+  ]);
+});
+
+test("one provider's recovery ends neither another's incident nor its own lack of capacity", () => {
+  const incidentOf = (reason: string, topic: string) =>
+    route({ ...IN_PLATFORM, cluster: null, reason, topic })[0]?.incident;
+  const opened = [
+    incidentOf('ProviderOffline', 'a'),
+    incidentOf('ProviderOffline', 'b'),
+    incidentOf('ProviderLacksCapacity', 'a'),
+  ];
+  expect(opened.map((one) => one === incidentOf('ProviderOnline', 'a'))).toEqual([true, false, false]);
+});
+
+test.each([
+  ['drain', 'other words', "A provider's drain halted"],
+  ['lost-site', 'other words', 'The recovery of a lost site halted'],
+  ['config', 'other words', 'A config rollout halted'],
+  ['versions', 'drain the nodes', 'A fleet upgrade halted'],
+  [null, 'drain 1 of provider a', "A provider's drain halted"],
+])('a halted rollout with the topic %s and the message "%s" is sent as "%s"', (topic, message, summary) => {
+  const [routed] = route({ ...IN_PLATFORM, cluster: null, reason: 'FleetUpgradeHalted', topic, message });
+  expect(routed?.notification.data.summary).toBe(summary);
+});
+
+test.each([
+  ['drain', 'other words', 'has maintenance planned'],
+  ['patch', 'planned maintenance', 'has an upgrade planned'],
+  [null, 'planned maintenance: the platform will', 'has maintenance planned'],
+])('planned work with the topic %s and the message "%s" is sent as "%s"', (topic, message, summary) => {
+  expect(route({ reason: 'UpgradePlanned', topic, message })[0]?.notification.data.summary).toContain(
+    summary,
+  );
 });

@@ -1,7 +1,15 @@
 /** Decides which webhooks are notified of an event, and what each may see. */
 import { hideIpAddresses } from '../shared/hide-ip-addresses';
-import { OPT_IN_NOTIFICATION_TYPES, type Notification, type NotificationType } from './notification';
-import { NOTIFICATION_TABLE, type NotificationRow } from './notification-table';
+import {
+  CLUSTER_INCIDENTS,
+  OPT_IN_NOTIFICATION_TYPES,
+  TYPES_WITH_INCIDENT,
+  type Notification,
+  type NotificationType,
+} from './notification';
+import { INCIDENT_CLOSED, NOTIFICATION_TABLE, type NotificationRow } from './notification-table';
+import { topicOfOlderEvent } from './older-events';
+import { openIncidents } from './open-incidents';
 
 export interface PublishedEvent {
   readonly tenantId: string;
@@ -12,7 +20,13 @@ export interface PublishedEvent {
   readonly clusterId: string | null;
   readonly reason: string;
   readonly message: string;
+  readonly topic: string | null;
   readonly at: Date;
+  readonly outboxSeq: string;
+  /** It is an event of a cluster whose deletion has been requested or has finished. */
+  readonly isDeleting: boolean;
+  /** For a cluster's deletion, the reasons of its events, in the order of their last occurrence. Otherwise empty. */
+  readonly earlierReasons: readonly string[];
 }
 
 /** An enabled webhook. */
@@ -29,26 +43,61 @@ export interface RoutedNotification {
   readonly webhookId: string;
   readonly tenantId: string;
   readonly notification: Notification;
+  readonly outboxSeq: string;
+  /** The incident that it opens or ends, among those of its cluster or of the platform. */
+  readonly incident: string | null;
+  readonly endsIncident: boolean;
 }
 
 const MAX_DETAIL = 500;
 
 export function routeEvent(event: PublishedEvent, subscribers: readonly Subscriber[]): RoutedNotification[] {
-  const row = NOTIFICATION_TABLE.find(
-    ({ reason, subject, prefix = '' }) =>
-      reason === event.reason && subject === subjectOf(event) && event.message.startsWith(prefix),
-  );
-  if (row === undefined) {
+  const closings = openIncidents(event.earlierReasons).map((topic): PublishedEvent => ({
+    ...event,
+    reason: INCIDENT_CLOSED,
+    topic,
+    clusterId: null,
+  }));
+  return [...closings, event].flatMap((one) => routeByTable(one, subscribers));
+}
+
+function routeByTable(event: PublishedEvent, subscribers: readonly Subscriber[]): RoutedNotification[] {
+  const row = rowOf(event);
+  if (row === undefined || (event.isDeleting && row.despiteDeletion !== true && row.ends === undefined)) {
     return [];
   }
   return subscribers
-    .filter(({ tenantId, inPlatform }) => inPlatform || (tenantId === event.tenantId && !row.onlyOperators))
+    .filter(({ tenantId, inPlatform }) =>
+      inPlatform ? row.only !== 'tenant' : tenantId === event.tenantId && row.only !== 'platform',
+    )
     .filter(({ events, createdAt }) => createdAt <= event.at && isSubscribed(events, row.type))
     .map(({ id, tenantId }) => ({
       webhookId: id,
       tenantId,
       notification: notificationOf(event, row, tenantId === event.tenantId),
+      outboxSeq: event.outboxSeq,
+      incident: incidentOf(event, row),
+      endsIncident: row.ends !== undefined,
     }));
+}
+
+function rowOf(event: PublishedEvent): NotificationRow | undefined {
+  const topic = event.topic ?? topicOfOlderEvent(event.message);
+  return NOTIFICATION_TABLE.find(
+    (row) =>
+      row.reason === event.reason &&
+      row.subject === subjectOf(event) &&
+      (row.topic === undefined || row.topic === topic),
+  );
+}
+
+/** Each provider has its own incidents, and is the topic of their events. */
+function incidentOf({ topic }: PublishedEvent, { subject, opens, ends }: NotificationRow): string | null {
+  const incident = opens ?? ends ?? null;
+  if (incident === null || subject === 'cluster') {
+    return incident;
+  }
+  return topic === null ? null : `${incident}:${topic}`;
 }
 
 /** Subscribers of cluster.down also get cluster.at_risk, because it covered those cases before that type existed. */
@@ -74,7 +123,20 @@ function notificationOf(event: PublishedEvent, row: NotificationRow, isOwner: bo
     platform: row.summary,
   }[row.subject];
   // Cut by code points, because PostgreSQL rejects half a surrogate pair.
-  const detail = isOwner ? Array.from(hideIpAddresses(message)).slice(0, MAX_DETAIL).join('') : null;
-  const data = { tenant, cluster, ...(clusterId !== null && { clusterId }), summary, detail };
+  const detail =
+    isOwner && row.reason !== INCIDENT_CLOSED
+      ? Array.from(hideIpAddresses(message)).slice(0, MAX_DETAIL).join('')
+      : null;
+  const incident = TYPES_WITH_INCIDENT.includes(row.type)
+    ? CLUSTER_INCIDENTS.find((one) => one === (row.opens ?? row.ends))
+    : undefined;
+  const data = {
+    tenant,
+    cluster,
+    ...(clusterId !== null && { clusterId }),
+    ...(incident && { incident }),
+    summary,
+    detail,
+  };
   return { type: row.type, timestamp: at.toISOString(), data };
 }

@@ -142,6 +142,7 @@ const FACTS = {
   kubernetesVersions: VERSIONS,
   nodeReady: VALUE,
   isCordoned: VALUE,
+  diskSpace: WORD,
   error: MESSAGE,
 };
 
@@ -160,6 +161,7 @@ const HISTORY = {
   disk: WORD,
   healthyAt: VALUE,
   returnedAt: VALUE,
+  hasFullDisk: VALUE,
   nodeReturnedAt: VALUE,
   apiReturnedAt: VALUE,
   silentSince: VALUE,

@@ -27,6 +27,7 @@ export class JobIntervals {
   patchUpgrades = 20_000;
   configUpgrades = 20_000;
   supportWarnings = 3_600_000;
+  tokenWarnings = 3_600_000;
   sizeAdvice = 300_000;
   standbys = 10_000;
   auditDelivery = 15_000;

@@ -45,3 +45,37 @@ test.each([
   machine.close();
   expect(await watch.isHealthy()).toBe(false);
 });
+
+test.each([
+  { free: 50n, hasFullDisk: false, passes: true },
+  { free: 5n, hasFullDisk: false, passes: false },
+  { free: 5n, hasFullDisk: true, passes: true },
+  { free: 50n, hasFullDisk: true, passes: false },
+  { free: undefined, hasFullDisk: true, passes: true },
+])(
+  'a worker with $free percent free, known to be full $hasFullDisk: the check passes is $passes',
+  async ({ free, hasFullDisk, passes }) => {
+    const stats = [
+      { filesystem: 'sda4', mountedOn: '/var', size: 100n, available: free },
+      { filesystem: 'loop0', mountedOn: '/', size: 100n, available: 0n },
+    ];
+    const machine = await startFakeTalos({
+      osCa: secrets.certs.os,
+      answers: {
+        'MachineStatuses.runtime.talos.dev': resourceOf('stage: running\nstatus:\n    ready: true'),
+        ...(free !== undefined && { mounts: { messages: [{ stats }] } }),
+      },
+    });
+    const target = {
+      talosEndpoint: machine.endpoint,
+      kubernetesEndpoint: machine.endpoint,
+      role: 'worker',
+      secrets,
+    } as const;
+    const watches = new GrpcMachineWatches(new ClientIdentities(() => new Date()));
+    const watch = await watches.watch(target, { wholeCluster: false, hasFullDisk });
+    const result = await watch.isHealthy();
+    machine.close();
+    expect(result).toBe(passes);
+  },
+);

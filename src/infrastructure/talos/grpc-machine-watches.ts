@@ -12,6 +12,8 @@ import type { ClientIdentities } from './connection/client-identities';
 import { findLeaderless } from './probe/find-leaderless';
 import { machineStatus } from './probe/gather-machine-facts';
 import { listOfferedPods, STATIC_POD_STATUSES } from './probe/gather-components';
+import { readDiskSpace } from './probe/read-disk-space';
+import { isDiskFull } from '../../domain/machines/disk-space';
 import { listResources } from './read-resource';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { type TalosConnection, unary } from './connection/talos-connection';
@@ -28,7 +30,10 @@ export class GrpcMachineWatches extends MachineWatches {
     super();
   }
 
-  async watch(target: ConfiguredTarget, { wholeCluster }: WatchTerms): Promise<ObjectWatch> {
+  async watch(
+    target: ConfiguredTarget,
+    { wholeCluster, hasFullDisk = false }: WatchTerms,
+  ): Promise<ObjectWatch> {
     const identity = await this.identities.talosAdmin(target.secrets);
     return {
       isHealthy: () =>
@@ -46,7 +51,7 @@ export class GrpcMachineWatches extends MachineWatches {
             (deadline: number) => isReady(connection, deadline),
             ...(target.role === 'control-plane'
               ? [(deadline: number) => this.runsKubernetes(target, connection, deadline)]
-              : []),
+              : [(deadline: number) => isDiskAsKnown(hasFullDisk, connection, deadline)]),
             ...(wholeCluster
               ? [
                   (deadline: number) => isQuiet(connection, deadline),
@@ -96,6 +101,16 @@ export class GrpcMachineWatches extends MachineWatches {
 async function isReady(connection: TalosConnection, deadline: number): Promise<boolean> {
   const { stage, ready } = await machineStatus(connection, deadline);
   return stage === 'running' && ready === true;
+}
+
+/** A worker stays ready while its disk fills up, and while it is freed. */
+async function isDiskAsKnown(
+  hasFullDisk: boolean,
+  connection: TalosConnection,
+  deadline: number,
+): Promise<boolean> {
+  const { diskSpace } = await readDiskSpace(connection, deadline);
+  return isDiskFull(hasFullDisk, diskSpace) === hasFullDisk;
 }
 
 /** Whether etcd has no alarms. Talos reports a member that is out of space as healthy. */

@@ -23,8 +23,8 @@ export class ProviderAlertRepository {
         RETURNING tenant_id, id
       ),
       recorded AS (
-        INSERT INTO events (id, tenant_id, type, reason, message)
-        SELECT given.id, changed.tenant_id, given.type, given.reason, given.message
+        INSERT INTO events (id, tenant_id, type, reason, message, topic)
+        SELECT given.id, changed.tenant_id, given.type, given.reason, given.message, changed.id::text
         FROM changed, jsonb_to_recordset(${rows}::jsonb) AS given (id uuid, type text, reason text, message text)
         RETURNING tenant_id, id
       )

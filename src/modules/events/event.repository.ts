@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { recordEvent } from '../../database/statements/write-cluster-state';
+import { recordEvent, type EventWithTopic } from '../../database/statements/write-cluster-state';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -35,14 +35,20 @@ export class EventRepository {
   }
 
   /** Adds an event to a cluster's timeline. Repeated events share one row with a count. */
-  record(tx: TenantTx, id: string, event: Pick<EventRow, 'reason' | 'message'>): Promise<void> {
+  record(tx: TenantTx, id: string, event: Omit<EventWithTopic, 'type'>): Promise<void> {
     return recordEvent(clientOf(tx), { tenantId: tx.tenantId, id }, { type: 'Normal', ...event });
   }
 
-  async messagesSince(tx: TenantTx, clusterId: string, reason: string, since: Date): Promise<string[]> {
-    const where = { tenantId: tx.tenantId, clusterId, reason, lastAt: { gte: since } };
-    const rows = await clientOf(tx).event.findMany({ where, select: { message: true } });
-    return rows.map(({ message }) => message);
+  /** Whether the cluster has had an event with this reason and topic. Up to release 0.7.0, the message stood for the topic. */
+  async hasOccurred(
+    tx: TenantTx,
+    clusterId: string,
+    { reason, topic, message }: Required<Omit<EventWithTopic, 'type'>>,
+    since: Date,
+  ): Promise<boolean> {
+    const OR = [{ topic }, { topic: null, message }];
+    const where = { tenantId: tx.tenantId, clusterId, reason, lastAt: { gte: since }, OR };
+    return (await clientOf(tx).event.count({ where })) > 0;
   }
 
   async findById(tx: TenantTx, id: string): Promise<EventRow | undefined> {

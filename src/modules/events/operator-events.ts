@@ -39,6 +39,10 @@ export const OPERATOR_EVENTS: readonly string[] = [
   'EtcdDefragmented',
   'BackupFailed',
   'BackupMissed',
+  'BackupRecovered',
+  'BackupBroken',
+  'BackupWhole',
+  'RestoreDrillFailed',
 ];
 
 export const OPERATOR_OPERATIONS: readonly OperationKind[] = [

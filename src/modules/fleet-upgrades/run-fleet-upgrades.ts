@@ -95,7 +95,13 @@ export class FleetUpgradeRunner {
     if (notices !== undefined && ids.length > 0) {
       for (const { tenantId, clusterId } of await this.repository.locate(ids)) {
         const start = earliestStart(waiting.get(clusterId)?.timing ?? {}, now);
-        await this.notices.post(tenantId, clusterId, 'UpgradePlanned', notices.planned(start, now));
+        await this.notices.post(
+          tenantId,
+          clusterId,
+          'UpgradePlanned',
+          run.rollout.kind,
+          notices.planned(start, now),
+        );
       }
       await this.repository.markAnnounced(run.id, ids);
     }
@@ -132,7 +138,13 @@ export class FleetUpgradeRunner {
           const message = whyRefused(error);
           changes.push({ clusterId, state, message });
           if (state === 'Skipped' && notices !== undefined) {
-            await this.notices.post(tenantId, clusterId, 'UpgradeSkipped', notices.skipped(message));
+            await this.notices.post(
+              tenantId,
+              clusterId,
+              'UpgradeSkipped',
+              run.rollout.kind,
+              notices.skipped(message),
+            );
           }
         } else {
           // Skip this cluster: throwing would block all others on every run.

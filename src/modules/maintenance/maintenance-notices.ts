@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { RolloutKind } from '../../domain/fleet-upgrades/rollout';
 import type { SupportWarning } from '../../domain/maintenance/support-ends';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { EventRepository } from '../events/event.repository';
@@ -17,9 +18,10 @@ export class MaintenanceNotices {
     tenantId: string,
     clusterId: string,
     reason: 'UpgradePlanned' | 'UpgradeSkipped',
+    topic: RolloutKind,
     message: string,
   ): Promise<void> {
-    return this.work.run(tenantId, (tx) => this.events.record(tx, clusterId, { reason, message }));
+    return this.work.run(tenantId, (tx) => this.events.record(tx, clusterId, { reason, topic, message }));
   }
 
   /** Gives each warning once. */

@@ -28,15 +28,11 @@ export class SizeNotices {
       signal?.throwIfAborted();
       await this.work.run(cluster.tenantId, async (tx) => {
         const lastHour = await this.metrics.samples(tx, cluster.id, { hourly: false, from: now - HOUR_MS });
-        const announced = await this.events.messagesSince(
-          tx,
-          cluster.id,
-          SIZE_ADVISED,
-          new Date(now - REPEAT_MS),
-        );
-        const notices = sizeNotices(lastHour, chosenSizeOf(cluster), tiers);
-        for (const message of notices.filter((one) => !announced.includes(one))) {
-          await this.events.record(tx, cluster.id, { reason: SIZE_ADVISED, message });
+        for (const notice of sizeNotices(lastHour, chosenSizeOf(cluster), tiers)) {
+          const event = { reason: SIZE_ADVISED, ...notice };
+          if (!(await this.events.hasOccurred(tx, cluster.id, event, new Date(now - REPEAT_MS)))) {
+            await this.events.record(tx, cluster.id, event);
+          }
         }
       });
     }

@@ -1,14 +1,14 @@
 import { Injectable } from '@nestjs/common';
-import { TEST_TYPE, type Notification } from '../../domain/notifications/notification';
+import type { Notification } from '../../domain/notifications/notification';
 import {
   CLUSTER_CREATED,
   CLUSTER_DELETED,
-  CLUSTER_EXPORTED,
   SUPPORT_SESSION_OPENED,
 } from '../../domain/notifications/notification-table';
 import type { PublishedEvent, RoutedNotification, Subscriber } from '../../domain/notifications/route-event';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { newId } from '../../platform/ids';
+import { LINE, nextDeliveries } from '../../database/statements/next-deliveries';
 import { SECRET_PREFIX } from './webhook-secrets';
 import type { WebhookRow } from './webhook.repository';
 
@@ -28,6 +28,10 @@ export interface ClaimedDelivery extends Pick<
   readonly notification: Notification;
   /** Includes this attempt. */
   readonly attempts: number;
+  /** How many of those the retry schedule called for. */
+  readonly scheduledAttempts: number;
+  /** This attempt is ahead of the schedule, because a later delivery waits for it. */
+  readonly isEarly: boolean;
 }
 
 export interface AttemptResult {
@@ -59,29 +63,41 @@ export class NotificationRepository {
   }
 
   /**
-   * The range's events that have one of these reasons, in order. Of a deleted cluster, only exports count. The event and
-   * its cluster must still be in the outbox row's tenant, so a new owner gets no earlier events. The name of a cluster that
-   * was created or deleted comes from its operations, which outlast it.
+   * The range's events that have one of these reasons, in order. The event and its cluster must still be in the outbox
+   * row's tenant, so a new owner gets no earlier events. The name of a deleted cluster comes from its backup schedule or
+   * its operations, which outlast it.
    */
   events({ from, to }: OutboxRange, reasons: readonly string[]): Promise<PublishedEvent[]> {
     return this.prisma.$queryRaw<PublishedEvent[]>`
-      SELECT t.id::text AS "tenantId", t.name AS tenant, t.kind AS "tenantKind", o.created_at AS at, found.*
+      SELECT t.id::text AS "tenantId", t.name AS tenant, t.kind AS "tenantKind", o.created_at AS at,
+             o.seq::text AS "outboxSeq", found.*,
+             ARRAY(
+               SELECT e.reason FROM events e
+               WHERE found.reason = ${CLUSTER_DELETED} AND e.tenant_id = o.tenant_id AND e.cluster_id = o.object_id
+               GROUP BY e.reason ORDER BY max(e.last_at)
+             ) AS "earlierReasons"
       FROM outbox o JOIN tenants t ON t.id = o.tenant_id, LATERAL (
-        SELECT coalesce(c.name, b.cluster_name) AS cluster, NULL::text AS "clusterId", e.reason, e.message
-        FROM events e
-        LEFT JOIN clusters c ON c.id = e.cluster_id AND c.tenant_id = e.tenant_id AND c.delete_requested_at IS NULL
-        LEFT JOIN backup_schedules b ON b.cluster_id = e.cluster_id AND b.tenant_id = e.tenant_id AND e.reason = ${CLUSTER_EXPORTED}
+        SELECT named.cluster, NULL::text AS "clusterId", e.reason, e.message, e.topic,
+               e.cluster_id IS NOT NULL AND (c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS "isDeleting"
+        FROM events e LEFT JOIN clusters c ON c.id = e.cluster_id, LATERAL (
+          SELECT coalesce(
+            c.name,
+            (SELECT b.cluster_name FROM backup_schedules b WHERE b.tenant_id = e.tenant_id AND b.cluster_id = e.cluster_id),
+            (SELECT p.cluster_name FROM operations p WHERE p.tenant_id = e.tenant_id AND p.cluster_id = e.cluster_id
+             ORDER BY p.created_at DESC LIMIT 1)
+          ) AS cluster
+        ) named
         WHERE o.kind = 'Event' AND e.id = o.object_id AND e.tenant_id = o.tenant_id
-          AND (e.cluster_id IS NULL OR c.id IS NOT NULL OR b.cluster_id IS NOT NULL)
+          AND (c.id IS NULL OR c.tenant_id = e.tenant_id) AND (e.cluster_id IS NULL OR named.cluster IS NOT NULL)
         UNION ALL
         (SELECT p.cluster_name, o.object_id::text,
-           CASE o.change WHEN 'created' THEN ${CLUSTER_CREATED}::text ELSE ${CLUSTER_DELETED}::text END, ''
+           CASE o.change WHEN 'created' THEN ${CLUSTER_CREATED}::text ELSE ${CLUSTER_DELETED}::text END, '', NULL::text, false
          FROM operations p
          WHERE o.kind = 'Cluster' AND o.change <> 'updated' AND p.tenant_id = o.tenant_id AND p.cluster_id = o.object_id
          ORDER BY p.created_at DESC LIMIT 1)
         UNION ALL
         SELECT NULL, NULL, ${SUPPORT_SESSION_OPENED}::text, format('%s opened a support session on %s: %s', s.staff,
-          (SELECT string_agg(named ->> 'name', ', ') FROM jsonb_array_elements(s.clusters) named), s.reason)
+          (SELECT string_agg(named ->> 'name', ', ') FROM jsonb_array_elements(s.clusters) named), s.reason), NULL, false
         FROM support_sessions s WHERE o.kind = 'SupportSession' AND o.change = 'created' AND s.id = o.object_id
       ) found
       WHERE o.seq > ${from} AND o.seq <= ${to} AND found.reason = ANY (${[...reasons]}::text[])
@@ -101,25 +117,19 @@ export class NotificationRepository {
     const rows = JSON.stringify(notifications.map((one) => ({ id: newId(), ...one })));
     await this.prisma.$executeRaw`
       WITH moved AS (UPDATE notification_cursor SET seq = ${to} WHERE seq = ${from} RETURNING seq)
-      INSERT INTO webhook_deliveries (id, tenant_id, webhook_id, notification)
+      INSERT INTO webhook_deliveries (id, tenant_id, webhook_id, notification, outbox_seq, incident, ends_incident)
       SELECT given.* FROM moved, jsonb_to_recordset(${rows}::jsonb)
-        AS given (id uuid, "tenantId" uuid, "webhookId" uuid, notification jsonb)`;
+        AS given (id uuid, "tenantId" uuid, "webhookId" uuid, notification jsonb, "outboxSeq" bigint, incident text,
+                  "endsIncident" boolean)`;
   }
 
-  /** Claims at most one due delivery of each webhook that has no attempt in progress. Tenants take turns. */
+  /** Claims at most one delivery of each webhook that has no attempt in progress. Tenants take turns. */
   claim(limit: number, claimMs: number, webhookId?: string): Promise<ClaimedDelivery[]> {
     return this.prisma.$queryRaw<ClaimedDelivery[]>`
-      WITH heads AS (
-        SELECT DISTINCT ON (d.webhook_id) d.id, d.tenant_id, d.attempts, d.next_attempt_at
-        FROM webhook_deliveries d JOIN webhooks w ON w.id = d.webhook_id
-        WHERE d.state = 'Pending' AND d.next_attempt_at <= now() AND w.id = coalesce(${webhookId ?? null}::uuid, w.id)
-          AND (w.enabled OR d.notification ->> 'type' = ${TEST_TYPE})
-          AND NOT EXISTS (SELECT FROM webhook_deliveries busy WHERE busy.webhook_id = w.id AND busy.claimed_until > now())
-        ORDER BY d.webhook_id, d.notification ->> 'type' = ${TEST_TYPE} DESC, d.id
-      ),
+      WITH heads AS (${nextDeliveries(webhookId)}),
       fair AS (
         SELECT id, attempts FROM heads
-        ORDER BY row_number() OVER (PARTITION BY tenant_id ORDER BY next_attempt_at), next_attempt_at LIMIT ${limit}
+        ORDER BY row_number() OVER (PARTITION BY tenant_id ORDER BY due_at), due_at LIMIT ${limit}
       ),
       -- The number of attempts differs if another worker has claimed the delivery meanwhile.
       locked AS (
@@ -127,28 +137,42 @@ export class NotificationRepository {
         WHERE d.state = 'Pending' FOR UPDATE OF d SKIP LOCKED
       )
       UPDATE webhook_deliveries d
-      SET attempts = d.attempts + 1, last_attempt_at = now(), claimed_until = now() + ${claimMs} * interval '1 millisecond'
+      SET attempts = d.attempts + 1, early_attempts = d.early_attempts + (d.next_attempt_at > now())::int,
+          last_attempt_at = now(), claimed_until = now() + ${claimMs} * interval '1 millisecond'
       FROM locked, webhooks w JOIN tenants t ON t.id = w.tenant_id
       WHERE d.id = locked.id AND w.id = d.webhook_id
       RETURNING d.id::text, w.id::text AS "webhookId", t.kind = 'platform' AS "inPlatform", d.notification, d.attempts,
+                d.attempts - d.early_attempts AS "scheduledAttempts", d.next_attempt_at > now() AS "isEarly",
                 w.url, w.secret_id::text AS "secretId", w.auth_header_name AS "authHeaderName",
                 w.auth_secret_id::text AS "authSecretId"`;
   }
 
-  /** Ends an attempt, unless another worker has taken it over. Without `retryInMs`, a failure is final. */
-  async record(
+  /**
+   * Ends an attempt, unless another worker has taken it over. Without `retryInMs`, a failure is final. If the end of an
+   * incident was delivered, it drops that incident's deliveries which the end has overtaken, and returns their number.
+   */
+  record(
     { id, attempts }: ClaimedDelivery,
     { responseStatus, error, pauseMs }: AttemptResult,
     retryInMs: number | undefined,
-  ): Promise<void> {
+  ): Promise<number> {
     const state = error === null ? 'Delivered' : retryInMs === undefined ? 'Failed' : 'Pending';
-    // A claim that lasts for the pause holds back all of the webhook's deliveries.
-    await this.prisma.$executeRaw`
-      UPDATE webhook_deliveries
-      SET state = ${state}, response_status = ${responseStatus}, error = ${error},
-          claimed_until = now() + ${pauseMs ?? null}::int * interval '1 millisecond',
-          next_attempt_at = now() + ${retryInMs ?? null}::int * interval '1 millisecond'
-      WHERE id = ${id}::uuid AND attempts = ${attempts}`;
+    // A claim that lasts for the pause holds back all of the webhook's deliveries. An early attempt keeps the schedule.
+    return this.prisma.$executeRaw`
+      WITH recorded AS (
+        UPDATE webhook_deliveries d
+        SET state = ${state}, response_status = ${responseStatus}, error = ${error},
+            claimed_until = now() + ${pauseMs ?? null}::int * interval '1 millisecond',
+            next_attempt_at = CASE WHEN ${state === 'Pending'}
+              THEN greatest(next_attempt_at, now() + ${retryInMs ?? null}::int * interval '1 millisecond') END
+        WHERE id = ${id}::uuid AND attempts = ${attempts}
+        RETURNING webhook_id, ${LINE} AS line, outbox_seq, state, incident, ends_incident
+      )
+      UPDATE webhook_deliveries d
+      SET state = 'Failed', next_attempt_at = NULL, error = 'dropped, because the end of its incident was delivered first'
+      FROM recorded r
+      WHERE r.state = 'Delivered' AND r.ends_incident AND d.webhook_id = r.webhook_id AND d.state = 'Pending'
+        AND ${LINE} = r.line AND d.incident = r.incident AND d.outbox_seq < r.outbox_seq`;
   }
 
   /** Disables the delivery's webhook, unless its URL has changed since the claim. */

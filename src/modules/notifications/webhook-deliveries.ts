@@ -15,6 +15,7 @@ export interface DeliveryParts {
   readonly secrets: WebhookSecrets;
   readonly sender: WebhookSender;
   readonly onAttempt: (outcome: 'delivered' | 'retrying' | 'failed') => void;
+  readonly onDropped: (count: number) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -47,6 +48,11 @@ export class WebhookDeliveries {
   /** Aborts the requests in progress. They are repeated when their claims expire. */
   async stop(): Promise<void> {
     this.stopping.abort();
+    await this.settled();
+  }
+
+  /** Waits for the requests in progress. */
+  async settled(): Promise<void> {
     await Promise.all(this.running);
   }
 
@@ -60,7 +66,7 @@ export class WebhookDeliveries {
 
   /** Returns whether the receiver accepted the notification. */
   private async attempt(delivery: ClaimedDelivery): Promise<boolean> {
-    const { repository, onAttempt } = this.parts;
+    const { repository, onAttempt, onDropped } = this.parts;
     const { signal } = this.stopping;
     const result = await this.send(delivery, signal);
     const isDelivered = result.error === null;
@@ -71,10 +77,12 @@ export class WebhookDeliveries {
     if (isGone) {
       await repository.disable(delivery);
     }
-    const delayMs =
-      isDelivered || isGone ? undefined : retryDelayMs(delivery.notification, delivery.attempts);
+    const scheduledMs = delivery.isEarly
+      ? 0
+      : retryDelayMs(delivery.notification, delivery.scheduledAttempts);
+    const delayMs = isDelivered || isGone ? undefined : scheduledMs;
     const retryInMs = delayMs === undefined ? undefined : Math.max(delayMs, result.pauseMs ?? 0);
-    await repository.record(delivery, result, retryInMs);
+    onDropped(await repository.record(delivery, result, retryInMs));
     onAttempt(isDelivered ? 'delivered' : retryInMs === undefined ? 'failed' : 'retrying');
     return isDelivered && !signal.aborted;
   }

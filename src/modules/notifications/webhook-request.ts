@@ -17,7 +17,7 @@ export const newSigningSecret = (): string => SECRET_PREFIX + randomBytes(32).to
 export function webhookRequest(delivery: ClaimedDelivery, secret: string, now: Date): WebhookRequest {
   const { id, url, inPlatform, notification } = delivery;
   if (url === null) {
-    return { url: secret, inPlatform, headers: {}, body: JSON.stringify(slackMessage(notification)) };
+    return { url: secret, inPlatform, headers: {}, body: JSON.stringify(slackMessage(notification, now)) };
   }
   const body = JSON.stringify(notification);
   const timestamp = String(Math.floor(now.getTime() / 1000));

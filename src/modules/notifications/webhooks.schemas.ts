@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { NOTIFICATION_TYPES, TEST_TYPE } from '../../domain/notifications/notification';
+import {
+  CLUSTER_INCIDENTS,
+  NOTIFICATION_TYPES,
+  TEST_TYPE,
+  TYPES_WITH_INCIDENT,
+} from '../../domain/notifications/notification';
 import {
   DELIVERY_STATES,
   isReservedHeader,
@@ -81,6 +86,10 @@ const NotificationView = z
       tenant: z.string(),
       cluster: z.string().nullable(),
       clusterId: z.string().optional().describe('Only in cluster.created and cluster.deleted.'),
+      incident: z
+        .enum(CLUSTER_INCIDENTS)
+        .optional()
+        .describe(`Only in ${TYPES_WITH_INCIDENT.join(', ')}.`),
       summary: z.string(),
       detail: z.string().nullable(),
     }),

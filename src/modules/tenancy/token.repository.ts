@@ -136,10 +136,11 @@ export class TokenRepository {
     { clusters, ...terms }: Pick<NewToken, 'role' | 'hash' | 'expiresAt' | 'clusters'>,
   ): Promise<TokenRow | undefined> {
     const named = clusters?.map((cluster) => ({ id: cluster.id, name: cluster.name })) ?? Prisma.DbNull;
+    const now = new Date();
     const cleared = { formerHash: null, formerUntil: null, validFrom: null, lastUsedAt: null };
     const [row] = await clientOf(tx).apiToken.updateManyAndReturn({
       where: { id, revokedAt: null, subject: null },
-      data: { id: newId(), ...terms, clusters: named, ...cleared, rotatedAt: new Date() },
+      data: { id: newId(), ...terms, clusters: named, ...cleared, rotatedAt: now, reissuedAt: now },
     });
     return row as unknown as TokenRow | undefined;
   }

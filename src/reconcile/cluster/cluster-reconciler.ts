@@ -115,7 +115,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       living.map(async (machine) =>
         watches.watch(
           { ...(await targetOf(this.tools, rows, machine)), ...ofWorkers },
-          { wholeCluster: machine === ofEtcd },
+          { wholeCluster: machine === ofEtcd, hasFullDisk: machine.history.hasFullDisk === true },
         ),
       ),
     );

@@ -7,6 +7,7 @@ export const FAULT_KINDS = [
   'fail-pull',
   'fail-install',
   'break-install',
+  'full-disk',
   'die',
   'none',
 ] as const;
@@ -19,6 +20,7 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
  * fail-pull: the installer image cannot be pulled; Talos retries until the fault ends, or gives up after delayMs and reboots;
  * fail-install: the installer fails before partitioning, and the machine reboots without its config;
  * break-install: the installer fails after partitioning, and the machine runs its config from the boot medium;
+ * full-disk: /var is reported to have no free space;
  * die: power failure until `none`, which also powers a machine on again.
  */
 export interface Fault {

@@ -12,6 +12,7 @@ import {
   type MachineView,
 } from '../model/cluster-snapshot';
 import type { SentUpgrade } from '../model/machine-view';
+import { diskSpaceConditions } from './disk-space-conditions';
 import { backupConditions } from '../backups/backup-conditions';
 import { caRotationConditions } from '../config/plan-ca-rotation';
 import { admissionConditions } from './admission-conditions';
@@ -89,6 +90,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     sizeCondition(snapshot),
     ifSeen(machinesCondition(snapshot)),
     ...volumeConditions(snapshot),
+    ...diskSpaceConditions(snapshot),
     discoveryCondition(snapshot),
     ...backupConditions(snapshot),
     ...manifestConditions(snapshot),

@@ -16,6 +16,7 @@ import {
 import type { TalosTarget } from '../../../reconcile/ports/talos-machines';
 import { kubeletSpec, staticPods } from './gather-components';
 import { inspectBootPartition } from './inspect-boot-partition';
+import { readDiskSpace } from './read-disk-space';
 import { readNetwork } from './read-network';
 import { failedVolumes, waitingServices } from './read-waits';
 import { listResources, parseSpec, readResource } from '../read-resource';
@@ -82,7 +83,7 @@ export async function gatherMachineFacts(
             listed.then((facts) => (isEtcdStopped(facts) ? {} : etcdFacts(connection, deadline))),
             staticPods(connection, deadline),
           ]
-        : []),
+        : [readDiskSpace(connection, deadline)]),
     ].map((part) => part.catch((): Gathered => ({}))),
   );
   const facts = parts.reduce((all, part) => ({ ...all, ...part, ...versionsOf(all, part) }), boot);

@@ -140,8 +140,31 @@ test.each([
   const conditions = [{ type: 'BackedUp', status, reason, message: 'why' } as const];
   const living = rows([before], { cluster: { state: 'Ready' } });
   const written = statusWrite(living, plan({ state: 'Ready', conditions }), T0);
-  expect(written?.events).toEqual([{ type: 'Normal', reason: told, message: 'why' }]);
+  expect(written?.events).toEqual([
+    { type: status === 'True' ? 'Normal' : 'Warning', reason: told, message: 'why' },
+  ]);
 });
+
+test.each<[string, ConditionDraft[], boolean]>([
+  ['is taken', [{ type: 'BackedUp', status: 'True', reason: 'Fresh', message: '' }], true],
+  ['gets a longer interval', [{ type: 'BackedUp', status: 'False', reason: 'Due', message: '' }], true],
+  ['is turned off', [], true],
+  [
+    'belongs to a cluster that is being deleted',
+    [{ type: 'Ready', status: 'False', reason: 'Deleting', message: '' }],
+    false,
+  ],
+])(
+  'an overdue backup that %s has recovered unless its cluster is leaving, in any state',
+  (_, conditions, hasRecovered) => {
+    const overdue = rows([{ ...failing, type: 'BackedUp', reason: 'BackupMissed' }]);
+    expect(
+      statusWrite(overdue, plan({ conditions }), T0)?.events.some(
+        ({ reason }) => reason === 'BackupRecovered',
+      ),
+    ).toBe(hasRecovered);
+  },
+);
 
 test.each([
   ['Due', ['BackupMissed']],

@@ -19,6 +19,7 @@ import {
   isHeldByOtherRemoval,
 } from '../../../domain/planner/status/awaited-removals';
 import { RESIZE_HALTED } from '../../../domain/planner/observe/changes/standing-failures';
+import { conditionIncidentEvents, opensIncident } from '../../../domain/notifications/condition-incidents';
 import { talosVersionsOf } from './talos-versions';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
@@ -283,12 +284,10 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
   const known = new Map(cluster.conditions.map((c) => [c.type, c]));
   // A condition that is only seen for the first time, or again, is no news unless it is false.
   const isNews = (before: Condition, { status, reason }: Condition): boolean =>
-    (before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'))) ||
-    // BackedUp is already false when a cluster's first backup becomes overdue.
-    (reason === 'BackupMissed' && before.reason !== reason);
+    before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'));
   const turned = conditions.filter((one) => {
     const before = known.get(one.type) ?? one;
-    return one.type !== 'Ready' && isNews(before, one) && !isMootUpgrade(before, one);
+    return one.type !== 'Ready' && isNews(before, one) && !isMootUpgrade(before, one) && !opensIncident(one);
   });
   return !IN_SERVICE_STATES.includes(cluster.state)
     ? []
@@ -301,7 +300,11 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
 }
 
 function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
-  return [...turns(cluster, plan, conditions), ...summary(cluster, plan, conditions)];
+  return [
+    ...turns(cluster, plan, conditions),
+    ...conditionIncidentEvents(cluster.conditions, conditions),
+    ...summary(cluster, plan, conditions),
+  ];
 }
 
 function summary(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {

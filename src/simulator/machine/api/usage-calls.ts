@@ -32,7 +32,10 @@ export function usageCalls(machine: Machine): Pick<MachineServiceServer, 'memory
     }),
     mounts: unary(machine, 'Mounts', async () => {
       const files = world.engine.kind === 'real' ? await bytesIn(dir()) : 0;
-      const available = BigInt(Math.max(0, record.diskBytes - TALOS.diskBytes - files));
+      const available =
+        machine.fault.kind === 'full-disk'
+          ? 0n
+          : BigInt(Math.max(0, record.diskBytes - TALOS.diskBytes - files));
       const stats = [
         { filesystem: 'simulated', mountedOn: '/var', size: BigInt(record.diskBytes), available },
       ];
