@@ -27,6 +27,8 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 /** The CLI and the console share the labels of the API's names. */
 const LABELS = '^src/domain/shared/display-labels\\.ts$';
+/** Rules that the CLI applies in the same way as the server. */
+const CLIENT_RULES = '^src/domain/shared/retry-after\\.ts$';
 
 /** Facts about Node and its gRPC library, and the proxy client, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
@@ -161,7 +163,14 @@ module.exports = {
       from: { path: '^src/cli/', pathNot: [TEST, '^src/cli/template/'] },
       to: {
         path: '^src/',
-        pathNot: ['^src/cli/', '^src/generated/api', '^src/embedded/start\\.ts$', LABELS, PROXY],
+        pathNot: [
+          '^src/cli/',
+          '^src/generated/api',
+          '^src/embedded/start\\.ts$',
+          LABELS,
+          CLIENT_RULES,
+          PROXY,
+        ],
       },
     },
     {

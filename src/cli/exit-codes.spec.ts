@@ -88,8 +88,8 @@ describe('exit codes', () => {
   });
 
   test('an unreachable server exits with 9, and a foreign response is reported as such', async () => {
-    server.on('GET tenants/acme/clusters', { status: 502, body: '<html>bad gateway</html>' });
-    expect(await terminal.run('cluster', 'list')).toBe(9);
+    server.on('GET tenants/acme/clusters', { status: 500, body: '<html>error</html>' });
+    expect(await terminal.run('cluster', 'list')).toBe(1);
     expect(terminal.stderr).toContain('the response is not from a Quorate server');
     await server.stop();
     expect(await terminal.run('cluster', 'list')).toBe(9);

@@ -16,6 +16,7 @@ export interface Asked {
 export interface Reply {
   readonly status?: number;
   readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
   /** Closes the connection instead of answering, as a killed server does. */
   readonly hangUp?: boolean;
 }
@@ -40,7 +41,7 @@ export class FakeApiServer {
         }
         const status = reply.status ?? 200;
         const type = status >= 400 ? 'application/problem+json' : 'application/json';
-        response.writeHead(status, { 'content-type': type, 'x-request-id': 'req-1' });
+        response.writeHead(status, { 'content-type': type, 'x-request-id': 'req-1', ...reply.headers });
         response.end(
           reply.body === undefined
             ? ''

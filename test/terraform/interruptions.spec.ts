@@ -1,5 +1,6 @@
 /** Applies that are interrupted, time out or meet changes by others. The tests run in order. */
 import { READY_MS, until } from '../e2e/support/installation';
+import { behindBusyProxy } from '../fakes/busy-proxy';
 import { APPLY, example, get, installation, post, startInstallation, untilMatch } from './fixture';
 import type { Workspace } from './tofu';
 
@@ -42,6 +43,19 @@ describe('clusters without workers', () => {
     await interrupted.succeed('apply saved');
     expect(await get(path)).toMatchObject({ id, state: 'Ready' });
     finished.set(name, interrupted);
+  });
+
+  test("after a proxy's 429, a plan waits for Retry-After and succeeds", async () => {
+    const busy = { status: 429, path: '/clusters/' };
+    const [refusedAt = 0, repeatedAt = 0] = await behindBusyProxy(
+      installation.quickstart.url,
+      busy,
+      async (url) => {
+        const output = await finished.get('sigint')?.tofu('plan', { QUORATE_ENDPOINT: url });
+        expect(output).toMatch(/^exit 0 .*No changes/);
+      },
+    );
+    expect(repeatedAt - refusedAt).toBeGreaterThanOrEqual(1_000);
   });
 
   test('another state does not take over a finished cluster, even with the same token and template', async () => {

@@ -19,6 +19,7 @@ import { outboundProxy } from '../../src/platform/network/proxy/http-proxy';
 import { downloadFile } from '../../src/simulator/binaries/download-file';
 import { ForwardProxy } from '../fakes/forward-proxy';
 
+const CLOCK = { now: () => 0, pause: () => Promise.resolve() };
 const URL = 'https://service.test';
 const BUCKET = { region: 'us-east-1', bucket: 'backups', accessKeyId: 'a' };
 const { signal } = new AbortController();
@@ -107,7 +108,11 @@ const CLIENTS: [name: string, target: string, call: () => Promise<unknown> | und
     () => new TalosImages(URL, dir, 'a', agentProxy()).take('a', '1'),
   ],
   ["the Omni bridge's schematic", 'service.test:443', () => registerSchematic(URL, '', agentProxy())],
-  ['the CLI', 'service.test:443', () => withHttpsProxy(() => ApiClient.at({ endpoint: URL }).get('/whoami'))],
+  [
+    'the CLI',
+    'service.test:443',
+    () => withHttpsProxy(() => ApiClient.at(CLOCK, { endpoint: URL }).get('/whoami')),
+  ],
   [
     'a download of npm start',
     'service.test:443',
@@ -128,7 +133,7 @@ test.each(CLIENTS)('%s asks the proxy for %s', async (_, target, call) => {
 });
 
 test.each([
-  ['the CLI', () => ApiClient.at({ endpoint: URL }).get('/whoami')],
+  ['the CLI', () => ApiClient.at(CLOCK, { endpoint: URL }).get('/whoami')],
   [
     'a download of npm start',
     () => downloadFile(URL, URL, `${dir}/file`, { progress: () => undefined, signal, env: process.env }),

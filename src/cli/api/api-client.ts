@@ -3,7 +3,8 @@ import { explainIgnoredProxy, ProxyError } from '../../platform/network/proxy/ht
 import { CliError } from '../cli-error';
 import type { Target } from '../config/resolve-target';
 import { EXIT } from '../exit-codes';
-import { toApiError, type ApiError } from './read-problem';
+import { ApiError, toApiError } from './read-problem';
+import { retryWhileBusy, type Clock, type RetryTerms } from './retry-busy';
 import type {
   CallOptions,
   DryRunResult,
@@ -21,6 +22,8 @@ const REQUEST_TIMEOUT_MS = 30_000;
 /** The largest templates take a while to upload and check. */
 const TEMPLATE_TIMEOUT_MS = 120_000;
 const PAGE_SIZE = 500;
+
+type Headers = Readonly<Record<string, string>>;
 
 /** The input of any route. Other keys are path parameters. */
 interface AnyInput extends CallOptions {
@@ -73,9 +76,40 @@ function reasonOf(error: unknown): string {
   );
 }
 
-function refusal(response: IncomingMessage, text: string): ApiError {
-  const requestId = response.headers['x-request-id'];
-  return toApiError(response.statusCode ?? 0, text, typeof requestId === 'string' ? requestId : undefined);
+/** The server ignores the idempotency key of a request without a token. */
+function kindOf(method: string, token: string): RetryTerms['kind'] {
+  if (method === 'GET') {
+    return 'read';
+  }
+  return method === 'POST' && token !== '' ? 'keyed-write' : 'write';
+}
+
+async function headersOf(
+  method: string,
+  token: string,
+  { body, ifMatch, writer }: AnyInput,
+): Promise<Headers> {
+  const { randomUUID } = await import('node:crypto');
+  return {
+    accept: 'application/json, application/problem+json',
+    authorization: `Bearer ${token}`,
+    ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+    ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }),
+    ...(method === 'POST'
+      ? { 'idempotency-key': randomUUID(), 'x-quorate-writer': writer ?? 'command' }
+      : {}),
+  };
+}
+
+function readResult(response: IncomingMessage, text: string): unknown {
+  if (!isOk(response)) {
+    throw toApiError(response, text);
+  }
+  try {
+    return text === '' ? undefined : JSON.parse(text);
+  } catch {
+    throw toApiError(response, text);
+  }
 }
 
 function urlOf({ endpoint, tenant }: Target, route: string, input: AnyInput): URL {
@@ -96,16 +130,19 @@ export class ApiClient {
   private resolved: Promise<Target> | undefined;
   private ownTenant: string | undefined;
 
-  constructor(private readonly resolve: () => Promise<Target>) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly resolve: () => Promise<Target>,
+  ) {}
 
   /** A client for a server that has no saved context yet. */
-  static at(server: Server, token = ''): ApiClient {
-    return new ApiClient(async () => ({ ...server, token, tenant: '', source: 'login' }));
+  static at(clock: Clock, server: Server, token = ''): ApiClient {
+    return new ApiClient(clock, async () => ({ ...server, token, tenant: '', source: 'login' }));
   }
 
   /** A client with the same server and token, whose routes are those of another tenant. */
   forTenant(tenant: string): ApiClient {
-    return new ApiClient(async () => ({ ...(await this.configured()), tenant }));
+    return new ApiClient(this.clock, async () => ({ ...(await this.configured()), tenant }));
   }
 
   /** Resolved on first use, so that invalid usage is reported before a missing login. */
@@ -202,17 +239,16 @@ export class ApiClient {
     yield* this.pieces(new URL(`${(await this.configured()).endpoint}${new URL(link).pathname}`), {});
   }
 
-  private async *pieces(
-    url: URL,
-    headers: Readonly<Record<string, string>>,
-    signal?: AbortSignal,
-  ): AsyncGenerator<Uint8Array> {
+  private async *pieces(url: URL, headers: Headers, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
     try {
-      const response = await sendRequest(url, { headers, signal, tls: { ca: (await this.configured()).ca } });
-      if (!isOk(response)) {
-        throw refusal(response, await textOf(response));
-      }
-      yield* response as AsyncIterable<Uint8Array>;
+      const { ca } = await this.configured();
+      yield* await retryWhileBusy(this.clock, { kind: 'read', signal }, async () => {
+        const response = await sendRequest(url, { headers, signal, tls: { ca } });
+        if (!isOk(response)) {
+          throw toApiError(response, await textOf(response));
+        }
+        return response as AsyncIterable<Uint8Array>;
+      });
     } catch (error) {
       throw error instanceof CliError
         ? error
@@ -222,32 +258,30 @@ export class ApiClient {
 
   private async call<T>(method: string, route: string, input: AnyInput = {}): Promise<T> {
     const url = await this.urlOf(route, input);
-    const { response, text } = await this.send(url, method, input);
-    if (!isOk(response)) {
-      throw refusal(response, text).about(input.cluster);
-    }
-    if (text === '') {
-      return undefined as T;
-    }
+    const { token } = await this.configured();
+    const headers = await headersOf(method, token, input);
+    const terms = {
+      kind: kindOf(method, token),
+      forMs: input.retryForMs ?? input.timeoutMs,
+      signal: input.signal,
+    };
     try {
-      return JSON.parse(text) as T;
-    } catch {
-      throw toApiError(response.statusCode ?? 0, text, undefined);
+      return await retryWhileBusy(this.clock, terms, async () => {
+        const { response, text } = await this.send(url, method, headers, input);
+        return readResult(response, text) as T;
+      });
+    } catch (error) {
+      throw error instanceof ApiError ? error.about(input.cluster) : error;
     }
   }
 
-  private async send(url: URL, method: string, { body, ifMatch, writer, timeoutMs, signal: stop }: AnyInput) {
-    const { endpoint, token, ca } = await this.configured();
-    const { randomUUID } = await import('node:crypto');
-    const headers: Record<string, string> = {
-      accept: 'application/json, application/problem+json',
-      authorization: `Bearer ${token}`,
-      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-      ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }),
-      ...(method === 'POST'
-        ? { 'idempotency-key': randomUUID(), 'x-quorate-writer': writer ?? 'command' }
-        : {}),
-    };
+  private async send(
+    url: URL,
+    method: string,
+    headers: Headers,
+    { body, timeoutMs, signal: stop }: AnyInput,
+  ) {
+    const { endpoint, ca } = await this.configured();
     const limitMs =
       timeoutMs ?? (url.pathname.includes('/templates:') ? TEMPLATE_TIMEOUT_MS : REQUEST_TIMEOUT_MS);
     const late = new AbortController();

@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http';
 import { CliError } from '../cli-error';
 import { exitCodeOfStatus, EXIT } from '../exit-codes';
 import type { Violation } from './api-types';
@@ -8,6 +9,7 @@ interface Problem {
   readonly code?: string;
   readonly help?: string;
   readonly requestId?: string;
+  readonly retryAfterMs?: number;
   readonly errors?: readonly Violation[];
 }
 
@@ -71,18 +73,50 @@ export class ApiError extends CliError {
   }
 }
 
-export function toApiError(status: number, body: string, requestId: string | undefined): ApiError {
+/** A reverse proxy answers with these while the server behind it restarts or is overloaded. */
+export const isBusyStatus = (status: number | undefined): boolean =>
+  status === 429 || status === 502 || status === 503 || status === 504;
+
+export class BusyProxyError extends ApiError {
+  constructor(
+    status: number,
+    readonly retryAfter: string | undefined,
+    request: Pick<Problem, 'requestId'>,
+  ) {
+    super(status, {
+      title: 'the server is unavailable',
+      detail: `a proxy in front of it answered with HTTP ${status}`,
+      help: 'try again later',
+      ...request,
+    });
+  }
+}
+
+/** Undefined if the body is from a proxy or another program on that port. Some of those send JSON too. */
+function parseProblem(body: string): Problem | undefined {
   try {
     const parsed = JSON.parse(body) as Problem;
-    return new ApiError(status, { ...(requestId === undefined ? {} : { requestId }), ...parsed });
+    return typeof parsed.code === 'string' && typeof parsed.title === 'string' ? parsed : undefined;
   } catch {
-    // The response came from a proxy or another program on that port.
-    const problem: Problem = {
-      detail: 'the response is not from a Quorate server',
-      help: 'check the endpoint',
-    };
-    return new ApiError(status, requestId === undefined ? problem : { ...problem, requestId });
+    return undefined;
   }
+}
+
+const NOT_QUORATE: Problem = {
+  detail: 'the response is not from a Quorate server',
+  help: 'check the endpoint',
+};
+
+export function toApiError(
+  { statusCode: status = 0, headers }: Pick<IncomingMessage, 'statusCode' | 'headers'>,
+  body: string,
+): ApiError {
+  const requestId = headers['x-request-id'];
+  const request = typeof requestId === 'string' ? { requestId } : {};
+  const problem = parseProblem(body);
+  return problem === undefined && isBusyStatus(status)
+    ? new BusyProxyError(status, headers['retry-after'], request)
+    : new ApiError(status, { ...request, ...(problem ?? NOT_QUORATE) });
 }
 
 /** Whether the error looks like a server restart or overload. */

@@ -49,6 +49,8 @@ export interface CallOptions {
   /** The request sends a template from a file. Any other request that changes a template counts as a command. */
   readonly writer?: 'file';
   readonly timeoutMs?: number;
+  /** How long to retry the answers of a busy proxy. It defaults to `timeoutMs`, if that is set. */
+  readonly retryForMs?: number | undefined;
   readonly signal?: AbortSignal;
 }
 

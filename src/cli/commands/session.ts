@@ -17,7 +17,7 @@ export interface Session {
 }
 
 export function openSession(terminal: Terminal, flags: SessionFlags): Session {
-  const api = new ApiClient(() => resolveTarget(terminal, flags));
+  const api = new ApiClient(terminal, () => resolveTarget(terminal, flags));
   return { terminal, api, format: formatOf(flags.output), now: terminal.now() };
 }
 

@@ -66,7 +66,7 @@ async function known(terminal: Terminal, noun: string, owner: string, flags: Tar
     const { contexts } = await readConfigFile(terminal);
     return contexts.map(({ name, endpoint }) => [name, endpoint]);
   }
-  return SOURCES[noun]?.(new ApiClient(() => resolveTarget(terminal, flags)), owner) ?? [];
+  return SOURCES[noun]?.(new ApiClient(terminal, () => resolveTarget(terminal, flags)), owner) ?? [];
 }
 
 export async function namesOf(

@@ -68,7 +68,10 @@ export class ServerChanges {
         rest = blocks.pop() ?? '';
         for (const frame of blocks.flatMap(frameOf)) {
           if (frame.type === 'ERROR') {
-            throw toApiError(frame.object?.status ?? 500, JSON.stringify(frame.object), undefined);
+            throw toApiError(
+              { statusCode: frame.object?.status ?? 500, headers: {} },
+              JSON.stringify(frame.object),
+            );
           }
           // The first frame counts as a change, so that earlier changes are read.
           this.changed ||= isNew || frame.type !== 'BOOKMARK';

@@ -1,7 +1,8 @@
 import { Resolver } from 'node:dns/promises';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { GONE, pauseAskedBy } from '../../domain/notifications/retry-schedule';
+import { GONE } from '../../domain/notifications/retry-schedule';
+import { pauseAskedBy } from '../../domain/shared/retry-after';
 import { DomainError } from '../../domain/shared/errors';
 import type { AttemptResult } from '../../modules/notifications/notification.repository';
 import type { WebhookSender } from '../../modules/notifications/webhook-deliveries';

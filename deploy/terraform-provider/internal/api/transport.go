@@ -44,7 +44,7 @@ func Sleep(ctx context.Context, duration time.Duration) error {
 
 var errNotTheAPI = errors.New("check that the endpoint is the URL of a Quorate installation")
 
-// transport authenticates requests, and retries them after network errors and retryable problems.
+// transport authenticates requests, and retries them after network errors, a busy proxy's answers and retryable problems.
 type transport struct {
 	client *http.Client
 	token  string
@@ -54,6 +54,7 @@ func (t transport) Do(request *http.Request) (*http.Response, error) {
 	request.Header.Set("Authorization", "Bearer "+t.token)
 	request.Header.Set("User-Agent", "terraform-provider-quorate")
 	request.Header.Set("X-Quorate-Writer", "terraform")
+	var waitedForProxy time.Duration
 	for attempt := 1; ; attempt++ {
 		response, err := t.send(request)
 		if err == nil || attempt == attempts || IsRefusal(err) || errors.Is(err, errNotTheAPI) {
@@ -62,6 +63,12 @@ func (t transport) Do(request *http.Request) (*http.Response, error) {
 		delay := firstBackoff << (attempt - 1)
 		if problem, ok := errors.AsType[*Problem](err); ok && problem.RetryAfterMs != nil {
 			delay = time.Duration(*problem.RetryAfterMs) * time.Millisecond
+		}
+		if busy, ok := errors.AsType[*busyProxy](err); ok {
+			delay = max(delay, busy.retryAfter)
+			if waitedForProxy += delay; waitedForProxy > longestProxyWait {
+				return nil, err
+			}
 		}
 		if delay > requestTimeout || Sleep(request.Context(), delay) != nil {
 			return nil, err
@@ -85,8 +92,11 @@ func (t transport) send(request *http.Request) (*http.Response, error) {
 	}
 	defer response.Body.Close()
 	var problem Problem
-	if json.NewDecoder(response.Body).Decode(&problem) == nil && problem.Code != "" {
+	if json.NewDecoder(response.Body).Decode(&problem) == nil && problem.Code != "" && problem.Title != "" {
 		return nil, &problem
+	}
+	if busy := asBusyProxy(response); busy != nil {
+		return nil, busy
 	}
 	err = fmt.Errorf("%s answered %s", request.URL.Redacted(), response.Status)
 	if response.StatusCode < 500 {

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 )
 
 type answer struct {
@@ -16,7 +17,7 @@ type answer struct {
 }
 
 func problem(code string, isRetryable bool) answer {
-	body := fmt.Sprintf(`{"code": %q, "retryable": %t, "retryAfterMs": 1}`, code, isRetryable)
+	body := fmt.Sprintf(`{"code": %q, "title": "Refused", "retryable": %t, "retryAfterMs": 1}`, code, isRetryable)
 	return answer{http.StatusConflict, "application/problem+json", body}
 }
 
@@ -30,6 +31,7 @@ func TestRetries(t *testing.T) {
 	}{
 		"a retryable problem is retried":      {[]answer{problem("BUSY", true), created}, "", 2},
 		"a proxy's 502 is retried":            {[]answer{{http.StatusBadGateway, "text/html", "<p>"}, created}, "", 2},
+		"a proxy's 429 in JSON is retried":    {[]answer{{http.StatusTooManyRequests, "application/json", `{"code": "Slow"}`}, created}, "", 2},
 		"a lasting problem ends the retries":  {[]answer{problem("BUSY", true)}, "BUSY", attempts},
 		"a refusal is not retried":            {[]answer{problem("TAKEN", false), created}, "TAKEN", 1},
 		"a web page is reported, not decoded": {[]answer{{http.StatusOK, "text/html", "<p>"}}, "check that the endpoint", 1},
@@ -67,5 +69,28 @@ func TestRetries(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestLongRetryAfterReportsAnUnavailableServerAtOnce(t *testing.T) {
+	date := time.Now().Add(time.Hour).UTC().Format(http.TimeFormat)
+	for status, retryAfter := range map[int]string{429: "31", 502: "3600", 503: date, 504: date} {
+		requests := 0
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			requests++
+			w.Header().Set("Retry-After", retryAfter)
+			w.WriteHeader(status)
+		}))
+		client, err := Connect(server.URL, "secret")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		_, err = client.WhoAmIWithResponse(t.Context(), nil)
+
+		server.Close()
+		if requests != 1 || !strings.Contains(fmt.Sprint(err), "The server is unavailable") {
+			t.Errorf("status %d: got %d requests and error %v", status, requests, err)
+		}
 	}
 }

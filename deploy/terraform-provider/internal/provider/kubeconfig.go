@@ -51,7 +51,8 @@ func (k kubeconfig) Open(ctx context.Context, req ephemeral.OpenRequest, resp *e
 	if failed(&resp.Diagnostics, req.Config.Get(ctx, &m)) {
 		return
 	}
-	issued, err := k.api.CreateKubeconfigWithResponse(ctx, k.tenant, m.Cluster, nil, api.CreateKubeconfigJSONRequestBody{TtlSeconds: m.TTLSeconds})
+	issued, err := k.api.CreateKubeconfigWithResponse(ctx, k.tenant, m.Cluster,
+		&api.CreateKubeconfigParams{IdempotencyKey: api.NewIdempotencyKey()}, api.CreateKubeconfigJSONRequestBody{TtlSeconds: m.TTLSeconds})
 	if err == nil {
 		err = m.set(issued.JSON201)
 	}

@@ -56,7 +56,7 @@ func (s *session) size() resource.Resource {
 				return fmt.Errorf("Size %s already exists. To manage it, import it.", m.Name)
 			}
 			if err = put(ctx, m, ifVersion(found.JSON200.Version)); err == nil {
-				_, err = s.api.RestoreSizeWithResponse(ctx, m.Name, nil)
+				_, err = s.api.RestoreSizeWithResponse(ctx, m.Name, &api.RestoreSizeParams{IdempotencyKey: api.NewIdempotencyKey()})
 			}
 			return err
 		},

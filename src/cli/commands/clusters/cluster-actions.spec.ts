@@ -375,7 +375,10 @@ test.each([
 test("the server's advice has the name of the cluster in place of NAME", async () => {
   const help = 'To delete it, first run: quorate cluster unprotect NAME.';
   server.on('GET tenants/acme/clusters/shop', { body: CLUSTER });
-  server.on('DELETE tenants/acme/clusters/shop', { status: 409, body: { title: 'Protected', help } });
+  server.on('DELETE tenants/acme/clusters/shop', {
+    status: 409,
+    body: { code: 'PROTECTED', title: 'Protected', help },
+  });
   await terminal.run('cluster', 'delete', 'shop', '--yes');
   expect(terminal.stderr).toContain('quorate cluster unprotect shop.');
 });

@@ -81,7 +81,9 @@ test.each([
   await fetched();
   await terminal.pause(31 * MINUTE);
   server.on('POST tenants/acme/clusters/shop/kubeconfig', response);
+  const start = terminal.now();
   expect(await fetched()).toBe('first');
+  expect(terminal.now()).toBe(start);
 });
 
 test('replaces an unexpired certificate when the same process asks again', async () => {

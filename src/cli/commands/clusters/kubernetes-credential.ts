@@ -40,7 +40,7 @@ export async function kubernetes(session: Session, wanted: Wanted): Promise<void
     kept !== undefined && left > (kept.expiresAt - kept.issuedAt) / 2 && kept.callerId !== callerId;
   const credential = isFresh
     ? keep(file, { ...kept, callerId })
-    : await issue(session, wanted).then(
+    : await issue(session, wanted, left > 0).then(
         (issued) => keep(file, { ...issued, callerId }),
         (error: unknown) => {
           if (kept !== undefined && left > 0 && isTransient(error)) {
@@ -86,10 +86,16 @@ function keep(file: string, credential: Credential): Credential {
   return credential;
 }
 
-async function issue(session: Session, { cluster, user }: Wanted): Promise<Omit<Credential, 'callerId'>> {
+async function issue(
+  session: Session,
+  { cluster, user }: Wanted,
+  hasValidOne: boolean,
+): Promise<Omit<Credential, 'callerId'>> {
   const { parse } = await import('yaml');
   const issued = await session.api.post('clusters/{cluster}/kubeconfig', {
     cluster,
+    // kubectl must not wait for a busy proxy while its cached certificate works.
+    retryForMs: hasValidOne ? 0 : undefined,
     body: {
       ttlSeconds: TTL_SECONDS,
     },

@@ -44,7 +44,7 @@ export async function logInByBrowser(
           : "try again, or ask Quorate's operator to look for this login in the server's log",
       });
     }
-    const api = ApiClient.at(server);
+    const api = ApiClient.at(terminal, server);
     return (await api.post('/auth/token', { body: { code, verifier } })).token;
   } finally {
     answer.close();

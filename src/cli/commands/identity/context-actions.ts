@@ -45,8 +45,13 @@ function tokenFor(terminal: Terminal, server: Server, flags: LoginFlags): Promis
 }
 
 /** A tenant's token reaches one tenant. An operator's token reaches several, so the operator must name one. */
-async function checkedTenant(server: Server, token: string, wanted: string | undefined): Promise<string> {
-  const api = ApiClient.at(server, token);
+async function checkedTenant(
+  terminal: Terminal,
+  server: Server,
+  token: string,
+  wanted: string | undefined,
+): Promise<string> {
+  const api = ApiClient.at(terminal, server, token);
   if (wanted !== undefined) {
     return (await api.get('/tenants/{tenant}', { tenant: wanted })).name;
   }
@@ -57,7 +62,7 @@ async function checkedTenant(server: Server, token: string, wanted: string | und
 export async function login({ terminal }: Session, url: string, flags: LoginFlags): Promise<void> {
   const server = await verifyServer(terminal, endpointOf(url), flags.caFingerprint);
   const token = await tokenFor(terminal, server, flags);
-  const tenant = await checkedTenant(server, token, flags.tenant);
+  const tenant = await checkedTenant(terminal, server, token, flags.tenant);
   const renewable = flags.browser === true || flags.device === true;
   await saveContext(terminal, { ...server, tenant, token, ...(renewable && { renewable }) }, flags.context);
 }

@@ -12,7 +12,7 @@ export async function logInByDevice(
   server: Server,
   { issuer, tenant, cluster }: BrowserLogin,
 ): Promise<string> {
-  const api = ApiClient.at(server);
+  const api = ApiClient.at(terminal, server);
   const begun = await api.post('/auth/device', { body: { issuer, tenant, cluster } });
   terminal.err(`Open this address in any browser, and enter ${begun.userCode}:\n\n  ${begun.url}\n\n`);
   const end = performance.now() + begun.expiresInSeconds * 1000;

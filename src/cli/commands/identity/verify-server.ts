@@ -1,6 +1,8 @@
 /** Finds out which private CA, if any, the CLI should trust for a server, before any token is sent to it. */
 import { createHash, X509Certificate } from 'node:crypto';
 import { UnreachableError } from '../../api/api-client';
+import { isBusyStatus, toApiError } from '../../api/read-problem';
+import { retryWhileBusy } from '../../api/retry-busy';
 import { sendRequest, type Server } from '../../api/send-request';
 import { CliError, usageError } from '../../cli-error';
 import { readConfigFile } from '../../config/config-file';
@@ -33,7 +35,7 @@ export async function verifyServer(
   if (!endpoint.startsWith('https:')) {
     throw usageError('--ca-fingerprint needs an https:// URL');
   }
-  const root = await fetchRoot(endpoint);
+  const root = await retryWhileBusy(terminal, { kind: 'read' }, () => fetchRoot(endpoint));
   const found = root && createHash('sha256').update(root.raw).digest('hex');
   if (root === undefined || found !== expected) {
     throw new CliError(`${endpoint} does not have the CA with that fingerprint, so nothing was sent to it`, {
@@ -51,18 +53,19 @@ async function fetchRoot(endpoint: string): Promise<X509Certificate | undefined>
   try {
     const url = new URL(`${endpoint}/api/v1/client-setup/root-ca`);
     const tls = { rejectUnauthorized: false };
-    for await (const piece of await sendRequest(url, {
-      headers: {},
-      tls,
-      signal: AbortSignal.timeout(TIMEOUT_MS),
-    })) {
+    const response = await sendRequest(url, { headers: {}, tls, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (isBusyStatus(response.statusCode)) {
+      // The text of an unverified answer is not shown.
+      throw toApiError(response.destroy(), '');
+    }
+    for await (const piece of response) {
       pem += String(piece);
       if (pem.length > MAX_BYTES) {
         return undefined;
       }
     }
   } catch (error) {
-    throw new UnreachableError(endpoint, error);
+    throw error instanceof CliError ? error : new UnreachableError(endpoint, error);
   }
   try {
     return new X509Certificate(pem);

@@ -70,7 +70,7 @@ export async function accept(
   // The link works once, so find an unreadable config file before using it.
   await readConfigFile(terminal);
   const server = await verifyServer(terminal, endpoint, flags.caFingerprint);
-  const api = ApiClient.at(server);
+  const api = ApiClient.at(terminal, server);
   const { tenant, token } = await api.post('/invitations:accept', { body: { code } });
   await saveContext(terminal, { ...server, tenant, token }, undefined);
   terminal.err(

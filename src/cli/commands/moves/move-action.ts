@@ -1,6 +1,6 @@
 /** `quorate fleet move`. A move is no operation of the tenant, so waiting polls the control plane. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UnreachableError } from '../../api/api-client';
+import { isTransient } from '../../api/read-problem';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { confirmYes, shouldAsk } from '../../terminal/confirm';
@@ -56,7 +56,7 @@ export async function move(session: Session, cluster: string, flags: MoveFlags):
 /** @throws CliError if the move has halted, or another has replaced it. A server that restarts does not end the wait. */
 async function hasMoved({ api }: Session, cluster: string, to: string): Promise<boolean> {
   const plane = await api.get('clusters/{cluster}/control-plane', { cluster }).catch((error: unknown) => {
-    if (!(error instanceof UnreachableError)) {
+    if (!isTransient(error)) {
       throw error;
     }
   });

@@ -1,0 +1,61 @@
+/** Repeats a request that a reverse proxy answered in place of a busy or restarting server. */
+import { pauseAskedBy } from '../../domain/shared/retry-after';
+import type { Terminal } from '../terminal/terminal';
+import { ApiError, BusyProxyError } from './read-problem';
+
+export type Clock = Pick<Terminal, 'now' | 'pause'>;
+
+const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000];
+const RETRY_FOR_MS = 30_000;
+
+export interface RetryTerms {
+  /** The server carries out a `keyed-write` only once. Any other `write` is not repeated. */
+  readonly kind: 'read' | 'keyed-write' | 'write';
+  /** No attempt starts later than this after the first failure. */
+  readonly forMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export async function retryWhileBusy<T>(
+  clock: Clock,
+  { kind, forMs = RETRY_FOR_MS, signal }: RetryTerms,
+  send: () => Promise<T>,
+): Promise<T> {
+  const pauses = kind === 'write' ? [] : [...PAUSES_MS];
+  let deadline: number | undefined;
+  let mayHaveArrived = false;
+  for (;;) {
+    try {
+      return await send();
+    } catch (error) {
+      if (!isBusy(error)) {
+        throw error;
+      }
+      mayHaveArrived ||= error.status === 502 || error.status === 504;
+      deadline ??= clock.now() + forMs;
+      const pauseMs = Math.max(pauses.shift() ?? Infinity, askedPauseMs(error, clock));
+      if (clock.now() + pauseMs > deadline) {
+        throw mayHaveArrived && kind !== 'read' ? withUnknownOutcome(error) : error;
+      }
+      await clock.pause(pauseMs, signal);
+    }
+  }
+}
+
+/** The server can still be working on an attempt for which the proxy has stopped waiting. */
+const isBusy = (error: unknown): error is ApiError =>
+  error instanceof BusyProxyError ||
+  (error instanceof ApiError && error.problem.code === 'IDEMPOTENCY_IN_PROGRESS');
+
+const askedPauseMs = (error: ApiError, clock: Clock): number =>
+  (error instanceof BusyProxyError
+    ? pauseAskedBy(error.retryAfter, new Date(clock.now()))
+    : error.problem.retryAfterMs) ?? 0;
+
+/** A request that is still in progress is no conflict, so it keeps the exit code of the proxy's answer. */
+const withUnknownOutcome = (error: ApiError): ApiError =>
+  new ApiError(error instanceof BusyProxyError ? error.status : 504, {
+    title: 'the server is unavailable, and the outcome of the request is unknown',
+    detail: error.problem.detail ?? error.message,
+    help: 'a change may have taken effect; check its result before you try again',
+  });
