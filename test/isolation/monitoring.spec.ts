@@ -1,6 +1,7 @@
 /** The collection job and the monitoring and usage routes, with two tenants that use the same cluster name. */
 import type { MachineReading } from '../../src/domain/monitoring/derive-sample';
 import { floorTo } from '../../src/domain/monitoring/samples';
+import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { HOUR_MS } from '../../src/domain/shared/units';
 import { CollectionRepository } from '../../src/modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../../src/modules/monitoring/control-plane.repository';
@@ -99,6 +100,7 @@ describe('collection', () => {
       ratio: 0.666667,
       upSeconds: 240,
       downSeconds: 120,
+      plannedDownSeconds: 0,
       unknownSeconds: 120,
     });
     const { times, series } = body as ResponseOf<typeof getClusterMetrics>;
@@ -120,6 +122,18 @@ describe('collection', () => {
     const { rows } = await api.sql.query('DELETE FROM machines RETURNING cluster_id, event_at');
     expect(rows.filter((row) => row.event_at !== null)).toMatchObject([{ cluster_id: ids.globex }]);
     await collect(minute(9), healthy);
+  });
+
+  test('a planned outage of 25 seconds between two samples counts once, and only for its cluster', async () => {
+    const verdict = { ...NOT_PROBED, downtime: { endedSeconds: 25, isPlanned: true } };
+    await api.sql.query('UPDATE clusters SET verdict = $2 WHERE id = $1', [ids.globex, verdict]);
+    await collect(minute(10), healthy);
+    await collect(minute(11), healthy);
+    const availabilityOf = async (tenant: keyof typeof ids): Promise<unknown> =>
+      (await get(tenant, `tenants/${tenant}/clusters/twin/metrics`)).body.availability;
+    expect(await availabilityOf('globex')).toMatchObject({ downSeconds: 180 + 25, plannedDownSeconds: 25 });
+    expect(await availabilityOf('acme')).toMatchObject({ downSeconds: 0 });
+    await api.sql.query('UPDATE clusters SET verdict = NULL');
   });
 
   test("an upgrade is marked on its own cluster's charts", async () => {

@@ -3,6 +3,7 @@ import { HOUR_MS } from '../shared/units';
 import { isFromFuture } from '../shared/clock-skew';
 import { type Buckets, quantileOfIncrease } from './histogram';
 import { type MetricValues, rollUp, type Rollup, type Sample } from './samples';
+import { countInterval, type RecordedDowntime } from './recorded-downtime';
 
 export interface ApiServerCounters {
   /** The process start time. A change means that its counters were reset. */
@@ -47,6 +48,8 @@ export interface MonitorState {
   readonly scrape: Scrape;
   readonly latest: Sample;
   readonly hour: Rollup;
+  /** See `CountedInterval`. Earlier releases stored none. */
+  readonly countedSeconds?: number;
 }
 
 /** A scrape older than this many intervals is stale, and is not used for rates or current values. */
@@ -61,18 +64,22 @@ export function advanceMonitor(
   scrape: Scrape,
   slot: number,
   intervalMs: number,
+  downtime?: RecordedDowntime,
 ): MonitorState {
   const previous = state?.scrape;
   const isComparable =
     previous !== undefined && previous.at < scrape.at && isFresh(previous.at, scrape.at, intervalMs);
   const isUp = Object.values(scrape.machines).some(({ apiReady }) => apiReady);
+  const interval = { isUp, seconds: intervalMs / 1000 };
+  // The record survives a platform restore, but the samples do not, so the first one takes over no earlier outages.
+  const counted = state?.countedSeconds ?? downtime?.endedSeconds;
+  const { countedSeconds, ...uptime } = countInterval(interval, downtime, counted);
   const latest = {
     at: slot,
-    upSeconds: isUp ? intervalMs / 1000 : 0,
-    downSeconds: isUp ? 0 : intervalMs / 1000,
+    ...uptime,
     values: { ...gauges(scrape), ...(isComparable && rates(previous, scrape)) },
   };
-  return { scrape, latest, hour: rollUp(state?.hour, latest, HOUR_MS) };
+  return { scrape, latest, hour: rollUp(state?.hour, latest, HOUR_MS), countedSeconds };
 }
 
 function gauges({ at, caExpiresAt, machines }: Scrape): MetricValues {

@@ -26,7 +26,7 @@ export function rankHealth(latest: Sample | undefined, lastDay: Uptime): HealthR
   if (latest === undefined) {
     return { score: MAX_SIGNAL_SCORE + 1, concern: 'No recent data' };
   }
-  if (latest.downSeconds > 0) {
+  if (latest.upSeconds === 0) {
     return { score: MAX_SIGNAL_SCORE + 2, concern: 'API unavailable' };
   }
   const { errorsPerSecond = 0, requestsPerSecond = 0, certificateValidSeconds = Infinity } = latest.values;

@@ -39,6 +39,8 @@ export const HOURLY_RETENTION_MS = 30 * 24 * HOUR_MS;
 export interface Uptime {
   readonly upSeconds: number;
   readonly downSeconds: number;
+  /** The part of `downSeconds` that planned work explains. Earlier releases stored none. */
+  readonly plannedDownSeconds?: number;
 }
 
 export interface Sample extends Uptime {
@@ -75,6 +77,7 @@ export function rollUp(rollup: Rollup | undefined, sample: Sample, stepMs: numbe
     at,
     upSeconds: base.upSeconds + sample.upSeconds,
     downSeconds: base.downSeconds + sample.downSeconds,
+    plannedDownSeconds: (base.plannedDownSeconds ?? 0) + (sample.plannedDownSeconds ?? 0),
     values,
     counts,
   };

@@ -9,10 +9,17 @@ import {
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { requestProbes } from '../../database/statements/request-probes';
 import { Prisma } from '../../generated/prisma/client';
+import type { RecordedDowntime } from '../../domain/monitoring/recorded-downtime';
 
 export interface CollectedState {
   readonly clusterId: string;
   readonly state: MonitorState;
+}
+
+export interface StoredState {
+  readonly clusterId: string;
+  readonly state: MonitorState | null;
+  readonly downtime: RecordedDowntime | null;
 }
 
 /** The states of a cluster that has been Ready and is not being deleted. */
@@ -43,10 +50,10 @@ export class CollectionRepository {
     return rows.map(({ id }) => id);
   }
 
-  readStates(clusterIds: readonly string[]): Promise<CollectedState[]> {
+  readStates(clusterIds: readonly string[]): Promise<StoredState[]> {
     return this.prisma.$queryRaw`
-      SELECT cluster_id AS "clusterId", state FROM cluster_monitors
-      WHERE cluster_id = ANY (${clusterIds}::uuid[]) AND state IS NOT NULL`;
+      SELECT c.id AS "clusterId", m.state, c.verdict -> 'downtime' AS downtime
+      FROM cluster_monitors m JOIN clusters c ON c.id = m.cluster_id WHERE c.id = ANY (${clusterIds}::uuid[])`;
   }
 
   /** Skips a state whose sample is not newer than the stored one, so a repeated job counts nothing twice. */
@@ -63,11 +70,13 @@ export class CollectionRepository {
         WHERE m.cluster_id = r.id AND (m.state IS NULL OR m.state #> '{latest,at}' < r.state #> '{latest,at}')
         RETURNING m.cluster_id, m.tenant_id, r.samples
       )
-      INSERT INTO cluster_samples (cluster_id, tenant_id, at, up_seconds, down_seconds, hourly, metrics)
+      INSERT INTO cluster_samples (cluster_id, tenant_id, at, up_seconds, down_seconds, planned_down_seconds, hourly, metrics)
       SELECT cluster_id, tenant_id, s.* FROM advanced,
-        jsonb_to_recordset(samples) AS s (at timestamptz, up smallint, down smallint, hourly boolean, metrics real[])
+        jsonb_to_recordset(samples)
+          AS s (at timestamptz, up smallint, down smallint, planned smallint, hourly boolean, metrics real[])
       ON CONFLICT (cluster_id, hourly, at) DO UPDATE
-        SET up_seconds = excluded.up_seconds, down_seconds = excluded.down_seconds, metrics = excluded.metrics`;
+        SET up_seconds = excluded.up_seconds, down_seconds = excluded.down_seconds,
+            planned_down_seconds = excluded.planned_down_seconds, metrics = excluded.metrics`;
   }
 
   requestProbes(clusterIds: readonly string[]): Promise<void> {
@@ -98,10 +107,14 @@ export class CollectionRepository {
 }
 
 /** Fits metric values to PostgreSQL's `real`. One out of range would fail the whole batch, so it becomes 0 or null. */
-const rowOf = ({ at, upSeconds, downSeconds, values }: Sample, hourly: boolean): object => ({
+const rowOf = (
+  { at, upSeconds, downSeconds, plannedDownSeconds = 0, values }: Sample,
+  hourly: boolean,
+): object => ({
   at: new Date(at),
   up: upSeconds,
   down: downSeconds,
+  planned: plannedDownSeconds,
   hourly,
   metrics: METRIC_NAMES.map((name) => Math.fround(values[name] ?? NaN)),
 });

@@ -1,9 +1,9 @@
 /** Queues each control plane once per interval, and collects the queued ones in batches. */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { advanceMonitor, type MonitorState } from '../../domain/monitoring/derive-sample';
+import { advanceMonitor } from '../../domain/monitoring/derive-sample';
 import { floorTo } from '../../domain/monitoring/samples';
-import type { CollectedState, CollectionRepository } from './collection.repository';
+import type { CollectedState, CollectionRepository, StoredState } from './collection.repository';
 import type { ControlPlaneRepository } from './control-plane.repository';
 import type { ControlPlane, ControlPlaneScraper } from './control-planes';
 import { ignoreLag } from '../../domain/shared/worker-lags';
@@ -71,7 +71,7 @@ export class MetricsCollector {
   async collect({ slot, clusterIds }: CollectionJob): Promise<void> {
     const { repository, planes } = this.parts;
     const [found, stored] = await Promise.all([planes.find(clusterIds), repository.readStates(clusterIds)]);
-    const states = new Map(stored.map(({ clusterId, state }) => [clusterId, state]));
+    const states = new Map(stored.map((one) => [one.clusterId, one]));
     const collected = await Promise.all(
       found.map((plane) => this.collectOne(plane, states.get(plane.clusterId), slot)),
     );
@@ -86,7 +86,7 @@ export class MetricsCollector {
   /** A scrape that is late, or fails inside Quorate, says nothing about the cluster and leaves a gap. */
   private async collectOne(
     plane: ControlPlane,
-    state: MonitorState | undefined,
+    stored: StoredState | undefined,
     slot: number,
   ): Promise<CollectedState | undefined> {
     const { scraper, intervalMs, now, onResult, onError } = this.parts;
@@ -98,7 +98,9 @@ export class MetricsCollector {
     }
     try {
       const scrape = await scraper.scrape(plane).catch(ignoreLag);
-      const next = scrape && advanceMonitor(state, scrape, slot, intervalMs);
+      const next =
+        scrape &&
+        advanceMonitor(stored?.state ?? undefined, scrape, slot, intervalMs, stored?.downtime ?? undefined);
       onResult(next === undefined ? 'late' : 'collected');
       return next && { clusterId: plane.clusterId, state: next };
     } catch (error) {

@@ -53,7 +53,8 @@ const COLUMNS = Prisma.sql`
   c.id, c.name, c.managed, ${currentVerdict('c')} AS verdict, ${LOAD},
   date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt"`;
 const CLUSTERS = Prisma.sql`clusters c LEFT JOIN cluster_monitors m ON m.cluster_id = c.id`;
-const UPTIME = Prisma.sql`coalesce(sum(up_seconds), 0)::int AS "upSeconds", coalesce(sum(down_seconds), 0)::int AS "downSeconds"`;
+const UPTIME = Prisma.sql`coalesce(sum(up_seconds), 0)::int AS "upSeconds", coalesce(sum(down_seconds), 0)::int AS "downSeconds",
+  coalesce(sum(planned_down_seconds), 0)::int AS "plannedDownSeconds"`;
 
 @Injectable()
 export class MetricsRepository {
@@ -87,8 +88,8 @@ export class MetricsRepository {
     }));
   }
 
-  async uptime(tx: TenantTx, clusterId: string, from: number): Promise<Uptime> {
-    const [row] = await clientOf(tx).$queryRaw<[Uptime]>`
+  async uptime(tx: TenantTx, clusterId: string, from: number): Promise<Required<Uptime>> {
+    const [row] = await clientOf(tx).$queryRaw<[Required<Uptime>]>`
       SELECT ${UPTIME} FROM cluster_samples WHERE cluster_id = ${clusterId}::uuid AND hourly AND at >= ${new Date(from)}`;
     return row;
   }

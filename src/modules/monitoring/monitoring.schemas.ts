@@ -40,6 +40,7 @@ export const getClusterMetrics = declareRoute({
           ratio: Value.describe('Up time as a share of up and down time.'),
           upSeconds: z.number(),
           downSeconds: z.number(),
+          plannedDownSeconds: z.number().describe('The part of downSeconds that planned work explains.'),
           unknownSeconds: z.number().describe('Time in which Quorate did not probe the cluster.'),
         })
         .describe('Always covers the last 30 days.'),

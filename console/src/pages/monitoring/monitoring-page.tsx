@@ -84,13 +84,14 @@ export function MonitoringPage() {
 }
 
 function Summary({ metrics: { availability, current } }: { metrics: ClusterMetrics }) {
-  const { ratio, downSeconds, unknownSeconds } = availability;
+  const { ratio, downSeconds, plannedDownSeconds, unknownSeconds } = availability;
+  const planned = plannedDownSeconds > 0 ? ` (${formatDuration(plannedDownSeconds * 1000)} planned)` : '';
   const validSeconds = current.certificateValidSeconds;
   const tiles = [
     [
       '30-day availability',
       exactPercent(ratio),
-      `${formatDuration(downSeconds * 1000)} down, ${formatDuration(unknownSeconds * 1000)} unknown. An outage between two samples is not counted.`,
+      `${formatDuration(downSeconds * 1000)} down${planned}, ${formatDuration(unknownSeconds * 1000)} unknown. An outage that no probe saw is not counted.`,
     ],
     ['etcd quota used', percent(current.etcdQuotaRatio), 'etcd rejects writes at 100%'],
     [

@@ -54,7 +54,8 @@ export function metricsText(
   { current, availability, series, advice, markers }: ClusterMetrics,
   range: string,
 ): string {
-  const { ratio, downSeconds, unknownSeconds } = availability;
+  const { ratio, downSeconds, plannedDownSeconds, unknownSeconds } = availability;
+  const planned = plannedDownSeconds > 0 ? `, of which ${minutes(plannedDownSeconds)} planned` : '';
   // An older server lacks the newer metrics.
   const metrics = (Object.keys(ROWS) as Metric[]).filter((name) => name in series);
   const table = renderTable(metrics, [
@@ -69,7 +70,7 @@ export function metricsText(
   ];
   return [
     `Kubernetes API: ${current.available === null ? 'no recent data' : current.available ? 'available' : 'unavailable'}`,
-    `30-day availability: ${exactPercent(ratio)} (${minutes(downSeconds)} down, ${minutes(unknownSeconds)} unknown)\n`,
+    `30-day availability: ${exactPercent(ratio)} (${minutes(downSeconds)} down${planned}, ${minutes(unknownSeconds)} unknown)\n`,
     table,
     ...(notes.length === 0 ? [] : [notes.join('')]),
   ].join('\n');

@@ -1,4 +1,5 @@
 /** The one answer to "does this cluster work?" that the API, the console, the CLI, metrics and webhooks all give. */
+import type { RecordedDowntime } from '../../monitoring/recorded-downtime';
 
 /** Worst first. */
 export const VERDICT_STATUSES = ['unavailable', 'unknown', 'at-risk', 'restoring', 'available'] as const;
@@ -48,6 +49,8 @@ export interface Verdict extends Advice {
   readonly alarm?: Alarm;
   /** When the first probe showed the fault. It is stored as `since`. */
   readonly failingSince?: Date | undefined;
+  /** No API server of a cluster in service is ready, whether or not that is confirmed. It is stored as `downtime`. */
+  readonly isDown?: true;
   /** Absent if the cluster has no pools. It has no part in the status, which is that of the control plane. */
   readonly workers?: WorkerHealth;
 }
@@ -63,6 +66,7 @@ export interface WorkerHealth {
 export interface StoredVerdict extends Verdict {
   /** When the status began, in ISO 8601. A fault dates from its first failed probe. */
   readonly since?: string;
+  readonly downtime?: RecordedDowntime;
 }
 
 export const NOT_PROBED: StoredVerdict = {

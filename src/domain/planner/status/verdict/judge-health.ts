@@ -47,11 +47,11 @@ export function judgeHealth(snapshot: ClusterSnapshot, state: ClusterState): Ver
   const servers = snapshot.machines.filter((m) => m.role === 'control-plane' && !m.gone && hasConfig(m));
   const serves = servers.some(({ facts }) => facts !== undefined && servesKubernetes(facts));
   if (restore !== undefined) {
-    return judgeRestore(snapshot, restore, serves, servers);
+    return { ...judgeRestore(snapshot, restore, serves, servers), ...(!serves && { isDown: true }) };
   }
   return serves
     ? judgeServing(snapshot)
-    : { ...judgeSilence(snapshot, servers), failingSince: lastServedAt(snapshot) };
+    : { ...judgeSilence(snapshot, servers), failingSince: lastServedAt(snapshot), isDown: true };
 }
 
 const outOfService = (reason: VerdictReason, message: string): Verdict => ({

@@ -1,5 +1,6 @@
 /** Compares a verdict with the stored one. Only an escalation is announced, and a recovery after an alarm. */
 import type { Alarm, StoredVerdict, Verdict } from '../../model/verdict';
+import { recordDowntime } from '../../../monitoring/recorded-downtime';
 
 export const VERDICT_EVENTS = {
   'at-risk': 'ClusterAtRisk',
@@ -23,10 +24,16 @@ export function recordVerdict(
   verdict: Verdict,
   now: Date,
 ): RecordedVerdict {
-  const { alarm: _, failingSince: _failingSince, ...shown } = verdict;
+  const { alarm: _, failingSince: _failingSince, isDown = false, ...shown } = verdict;
   const alarm = openAlarm(before?.alarm, verdict);
   const since = startOf(before, verdict, now);
-  const stored = { ...shown, ...(alarm && { alarm }), ...(since !== undefined && { since }) };
+  const downtime = recordDowntime(before?.downtime, { isDown, isPlanned: verdict.planned === true }, now);
+  const stored = {
+    ...shown,
+    ...(alarm && { alarm }),
+    ...(since !== undefined && { since }),
+    ...(downtime && { downtime }),
+  };
   // An overload is often known only after its outage was announced, and then the tenant must act.
   const isNewOverload = verdict.reason === 'Overloaded' && before?.reason !== 'Overloaded';
   if (!isNews(before?.alarm, alarm) && !isNewOverload) {
