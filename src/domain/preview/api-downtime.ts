@@ -1,53 +1,22 @@
 /** Says whether a change makes the Kubernetes API unavailable, and why. */
-import { isManaged, type ClusterSpec } from '../clusters/cluster-spec';
 import { listMachineSets } from '../clusters/list-machine-sets';
 import { counted } from '../shared/counted';
-import { compareVersions, minorsUp, sameVersion } from '../version/parse-version';
-import type { ImageChange } from './list-image-changes';
-import type { ConfigGroup } from './preview-configs';
+import { minorsUp, sameVersion } from '../version/parse-version';
+import type { GroupWithAction, PreviewedChange } from './machine-actions';
 
 /** A changed line of a unified diff that a Kubernetes upgrade does not explain. */
 const CHANGE_BESIDES_IMAGES = /^[+-](?!\+\+|--|\s*image: )/m;
 
-/** What the preview knows of a cluster besides its spec. */
-export interface ClusterTraits {
-  readonly hiddenNodes?: boolean | undefined;
-  /** The operator has turned upgrades by replacement off. */
-  readonly upgradesInPlace?: boolean;
-}
-
-/** Whether the change upgrades Talos by replacing the only control-plane machine, unless something prevents that then. */
-export function upgradesByReplacement(
-  before: ClusterSpec,
-  after: ClusterSpec,
-  traits: ClusterTraits,
-): boolean {
-  return (
-    traits.upgradesInPlace !== true &&
-    [before, after].every((spec) => isManaged(spec) && listMachineSets(spec)[0]?.replicas === 1) &&
-    after.features.backupIntervalSeconds > 0 &&
-    minorsUp(before.talosVersion, after.talosVersion) === 0 &&
-    compareVersions(before.talosVersion, after.talosVersion) < 0
-  );
-}
-
 const MAY_REBOOT =
-  'the Kubernetes API stays available while a new machine takes over, but open connections are reset; without room for that machine or a recent backup, or if the old one is protected or has local volumes, it reboots instead, and the API is unavailable for a few minutes';
+  'the Kubernetes API stays available while a new machine takes over, but open connections are reset; without room for that machine or a recent backup, or if the old one has local volumes, it reboots instead, and the API is unavailable for a few minutes';
 
 /** Returns undefined if the change does not touch the control plane. */
 export function apiDowntime(
-  before: ClusterSpec,
-  after: ClusterSpec,
-  groups: readonly ConfigGroup[],
-  images: readonly ImageChange[],
-  traits: ClusterTraits,
+  { before, after, hiddenNodes = false }: PreviewedChange,
+  groups: readonly GroupWithAction[],
 ): string | undefined {
-  const { hiddenNodes = false } = traits;
   const ofControlPlane = groups.filter(({ role }) => role === 'control-plane');
-  const reboots =
-    !sameVersion(before.talosVersion, after.talosVersion) ||
-    images.some(({ machineSet }) => machineSet === after.controlPlane.name) ||
-    ofControlPlane.some(({ effect }) => effect === 'reboot');
+  const reboots = ofControlPlane.some(({ action }) => action === 'reboot');
   // A resize can come before or after the other changes, so the smaller control plane decides.
   const machines = Math.min(...[before, after].map((spec) => listMachineSets(spec)[0]?.replicas ?? 0));
   const upgrade = upgradeRestarts(before.kubernetesVersion, after.kubernetesVersion, machines, hiddenNodes);
@@ -56,7 +25,7 @@ export function apiDowntime(
   );
   const size = `the control plane has ${counted(machines, 'machine')}`;
   // The new machine starts with the new image and config, and with the Kubernetes version that runs.
-  if (upgradesByReplacement(before, after, traits)) {
+  if (ofControlPlane.some(({ action }) => action === 'replace')) {
     return upgrade === 0
       ? MAY_REBOOT
       : `${MAY_REBOOT}; for the Kubernetes upgrade, ${describeRestarts(upgrade, machines, size)}`;

@@ -4,10 +4,8 @@ import type { ClusterSpec } from '../clusters/cluster-spec';
 import { listMachineSets, replicasAfterSync, type MachineSetDraft } from '../clusters/list-machine-sets';
 import { counted } from '../shared/counted';
 import { describeSet } from '../shared/display-labels';
-import { sameVersion } from '../version/parse-version';
-import { talosHas } from '../version/talos-capabilities';
-import { apiDowntime, upgradesByReplacement, type ClusterTraits } from './api-downtime';
-import { listImageChanges, type ImageChange } from './list-image-changes';
+import { describeRollout } from './describe-rollout';
+import type { PreviewedChange, PreviewedMachine } from './machine-actions';
 import type { ConfigGroup } from './preview-configs';
 import { hasAutoscaledPool, rangeOf } from '../autoscaling/autoscale-range';
 
@@ -19,11 +17,7 @@ export interface Consequence {
   readonly destructive: boolean;
 }
 
-export interface RunningMachine {
-  readonly id?: string;
-  readonly name: string;
-  readonly setName: string;
-  readonly state: string;
+export interface RunningMachine extends PreviewedMachine {
   /** The class that it was created with, if that is known. */
   readonly className?: string | undefined;
   /** A user chose it for removal. */
@@ -37,7 +31,7 @@ export function listConsequences(
   after: ClusterSpec,
   groups: readonly ConfigGroup[],
   machines: readonly RunningMachine[] = [],
-  traits: ClusterTraits = {},
+  traits: Pick<PreviewedChange, 'hiddenNodes' | 'upgradesInPlace'> = {},
 ): Consequence[] {
   if (before === undefined) {
     const created = listMachineSets(after)
@@ -51,8 +45,6 @@ export function listConsequences(
       );
     return [...created, ...autoscalings(before, after)];
   }
-  const images = listImageChanges(before, after);
-  const downtime = apiDowntime(before, after, groups, images, traits);
   return [
     ...removals(before, after, machines),
     ...classChanges(before, after, machines),
@@ -60,23 +52,8 @@ export function listConsequences(
     ...swaps(before, after, machines),
     ...autoscalings(before, after),
     ...reshapings(before, after),
-    ...(sameVersion(before.talosVersion, after.talosVersion) ? [] : [upgrade(before, after, traits)]),
-    ...networkNeeds(before, after),
-    ...images.map(reimaging),
-    ...(sameVersion(before.kubernetesVersion, after.kubernetesVersion)
-      ? []
-      : [kubernetesUpgrade(before, after)]),
-    ...groups.flatMap(configChange),
-    ...(downtime === undefined ? [] : [harmless(downtime)]),
+    ...describeRollout({ ...traits, before, after, machines }, groups).map(harmless),
   ];
-}
-
-function reimaging({ machineSet, machine, image }: ImageChange): Consequence {
-  const who = machine ?? describeSet(machineSet);
-  const holds = [...(image?.extensions ?? []), ...(image?.kernelArgs ?? [])].join(', ');
-  return harmless(
-    `${who}: upgraded to an image with ${holds === '' ? 'no customizations' : holds}, with a reboot`,
-  );
 }
 
 const harmless = (what: string): Consequence => ({ what, destructive: false });
@@ -298,44 +275,4 @@ function reshapings(before: ClusterSpec, after: ClusterSpec): Consequence[] {
       `${kept} of the control plane replaced by machines of size ${to.size}, one at a time: each new one joins etcd before an old one leaves`,
     ),
   ];
-}
-
-function upgrade(before: ClusterSpec, after: ClusterSpec, traits: ClusterTraits): Consequence {
-  const workers = after.workers.map(({ name }) => name).sort();
-  const then = workers.length > 0 ? `, then ${workers.join(', ')}` : '';
-  const how = upgradesByReplacement(before, after, traits)
-    ? `a new machine replaces the control plane's, at no extra cost${then && `; each worker reboots once, in ${workers.join(', ')}`}`
-    : `each machine reboots once; the control plane first, one machine at a time, the etcd leader last${then}`;
-  return harmless(`Talos ${before.talosVersion} to ${after.talosVersion}: ${how}`);
-}
-
-const networkNeeds = (before: ClusterSpec, after: ClusterSpec): Consequence[] =>
-  talosHas('defaultsToNts', after.talosVersion) && !talosHas('defaultsToNts', before.talosVersion)
-    ? [
-        harmless(
-          'From Talos 1.14, a machine without a time server from a patch or DHCP must reach time.cloudflare.com on TCP 4460 and UDP 123, or it does not finish booting',
-        ),
-      ]
-    : [];
-
-function kubernetesUpgrade(before: ClusterSpec, after: ClusterSpec): Consequence {
-  return harmless(
-    `Kubernetes ${before.kubernetesVersion} to ${after.kubernetesVersion}: no machine reboots; the control plane's components restart one machine at a time, then the workers' kubelets; kube-proxy follows the control plane`,
-  );
-}
-
-function configChange({ machineSet, machine, effect, reboot, machines, role }: ConfigGroup): Consequence[] {
-  const pace =
-    role === 'worker' ? "as the pool's updateStrategy allows" : 'one control-plane machine at a time';
-  const who = machine ?? `${machinesOf(machines)} of ${describeSet(machineSet)}`;
-  switch (effect) {
-    case 'live':
-      return [harmless(`${who}: config changed without a reboot`)];
-    case 'reboot':
-      return [harmless(`${who}: reboot for ${reboot.join(', ')}, ${pace}`)];
-    case 'install':
-    case 'remove':
-    case 'none':
-      return [];
-  }
 }

@@ -39,6 +39,9 @@ export function warnOfKeptImages(before: ClusterSpec, after: ClusterSpec): Viola
   });
 }
 
+export const hasOwnImage = ({ systemExtensions, kernelArgs }: ClusterSpec['machines'][number]): boolean =>
+  systemExtensions !== undefined || kernelArgs !== undefined;
+
 const keyOf = (set: string, machine = ''): string => `${set} ${machine}`;
 
 function imagesOf(spec: ClusterSpec): ReadonlyMap<string, ImageChange> {
@@ -54,8 +57,7 @@ function imagesOf(spec: ClusterSpec): ReadonlyMap<string, ImageChange> {
   });
   const ofMachines = spec.machines.flatMap((machine): ImageChange[] => {
     const set = listedBy.get(machine.machineId);
-    const isOwn = machine.systemExtensions !== undefined || machine.kernelArgs !== undefined;
-    return set === undefined || !isOwn
+    return set === undefined || !hasOwnImage(machine)
       ? []
       : [
           {

@@ -132,13 +132,11 @@ describe('the consequences of a change', () => {
       ["2 machines of pool workers: reboot for machine.env, as the pool's updateStrategy allows"],
     ],
     [
-      'an upgrade and its order are listed before the config changes',
+      'an upgrade lists its order, and no config change without a reboot',
       { ...plain, talosVersion: '1.14.0' },
       [
         'Talos 1.13.9 to 1.14.0: each machine reboots once; the control plane first, one machine at a time, the etcd leader last, then workers',
         expect.stringContaining('TCP 4460'),
-        '1 machine of the control plane: config changed without a reboot',
-        '2 machines of pool workers: config changed without a reboot',
         'the Kubernetes API is unavailable for a few minutes during each reboot, because the control plane has 1 machine; workloads keep running',
       ],
     ],

@@ -124,3 +124,12 @@ export const ANY_OTHER_FIELD = '*';
 
 export const describeField = (field: string): string =>
   field === ANY_OTHER_FIELD ? 'any other field' : field;
+
+/** What an upgrade does to a machine. */
+export const UPGRADE_ACTION_LABELS = {
+  replace: 'is replaced',
+  reboot: 'reboots',
+  'restart-components': 'restarts its Kubernetes components',
+  skip: 'is skipped while locked',
+  none: 'is not changed',
+} as const;

@@ -13,7 +13,12 @@ import {
   pendingConsequences,
   type PendingRemovals,
 } from '../../domain/preview/pending-removals';
-import type { ConfigGroup } from '../../domain/preview/preview-configs';
+import {
+  listUpgradeActions,
+  withActions,
+  type GroupWithAction,
+  type UpgradeAction,
+} from '../../domain/preview/machine-actions';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import type { ChangeTerms, CompiledTemplate, TemplateReview } from './ports/template-compiler';
@@ -29,7 +34,9 @@ export interface SyncPreview {
   /** Whether a cluster with the template's name exists. */
   readonly exists: boolean;
   readonly isFormatOnly: boolean;
-  readonly groups: readonly ConfigGroup[];
+  readonly groups: readonly GroupWithAction[];
+  /** By machine name. */
+  readonly upgradeActions: ReadonlyMap<string, UpgradeAction>;
   readonly consequences: readonly Consequence[];
 }
 
@@ -48,6 +55,7 @@ export function previewSync(
   const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
   const machines = running.map((one) => ({ ...one, isWantedAgain: removals.withdrawn.includes(one.name) }));
   const groups = withRunningCounts(spec, ofTemplate, machines);
+  const change = { before: existing?.spec ?? spec, after: spec, machines, upgradesInPlace };
   return {
     spec,
     exists: existing !== undefined,
@@ -58,7 +66,8 @@ export function previewSync(
       !refused &&
       outcome.action === 'update' &&
       protectionAfterSync(existing, spec) === existing?.deletionProtection,
-    groups,
+    groups: withActions(change, groups),
+    upgradeActions: listUpgradeActions(change),
     consequences: [
       ...pendingConsequences(removals),
       ...listConsequences(existing?.spec, spec, groups, machines, {

@@ -82,7 +82,10 @@ const Group = z.strictObject({
     .describe('A machine with settings of its own; null for the rest of the set.'),
   role: z.enum(['control-plane', 'worker']),
   machines: z.int().describe('How many machines the group will have.'),
-  effect: z.enum(['install', 'none', 'live', 'reboot', 'remove']),
+  effect: z.enum(['install', 'none', 'live', 'reboot', 'remove']).describe('The effect of the config alone.'),
+  action: z
+    .enum(['install', 'none', 'live', 'reboot', 'replace', 'remove'])
+    .describe('The effect of the config together with a new Talos version or image.'),
   reboot: z.array(z.string()).describe('Changed fields that require these machines to reboot.'),
   diff: z.string().describe('Unified diff with secrets redacted. Excludes settings added by the platform.'),
 });

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { UPGRADE_ACTIONS } from '../../domain/preview/machine-actions';
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
@@ -41,7 +42,16 @@ export const UpgradePlanView = z
       }),
     ),
     machines: z
-      .array(z.strictObject({ name: z.string(), machineSet: z.string(), reboots: z.boolean() }))
+      .array(
+        z.strictObject({
+          name: z.string(),
+          machineSet: z.string(),
+          action: z
+            .enum(UPGRADE_ACTIONS)
+            .describe('skip: the machine is locked. none: it has these versions, or is leaving.'),
+          reboots: z.boolean().describe('The action is reboot.'),
+        }),
+      )
       .describe(
         'In rollout order. Whichever machine is the etcd leader at the time is upgraded last in the control plane.',
       ),
@@ -55,8 +65,7 @@ export function presentUpgradePlan({
   checks,
   machines,
 }: UpgradePlan): z.output<typeof UpgradePlanView> {
-  const { plan, refusal, spec, consequences } = preview;
-  const reboots = operations.includes('upgrade');
+  const { plan, refusal, spec, consequences, upgradeActions } = preview;
   return {
     cluster: spec.name,
     allowed: refusal === undefined,
@@ -65,7 +74,10 @@ export function presentUpgradePlan({
     warnings: [...(plan?.warnings ?? [])],
     operations: [...operations],
     checks: checks.map((check) => ({ ...check })),
-    machines: machines.map(({ name, setName }) => ({ name, machineSet: setName, reboots })),
+    machines: machines.map(({ name, setName }) => {
+      const action = upgradeActions.get(name) ?? 'none';
+      return { name, machineSet: setName, action, reboots: action === 'reboot' };
+    }),
     consequences: consequences.map((one) => ({ ...one })),
   };
 }

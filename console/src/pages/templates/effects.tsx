@@ -15,11 +15,12 @@ import classes from './template.module.css';
 const SideBySide = lazy(() => loadChunk(import('./yaml-editor').then((m) => ({ default: m.SideBySide }))));
 
 type Group = Preview['groups'][number];
-const EFFECTS: Readonly<Record<Group['effect'], { text: string; tone: Tone }>> = {
+const ACTIONS: Readonly<Record<Group['action'], { text: string; tone: Tone }>> = {
   install: { text: 'new', tone: 'busy' },
   none: { text: 'unchanged', tone: 'idle' },
   live: { text: 'no reboot', tone: 'ok' },
   reboot: { text: 'reboots', tone: 'warn' },
+  replace: { text: 'replaced', tone: 'busy' },
   remove: { text: 'removed', tone: 'bad' },
 };
 
@@ -89,14 +90,14 @@ const GroupDiffs = ({ groups }: Pick<Preview, 'groups'>) =>
     .filter(({ diff }) => diff !== '')
     .map((group) => <GroupDiff key={`${group.machineSet}/${group.machine ?? ''}`} group={group} />);
 
-function GroupDiff({ group: { machineSet, machine, machines, effect, reboot, diff } }: { group: Group }) {
+function GroupDiff({ group: { machineSet, machine, machines, action, reboot, diff } }: { group: Group }) {
   return (
     <details className={classes.group} open>
       <summary>
         <strong>{machine ?? machineSet}</strong>
         <span className="q-dim">{counted(machines, 'machine')}</span>
-        <Tag tone={EFFECTS[effect].tone}>{EFFECTS[effect].text}</Tag>
-        {reboot.length > 0 && <span className="q-dim">for {reboot.join(', ')}</span>}
+        <Tag tone={ACTIONS[action].tone}>{ACTIONS[action].text}</Tag>
+        {action === 'reboot' && reboot.length > 0 && <span className="q-dim">for {reboot.join(', ')}</span>}
       </summary>
       <Suspense fallback={<Loading rows={3} />}>
         <SideBySide {...splitDiff(diff)} />

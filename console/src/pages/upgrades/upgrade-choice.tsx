@@ -16,6 +16,7 @@ import { UndoNotice } from '../templates/undo-notice';
 import { UpgradeWarning } from './upgrade-warning';
 import classes from '../clusters/cluster.module.css';
 import upgrade from './upgrade.module.css';
+import { UPGRADE_ACTION_LABELS } from '../../../../src/domain/shared/display-labels';
 
 export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   const context = useCluster();
@@ -150,7 +151,7 @@ function Plan({ request, done }: { request: UpgradeTarget; done: () => void }) {
         {machines.length > 0 && (
           <p>
             <span className="q-dim">Upgrade order (the etcd leader goes last in the control plane): </span>
-            {machines.map(({ name }) => name).join(', ')}
+            {machines.map(({ name, action }) => `${name} ${UPGRADE_ACTION_LABELS[action]}`).join(', ')}
           </p>
         )}
         <Command>{`quorate cluster upgrade ${cluster} ${flags.join(' ')}`}</Command>

@@ -71,14 +71,21 @@ function fieldLine(
   return color(plain(`${SIGNS[change]} ${path}${value.replaceAll(' -> ', '') === '' ? '' : `: ${value}`}`));
 }
 
-function groupLines(
-  { machineSet, machine, machines, effect, reboot, diff }: PreviewGroup,
-  colors: Colors,
-): string[] {
+function groupLines(group: PreviewGroup, colors: Colors): string[] {
+  const { machineSet, machine, machines, diff } = group;
   const who =
     machine ?? `${machines === 1 ? '1 machine' : `${machines} machines`} of ${describeSet(machineSet)}`;
-  const cost = effect === 'reboot' ? `reboot required for ${reboot.join(', ')}` : 'without a reboot';
-  return [colors.bold(plain(`config of ${who}, ${cost}`)), ...diffLines(diff, colors)];
+  return [colors.bold(plain(`config of ${who}, ${costOf(group)}`)), ...diffLines(diff, colors)];
+}
+
+function costOf({ action, effect, reboot }: PreviewGroup): string {
+  if (action === 'replace') {
+    return 'on a new machine';
+  }
+  if (effect === 'reboot') {
+    return `reboot required for ${reboot.join(', ')}`;
+  }
+  return action === 'reboot' ? "with the upgrade's reboot" : 'without a reboot';
 }
 
 /** Colors a unified diff and drops its file headers. */

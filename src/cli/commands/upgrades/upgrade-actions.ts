@@ -9,6 +9,7 @@ import { warn } from '../templates/template-views';
 import type { Input } from '../../api/routes';
 import { confirmYes, shouldAsk } from '../../terminal/confirm';
 import type { ChangeFlags } from '../templates/run-change';
+import { UPGRADE_ACTION_LABELS } from '../../../domain/shared/display-labels';
 
 export interface VersionFlags {
   readonly talos?: string;
@@ -91,12 +92,18 @@ export async function upgrade(
 
 const SIGNS = { passed: 'ok     ', waits: 'waiting', warning: 'warning' } as const;
 
+function machineLine(machine: UpgradePlan['machines'][number]): string {
+  // A server of an older release does not send it.
+  const { action = machine.reboots ? 'reboot' : 'restart-components' } = machine as Partial<typeof machine>;
+  return `${machine.name}, ${UPGRADE_ACTION_LABELS[action]}`;
+}
+
 function planText(plan: UpgradePlan): string {
   const { cluster, allowed, operations, violations, warnings, checks, consequences, machines } = plan;
   if (allowed && operations.length === 0) {
     return `${plain(cluster)}: already on these versions\n`;
   }
-  const order = machines.map((m) => `${m.name}${m.reboots ? ', reboots' : ''}`);
+  const order = machines.map(machineLine);
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   const lines = [

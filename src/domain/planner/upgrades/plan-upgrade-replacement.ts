@@ -3,7 +3,7 @@
  * This file only begins and ends that. In between, the planners in `membership` replace the machine as in a resize.
  */
 import { MINUTE_MS } from '../../shared/units';
-import { compareVersions, minorsUp } from '../../version/parse-version';
+import { isPatchUpgrade } from '../../clusters/upgrade-by-replacement';
 import { awaitWaivedBackup } from '../disruption/await-backup';
 import { whyNotInstall } from '../disruption/plan-install';
 import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
@@ -72,7 +72,7 @@ export function beginReplacement(
       waitingFor(hostname, `${wait} ${obstacle ?? MAY_HOLD_VOLUME}`)
     );
   }
-  const isPatch = minorsUp(from, target) === 0 && compareVersions(from, target) < 0;
+  const isPatch = isPatchUpgrade(from, target);
   if (!isPatch || earlier?.target === target || whyNotReplaceable(snapshot, machine) !== undefined) {
     return undefined;
   }

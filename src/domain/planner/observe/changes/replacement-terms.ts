@@ -1,4 +1,5 @@
 /** When a Talos upgrade may replace the only control-plane machine, and when that is no longer wanted. */
+import { findReplacementObstacle } from '../../../clusters/upgrade-by-replacement';
 import { hasOutage } from '../../../machines/machine-outages';
 import {
   controlPlaneSet,
@@ -14,18 +15,23 @@ import { isReleaseProven } from './observe-release';
 /** What rules a replacement out, also after it has begun. */
 export function whyNotReplace(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   const { cluster, requests, upgradesInPlace } = snapshot;
-  const set = controlPlaneSet(snapshot);
+  const obstacle = findReplacementObstacle({
+    controlPlane: controlPlaneSet(snapshot),
+    features: cluster.spec.features,
+    upgradesInPlace,
+    isProtected: isProtected(machine),
+  });
   const isOutdated = requests.some(({ id, outdated }) => id === machine.requestId && outdated);
-  if (set?.sourceKind !== 'managed' || set.replicas !== 1 || isOutdated) {
+  if (obstacle === 'not-single' || isOutdated) {
     return 'the control plane is being changed';
   }
   if (cluster.restore !== undefined) {
     return 'etcd is being restored';
   }
-  if (upgradesInPlace === true || cluster.spec.features.backupIntervalSeconds === 0) {
+  if (obstacle === 'not-allowed') {
     return 'upgrades by replacement need backups, and the platform must allow them';
   }
-  return isProtected(machine) ? 'the machine is locked or protected' : undefined;
+  return obstacle === 'protected' ? 'the machine is locked or protected' : undefined;
 }
 
 /** A successor that has its config is past the point at which a pause of the rollout stops it, like a rebooting machine. */

@@ -1,0 +1,101 @@
+/** Gives each machine, and each group of machines, the one action that a change means for it. */
+import type { ClusterSpec } from '../clusters/cluster-spec';
+import { listMachineSets } from '../clusters/list-machine-sets';
+import { findReplacementObstacle, isPatchUpgrade } from '../clusters/upgrade-by-replacement';
+import type { MarkKind } from '../machines/machine-marks';
+import { sameVersion } from '../version/parse-version';
+import { hasOwnImage, listImageChanges } from './list-image-changes';
+import type { ConfigEffect, ConfigGroup } from './preview-configs';
+
+/** Without its versions, a machine is taken to run those of the stored spec. */
+export interface PreviewedMachine {
+  readonly id?: string;
+  readonly name: string;
+  readonly setName: string;
+  readonly state: string;
+  readonly talosVersion?: string | null;
+  readonly kubernetesVersion?: string | null;
+  readonly marks?: readonly { readonly kind: MarkKind }[];
+}
+
+export interface PreviewedChange {
+  readonly before: ClusterSpec;
+  readonly after: ClusterSpec;
+  readonly machines: readonly PreviewedMachine[];
+  readonly hiddenNodes?: boolean | undefined;
+  /** The operator has turned upgrades by replacement off. */
+  readonly upgradesInPlace?: boolean;
+}
+
+export const UPGRADE_ACTIONS = ['replace', 'reboot', 'restart-components', 'skip', 'none'] as const;
+export type UpgradeAction = (typeof UPGRADE_ACTIONS)[number];
+
+export interface GroupWithAction extends ConfigGroup {
+  /** `effect` is that of the config alone. This includes the upgrade that comes with it. */
+  readonly action: ConfigEffect | 'replace';
+}
+
+const hasMark = (machine: PreviewedMachine, kind: MarkKind): boolean =>
+  machine.marks?.some((mark) => mark.kind === kind) === true;
+
+/** Whether a new machine brings the Talos release. Its room, backup and volumes are known only when its turn comes. */
+export function replacesControlPlane({ before, after, machines, upgradesInPlace }: PreviewedChange): boolean {
+  const own = machines.filter(
+    ({ setName, state }) => setName === after.controlPlane.name && state !== 'Deleting',
+  );
+  const versions = own.flatMap(({ talosVersion }) => talosVersion ?? []);
+  const from = versions.find((version) => !sameVersion(version, after.talosVersion)) ?? before.talosVersion;
+  const isProtected = own.some((machine) => hasMark(machine, 'lock') || hasMark(machine, 'keep'));
+  const allows = (spec: ClusterSpec): boolean => {
+    const [controlPlane] = listMachineSets(spec);
+    return (
+      findReplacementObstacle({ controlPlane, features: after.features, upgradesInPlace, isProtected }) ===
+      undefined
+    );
+  };
+  // A resize can come before or after the upgrade.
+  return allows(before) && allows(after) && isPatchUpgrade(from, after.talosVersion);
+}
+
+/** What the upgrade to the versions of `after` does to each machine, by name. */
+export function listUpgradeActions(change: PreviewedChange): ReadonlyMap<string, UpgradeAction> {
+  const { before, after, machines } = change;
+  const isReplaced = replacesControlPlane(change);
+  const lockedIds = new Set(after.machines.filter(({ locked }) => locked).map(({ machineId }) => machineId));
+  const actionOf = (machine: PreviewedMachine): UpgradeAction => {
+    const has = (part: 'talosVersion' | 'kubernetesVersion'): boolean =>
+      sameVersion(machine[part] ?? before[part], after[part]);
+    if (machine.state === 'Deleting' || (has('talosVersion') && has('kubernetesVersion'))) {
+      return 'none';
+    }
+    if (hasMark(machine, 'lock') || lockedIds.has(machine.id ?? '')) {
+      return 'skip';
+    }
+    if (has('talosVersion')) {
+      return 'restart-components';
+    }
+    return isReplaced && machine.setName === after.controlPlane.name ? 'replace' : 'reboot';
+  };
+  return new Map(machines.map((machine) => [machine.name, actionOf(machine)]));
+}
+
+export function withActions(change: PreviewedChange, groups: readonly ConfigGroup[]): GroupWithAction[] {
+  const { before, after } = change;
+  const isUpgrade = !sameVersion(before.talosVersion, after.talosVersion);
+  const isReplaced = isUpgrade && replacesControlPlane(change);
+  const reimaged = new Set(
+    listImageChanges(before, after).map(({ machine, machineSet }) => machine ?? machineSet),
+  );
+  const ownImages = new Set(after.machines.filter(hasOwnImage).map(({ machineId }) => machineId));
+  const actionOf = ({ effect, role, machine, machineSet }: ConfigGroup): GroupWithAction['action'] => {
+    if (effect === 'install' || effect === 'remove') {
+      return effect;
+    }
+    if (isReplaced && role === 'control-plane') {
+      return 'replace';
+    }
+    const imageOwner = machine !== undefined && ownImages.has(machine) ? machine : machineSet;
+    return isUpgrade || reimaged.has(imageOwner) ? 'reboot' : effect;
+  };
+  return groups.map((group) => ({ ...group, action: actionOf(group) }));
+}
