@@ -3,6 +3,7 @@ import { CliExit, CliError, usageError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { nameFullDisk } from './full-disk';
 import { hintFor } from './guesses';
+import { nameFlags } from './name-flags';
 import { buildProgram } from './program/build-program';
 import { type ProgramContext, pathOf } from './program/declare-leaf';
 
@@ -125,7 +126,7 @@ export async function runCli(typed: readonly string[], context: ProgramContext):
       return report(context, new CliError(error.message, { ...error.options, next }), command);
     }
     if (error instanceof CliError) {
-      return report(context, error, command);
+      return report(context, nameFlags(error, command), command);
     }
     const why =
       context.terminal.env['QUORATE_DEBUG'] === undefined

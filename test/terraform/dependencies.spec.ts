@@ -56,14 +56,14 @@ ${cluster('terraform_data.name.output', 'var.note')}`);
 
   test.each([
     ['second-secret', /^exit 0 .*annotations\.note changed/],
-    ['*second-secret', /^exit 1 .*template\.yaml:3:\d+: .*alias/],
-    ['!second-secret', /template\.yaml:3:\d+/],
-    ['[second-secret]', /^exit 1 .*template\.yaml:3:\d+/],
-    ['a}\nmaintenanceWindow: {timeZone: second-secret', /^exit 1 .*template\.yaml:4:\d+/],
-    ['a}\nfeatures: {authorizedNetworks: [second-secret]', /^exit 1 .*template\.yaml:4:\d+/],
+    ['*second-secret', /^exit 1 .*template:3:\d+: .*alias/],
+    ['!second-secret', /template:3:\d+/],
+    ['[second-secret]', /^exit 1 .*template:3:\d+/],
+    ['a}\nmaintenanceWindow: {timeZone: second-secret', /^exit 1 .*template:4:\d+/],
+    ['a}\nfeatures: {authorizedNetworks: [second-secret]', /^exit 1 .*template:4:\d+/],
     [
       'a}\npatches: [{name: p, inline: {cluster: {proxy: {disabled: second-secret}}}}]\nlabels: {a: b',
-      /^exit 1 .*template\.yaml:4:\d+/,
+      /^exit 1 .*template:4:\d+/,
     ],
   ])('the sensitive value %j is not printed', async (note, result) => {
     const output = await app.tofu('plan', { TF_VAR_note: note });

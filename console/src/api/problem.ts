@@ -9,8 +9,7 @@ const TEMPLATE = 'template.yaml';
 /** The referenced file that contains the violation. Undefined for the template itself. */
 export const fileOf = ({ file }: Violation): string | undefined => (file === TEMPLATE ? undefined : file);
 
-export const formatViolation = ({ reason, remedy }: Violation): string =>
-  `${reason}${/[.!?]$/.test(reason) ? '' : '.'} ${remedy}`.trim();
+export { formatViolation } from '../../../src/domain/shared/display-labels';
 
 /** The request field that a violation is about, such as `name` for `/firstAdmin/name`. Undefined for a template's. */
 export const fieldOf = ({ code, path }: Violation): string | undefined =>

@@ -1,8 +1,10 @@
 /** An inline API error with its cause, fix and request ID. */
 import { Button } from '@mantine/core';
+import { createContext, use } from 'react';
 import { helpOf } from '../api/console-help';
 import { asProblem, fieldOf, fileOf, type Violation } from '../api/problem';
 import { CopyText } from './copy';
+import { labelOfPath } from './field-labels';
 import { Glyph } from './state';
 import classes from './notice.module.css';
 
@@ -54,17 +56,34 @@ export function ProblemNotice({ error, retry }: { error: unknown; retry?: (() =>
   );
 }
 
+/** True where a form writes the template, so that its user knows none of its lines. */
+export const HidesTemplate = createContext(false);
+
+function Place({ violation }: { violation: Violation }) {
+  const { line, path } = violation;
+  const hasLine = !use(HidesTemplate) && line !== undefined;
+  const label = hasLine ? undefined : labelOfPath(path);
+  if (label !== undefined) {
+    return <strong>{label}: </strong>;
+  }
+  return (
+    <>
+      {hasLine && (
+        <span className="q-dim">
+          {fileOf(violation)} line {line}{' '}
+        </span>
+      )}
+      {path !== '' && <code className="q-code">{path} </code>}
+    </>
+  );
+}
+
 export function Violations({ violations }: { violations: readonly Violation[] }) {
   return violations.length === 0 ? null : (
     <ul className={classes.violations}>
       {violations.map((violation, index) => (
         <li key={index}>
-          {violation.line !== undefined && (
-            <span className="q-dim">
-              {fileOf(violation)} line {violation.line}{' '}
-            </span>
-          )}
-          {violation.path !== '' && <code className="q-code">{violation.path} </code>}
+          <Place violation={violation} />
           {violation.reason}
           {violation.remedy !== '' && <span className={classes.remedy}>{violation.remedy}</span>}
         </li>

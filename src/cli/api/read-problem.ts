@@ -14,9 +14,9 @@ interface Problem {
 }
 
 /** Formats a violation as `file:line:column path reason`, which terminals make clickable, then the remedy. */
-export function violationLine({ file, line, column, path, reason, remedy }: Violation): string {
+export function violationLine({ file, line, column, path, field, reason, remedy }: Violation): string {
   const place = [file, line, column].filter((part) => part !== undefined).join(':');
-  const where = [place, path].filter((part) => part !== '').join(' ');
+  const where = [place, field ?? path].filter((part) => part !== '').join(' ');
   const fix = remedy === '' ? '' : ` -> ${remedy}`;
   return `${where === '' ? '' : `${where}: `}${reason}${fix}`;
 }
@@ -66,6 +66,14 @@ export class ApiError extends CliError {
     return cluster === undefined || help === undefined
       ? this
       : new ApiError(this.status, { ...this.problem, help: help.replace(placeholder, () => cluster) });
+  }
+
+  /** Returns the error with other violations in place of its own. */
+  restate(change: (errors: readonly Violation[]) => readonly Violation[]): ApiError {
+    const { errors } = this.problem;
+    return errors === undefined
+      ? this
+      : new ApiError(this.status, { ...this.problem, errors: change(errors) });
   }
 
   override document(): Readonly<Record<string, unknown>> {

@@ -133,3 +133,16 @@ export const UPGRADE_ACTION_LABELS = {
   skip: 'is skipped while locked',
   none: 'is not changed',
 } as const;
+
+/** A reason and its remedy as running text. Not every reason ends with a full stop. */
+export const formatViolation = ({
+  reason,
+  remedy,
+}: {
+  readonly reason: string;
+  readonly remedy: string;
+}): string => `${reason}${/(^|[.!?])$/.test(reason) ? '' : '.'} ${remedy}`.trim();
+
+/** The server's checks and the console's hints share these. */
+export const NAME_RULE = 'lower-case letters, digits and hyphens, and begin and end with a letter or digit';
+export const CONTROL_PLANE_COUNTS = 'Use 1, 3 or 5.';

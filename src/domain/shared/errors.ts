@@ -22,6 +22,8 @@ export interface Violation {
   readonly column?: number;
   /** The field path, such as `ControlPlane.managed.size`, or a JSON pointer for request bodies. */
   readonly path: string;
+  /** The request's field that set `path`, if the server wrote the template. */
+  readonly field?: string;
   /** A stable UPPER_SNAKE error code. */
   readonly code: string;
   readonly reason: string;

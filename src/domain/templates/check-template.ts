@@ -4,6 +4,7 @@ import type { Report } from '../yaml/report';
 import type { Place } from '../yaml/yaml-tree';
 import { memberPath } from './member-path';
 import { checkAutoscale, warnOfSmallControlPlane } from '../autoscaling/check-autoscale';
+import { CONTROL_PLANE_COUNTS } from '../shared/display-labels';
 
 /** A set or machine of the spec with the path and place of its document. */
 export interface Placed<T> {
@@ -112,12 +113,12 @@ function warnOfCount({ value: { source }, path, at }: Placed<MachineSetSpec>, re
     warn(
       'CONTROL_PLANE_COUNT',
       'An unlimited control plane can end up with an even number of machines.',
-      'Use 1, 3 or 5.',
+      CONTROL_PLANE_COUNTS,
     );
   } else if (count === 0) {
-    warn('CONTROL_PLANE_COUNT', 'A control plane of 0 machines never becomes ready.', 'Use 1, 3 or 5.');
+    warn('CONTROL_PLANE_COUNT', 'A control plane of 0 machines never becomes ready.', CONTROL_PLANE_COUNTS);
   } else if (count % 2 === 0) {
     const reason = `${count} control-plane machines tolerate no more failures than ${count - 1}.`;
-    warn('CONTROL_PLANE_COUNT', reason, 'Use 1, 3 or 5.');
+    warn('CONTROL_PLANE_COUNT', reason, CONTROL_PLANE_COUNTS);
   }
 }

@@ -1,7 +1,7 @@
 /** Checks that a Talos version supports a Kubernetes version, by their minors. */
 import { IMPLAUSIBLE_PATCH, KUBERNETES_MINORS } from '../releases/kubernetes-releases';
 import type { KubernetesRange } from '../releases/release';
-import { kubernetesRange } from './kubernetes-range';
+import { kubernetesRange, offeredRange } from './kubernetes-range';
 import { listRemedies, runs } from './offer-talos';
 import { compareVersions, minorOf, readVersion, type ReadVersion } from './parse-version';
 import {
@@ -65,8 +65,9 @@ function checkRange(target: KubernetesTarget, context: VersionContext, findings:
   const minor = minorOf(kubernetesVersion);
   const tooNew = compareVersions(minor, range.max) > 0;
   if (tooNew || compareVersions(minor, range.min) < 0) {
-    const reason = `Kubernetes ${kubernetesVersion} is too ${tooNew ? 'new' : 'old'} for Talos ${talosVersion.replace(/^v/, '')}, which supports Kubernetes ${range.min} to ${range.max}.`;
-    findings.refuse(KUBERNETES_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedyFor(target, range, context));
+    const offered = offeredRange(talosVersion, context) ?? range;
+    const reason = `Kubernetes ${kubernetesVersion} is too ${tooNew ? 'new' : 'old'} for Talos ${talosVersion.replace(/^v/, '')}, which supports Kubernetes ${offered.min} to ${offered.max}.`;
+    findings.refuse(KUBERNETES_PATH, 'KUBERNETES_UNSUPPORTED', reason, remedyFor(target, offered, context));
     return false;
   }
   return checkDocumented(target, range, context, findings);

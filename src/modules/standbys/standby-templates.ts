@@ -9,6 +9,7 @@ import { VersionRules } from '../releases/version-rules';
 import type { TemplateSource } from '../templates/ports/template-compiler';
 import { CheckTemplate } from '../templates/queries/check-template.query';
 import type { PoolKey } from './standby.repository';
+import { formatViolation } from '../../domain/shared/display-labels';
 
 /** A standby has no data, so its backups start with the claim. These lines become part of the Cluster document. */
 const NO_BACKUPS = 'features:\n  backupConfiguration:\n    interval: 0s\n';
@@ -40,7 +41,7 @@ export class StandbyTemplates {
       return { spec };
     } catch (error) {
       if (error instanceof DomainError && error.violations.length > 0) {
-        return { problem: error.violations.map(({ reason, remedy }) => `${reason} ${remedy}`).join(' ') };
+        return { problem: error.violations.map(formatViolation).join(' ') };
       }
       throw error;
     }

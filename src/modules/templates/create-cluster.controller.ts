@@ -4,15 +4,27 @@ import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { invocationOf } from '../tenancy/invocation-of';
-import { SyncTemplate } from './commands/sync-template.command';
-import { createCluster } from './create-cluster.schemas';
+import { SyncTemplate, type SyncedTemplate } from './commands/sync-template.command';
+import { createCluster, type ClusterOrder } from './create-cluster.schemas';
 import { previewToken, unlessRefused } from './preview-sync';
 import { DraftTemplate } from './queries/draft-template.query';
 import { CompileTemplate } from './queries/compile-template.query';
 import { PreviewTemplate } from './queries/preview-template.query';
 import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
+import { classPath, TEMPLATE_PATHS, type NamedInput } from '../../domain/shared/name-inputs';
+import { previewInRequestTerms, syncInRequestTerms } from './in-request-terms';
+import type { TemplateSource } from './ports/template-compiler';
 
 const TERMS = { allowDowngrade: false, allowUnprotected: false };
+
+const inputsOf = (order: ClusterOrder): NamedInput[] => [
+  [TEMPLATE_PATHS.name, 'name', order.name],
+  [TEMPLATE_PATHS.size, 'size', order.size],
+  [TEMPLATE_PATHS.talos, 'talosVersion', order.talosVersion],
+  [TEMPLATE_PATHS.kubernetes, 'kubernetesVersion', order.kubernetesVersion],
+  [classPath('workers', 'name'), 'machineClass', order.machineClass],
+  [classPath('workers', 'size'), 'workers', order.workers],
+];
 
 @Controller()
 export class CreateClusterController {
@@ -28,14 +40,22 @@ export class CreateClusterController {
     const { tenant, body, query } = call;
     const source = await this.queries.execute(new DraftTemplate(tenant.id, body));
     if (query.dryRun === 'true') {
-      const preview = await this.queries.execute(new PreviewTemplate(tenant.id, source, TERMS));
+      const preview = await previewInRequestTerms(
+        inputsOf(body),
+        this.queries.execute(new PreviewTemplate(tenant.id, source, TERMS)),
+      );
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
+    const synced = await syncInRequestTerms(inputsOf(body), this.sync(call, source));
+    return new HttpResponse(presentSynced(synced), { headers: operationHeaders(tenant, synced.operation) });
+  }
+
+  private async sync(call: Call<typeof createCluster>, source: TemplateSource): Promise<SyncedTemplate> {
+    const { tenant, query } = call;
     // This preview token fails the sync if another request has created the cluster meanwhile.
     const token =
       query.previewToken ??
       previewToken(await this.queries.execute(new CompileTemplate(tenant.id, source)), undefined, TERMS);
-    const synced = await this.commands.execute(new SyncTemplate(invocationOf(call), source, TERMS, token));
-    return new HttpResponse(presentSynced(synced), { headers: operationHeaders(tenant, synced.operation) });
+    return this.commands.execute(new SyncTemplate(invocationOf(call), source, TERMS, token));
   }
 }

@@ -12,6 +12,7 @@ import { addWorkerPool, removeWorkerPool, scaleCluster } from './scale-cluster.s
 import { withSizes } from './scale-request';
 import type { Revision } from './stored-template';
 import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
+import { classPath, type NamedInput } from '../../domain/shared/name-inputs';
 
 type Scaled = HttpResponse<ResponseOf<typeof scaleCluster> | ResponseOf<typeof previewTemplate>>;
 
@@ -30,7 +31,13 @@ export class ScaleClusterController {
   @Route(addWorkerPool)
   addPool(@Checked() call: Call<typeof addWorkerPool>): Promise<Scaled> {
     const { autoscale, size = 0, ...pool } = call.body;
-    return this.change(call, (spec) => addPool(spec, { ...pool, size: autoscale ?? size }));
+    const revise: Revision = (spec) => addPool(spec, { ...pool, size: autoscale ?? size });
+    const inputs: NamedInput[] = [
+      [classPath(pool.name, 'name'), 'machineClass', pool.machineClass],
+      [classPath(pool.name, 'size'), 'size', call.body.size],
+      [classPath(pool.name, 'autoscale'), 'autoscale', autoscale],
+    ];
+    return this.change(call, Object.assign(revise, { inputs }));
   }
 
   @Route(removeWorkerPool)

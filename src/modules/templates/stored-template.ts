@@ -15,12 +15,17 @@ import { TemplateCompiler, type ChangeTerms, type TemplateSource } from './ports
 import { TemplateRunner } from './ports/template-runner';
 import { previewToken, type SyncPreview } from './preview-sync';
 import { PreviewTemplate } from './queries/preview-template.query';
+import { DomainError } from '../../domain/shared/errors';
+import type { NamedInput } from '../../domain/shared/name-inputs';
+import { previewInRequestTerms, syncInRequestTerms } from './in-request-terms';
 
 /** Edits a cluster spec. Throws DomainError if the change is not possible. */
 export interface Revision {
   (spec: ClusterSpec, sizes: readonly SizeTier[]): ClusterSpec;
   /** The edit names a size explicitly; see `chooseSize`. */
   readonly isResize?: boolean;
+  /** The request's fields, which errors then name. */
+  readonly inputs?: readonly NamedInput[];
   /** The workers that the user chose for removal, by name. */
   readonly removeFirst?: readonly string[] | undefined;
 }
@@ -29,6 +34,9 @@ export interface RevisionTerms extends SyncTerms {
   /** The token of the preview that the user confirmed, which limits the change to what was shown. */
   readonly previewToken?: string | undefined;
 }
+
+/** Each conflict means that another edit has succeeded, so this many can run at once. */
+const MAX_ATTEMPTS = 10;
 
 /** Applies scaling and upgrades by editing the cluster's stored template and syncing it, so all changes take one path. */
 @Injectable()
@@ -44,7 +52,27 @@ export class StoredTemplate {
     private readonly queries: QueryBus,
   ) {}
 
+  /** An edit that meets another is made again, unless a user's preview or the platform's choice rests on the former spec. */
   async sync(
+    invocation: Invocation,
+    name: string,
+    revise: Revision,
+    terms: RevisionTerms,
+  ): Promise<SyncedTemplate> {
+    const mayRepeat = terms.previewToken === undefined && terms.platform === undefined;
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await syncInRequestTerms(revise.inputs ?? [], this.syncOnce(invocation, name, revise, terms));
+      } catch (error) {
+        const isStale = error instanceof DomainError && error.code === 'PREVIEW_STALE';
+        if (!isStale || !mayRepeat || attempt === MAX_ATTEMPTS) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  private async syncOnce(
     invocation: Invocation,
     name: string,
     revise: Revision,
@@ -59,7 +87,8 @@ export class StoredTemplate {
 
   async preview(tenantId: string, name: string, revise: Revision, terms: ChangeTerms): Promise<SyncPreview> {
     const { source } = await this.revised(tenantId, name, revise);
-    return this.queries.execute(new PreviewTemplate(tenantId, source, terms));
+    const preview = this.queries.execute(new PreviewTemplate(tenantId, source, terms));
+    return previewInRequestTerms(revise.inputs ?? [], preview);
   }
 
   private async revised(

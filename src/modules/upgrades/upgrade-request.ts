@@ -7,6 +7,7 @@ import {
   type Versions,
 } from '../../domain/version/resolve-versions';
 import type { Revision } from '../templates/stored-template';
+import { TEMPLATE_PATHS, type NamedInput } from '../../domain/shared/name-inputs';
 
 /** The target versions of an upgrade, with or without the `v` prefix. An omitted version stays unchanged. */
 export interface UpgradeRequest {
@@ -16,7 +17,7 @@ export interface UpgradeRequest {
 
 /** With `isPatch`, throws NOTHING_PLANNED if the tenant has since pinned or changed the version. */
 export function withVersions(input: UpgradeRequest, isPatch = false): Revision {
-  return (spec) => {
+  const revise: Revision = (spec) => {
     const target = (part: VersionPart): string => (input[part] ?? spec[part]).replace(/^v/, '');
     if (
       isPatch &&
@@ -37,6 +38,11 @@ export function withVersions(input: UpgradeRequest, isPatch = false): Revision {
       follows,
     };
   };
+  const inputs: NamedInput[] = [
+    [TEMPLATE_PATHS.talos, 'talosVersion', input.talosVersion],
+    [TEMPLATE_PATHS.kubernetes, 'kubernetesVersion', input.kubernetesVersion],
+  ];
+  return Object.assign(revise, { inputs });
 }
 
 const isPatchOf = (spec: Versions, part: VersionPart, version: string): boolean =>

@@ -1,13 +1,11 @@
 import { z } from 'zod';
+import { NAME_RULE } from '../../domain/shared/display-labels';
 
 /** Every object name is a DNS label. */
 export const Name = z
   .string()
   .max(63)
-  .regex(
-    /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
-    'must be lower-case letters, digits and hyphens, and begin and end with a letter or digit',
-  );
+  .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/, `must be ${NAME_RULE}`);
 
 /** A name in a URL path may be any text: an invalid one is simply not found. */
 export const PathName = z.string().min(1).max(253);

@@ -10,6 +10,10 @@ export const ViolationView = z
     line: z.int().min(1).max(10_000_000).optional(),
     column: z.int().min(1).max(10_000_000).optional(),
     path: z.string(),
+    field: z
+      .string()
+      .optional()
+      .describe("The request's field that set the path, if the server wrote the template."),
     code: z.string(),
     reason: z.string(),
     remedy: z.string(),

@@ -95,13 +95,26 @@ describe('templates in the console', () => {
     await page.getByRole('list', { name: 'Steps' }).waitFor();
   });
 
+  test('a Kubernetes version below the hint is refused by its field, with a line only beside the YAML', async () => {
+    const page = await enter(undefined, /status of 422/);
+    await openNewCluster(page);
+    await page.locator('summary', { hasText: 'Versions' }).click();
+    await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.14, with automatic patches');
+    await page.getByText('choose 1.33 to 1.37').waitFor();
+    await page.getByRole('textbox', { name: 'Kubernetes' }).fill('v1.32');
+    const error = page.getByRole('listitem').filter({ hasText: '1.33 to 1.37, not 1.32' });
+    expect(await error.textContent()).toMatch(/^Kubernetes: /);
+    await page.getByText('Edit as YAML').click();
+    await error.getByText(/line \d+/).waitFor();
+  });
+
   test('creates a cluster that follows the minor versions chosen in the form', async () => {
     const page = await enter(undefined, /status of 422/);
     await openNewCluster(page);
     await page.getByRole('textbox', { name: 'Name' }).fill('follower');
     await page.locator('summary', { hasText: 'Versions' }).click();
     await page.getByRole('combobox', { name: 'Talos' }).selectOption('v1.13, with automatic patches');
-    await page.getByText('This Talos version supports').waitFor();
+    await page.getByText('With this Talos version, choose').waitFor();
     const kubernetes = page.getByRole('textbox', { name: 'Kubernetes' });
     await kubernetes.clear();
     await kubernetes.pressSequentially('1.33.4');

@@ -13,6 +13,7 @@ import { State } from '../../ui/state';
 import { Moment } from '../../ui/time';
 import { GRANT_CELLS, leastIn, RoleField } from '../access/grant';
 import { useIssuers } from '../identity/use-issuers';
+import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 type Created = Schemas['CreatedInvitation'];
 const PATH = '/api/v1/tenants/{tenant}/invitations';
@@ -88,7 +89,7 @@ function Invite({ tenant, isFirstAdmin }: Required<InvitationsProps>) {
               data-autofocus
               required
               label="Name"
-              description="Who it is for, such as alice. Lowercase letters, digits and hyphens."
+              description={`Who it is for, such as alice. Use ${NAME_RULE}.`}
               {...field('name')}
             />
             {!isFirstAdmin && <RoleField tenant={tenant} field={field} values={values} />}

@@ -7,6 +7,7 @@ import { WEBHOOKS, type Webhook } from '../../api/webhooks';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ShownOnce } from '../../ui/forms/shown-once';
 import type { Fields } from '../../ui/forms/use-request-form';
+import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 type Events = Webhook['events'];
 
@@ -82,7 +83,7 @@ export function NewWebhook({ tenant }: { tenant: string }) {
               data-autofocus
               required
               label="Name"
-              description="Lowercase letters, digits and hyphens."
+              description={`Use ${NAME_RULE}.`}
               {...field('name')}
             />
             <NativeSelect label="Format" data={FORMATS} {...field('format')} />

@@ -15,6 +15,7 @@ import { capacityQuery } from '../../api/fleet';
 import { fleetUpgradesQuery } from '../../api/fleet-upgrades';
 import { OfferedClasses } from '../offered-classes/offered-classes';
 import { RolloutTable } from '../fleet-upgrades/rollout-table';
+import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 export function ProvidersPage() {
   const providers = useInfiniteQuery({ ...providersQuery(PLATFORM), refetchInterval: 10_000 });
@@ -89,7 +90,7 @@ function NewProvider() {
             data-autofocus
             required
             label="Name"
-            description="Lowercase letters, digits and hyphens."
+            description={`Use ${NAME_RULE}.`}
             {...field('name')}
           />
           <TextInput

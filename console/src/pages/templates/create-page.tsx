@@ -28,6 +28,7 @@ import { writeField, writeValue, readField, addWorkers, minorName } from './temp
 import { usePreview, type Validation } from './use-preview';
 import { Workbench } from './workbench';
 import classes from './template.module.css';
+import { HidesTemplate } from '../../ui/problem-notice';
 
 /** True if the URL specifies a backup to restore. */
 const isOrigin = (url: Partial<Origin>): url is Origin => ORIGIN.every((name) => url[name] !== undefined);
@@ -164,6 +165,7 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
     files: {},
   }));
   const [draft, write] = useState(begun);
+  const [isYamlOpen, setYamlOpen] = useState(showsYaml(chosen, url));
   const begin = (template: string): void => {
     const next = { template, files: {} };
     setBegun(next);
@@ -191,7 +193,9 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
         preview={
           <>
             <Missing tenant={tenant} draft={draft} write={write} validation={validation} />
-            <Outcome validation={validation} failure={create.error} />
+            <HidesTemplate value={!isYamlOpen}>
+              <Outcome validation={validation} failure={create.error} />
+            </HidesTemplate>
             <SupportWarnings
               warnings={validation.warnings}
               tenant={tenant}
@@ -239,7 +243,7 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
             ))}
           </div>
         </Fold>
-        <Fold title="Edit as YAML" opens={showsYaml(chosen, url)}>
+        <Fold title="Edit as YAML" opens={showsYaml(chosen, url)} onToggle={setYamlOpen}>
           <TemplateEditor label="Template" draft={draft} write={write} validation={validation} />
         </Fold>
       </Workbench>

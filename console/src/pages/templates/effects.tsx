@@ -52,7 +52,7 @@ export function BriefOutcome({ validation }: { validation: Validation }) {
   return (
     <>
       {error !== null && <ProblemNotice error={error} retry={retry} />}
-      <Violations violations={[...violations, ...warnings.filter(isRelated)].map(withoutLine)} />
+      <Violations violations={[...violations, ...warnings.filter(isRelated)]} />
       {preview !== undefined && violations.length === 0 && (
         <>
           <Effects preview={preview} />
@@ -63,7 +63,7 @@ export function BriefOutcome({ validation }: { validation: Validation }) {
           )}
           {others.length > 0 && (
             <Fold title={`${counted(others.length, 'warning')} about other parts of the template`}>
-              <Violations violations={others.map(withoutLine)} />
+              <Violations violations={others} />
             </Fold>
           )}
         </>
@@ -71,8 +71,6 @@ export function BriefOutcome({ validation }: { validation: Validation }) {
     </>
   );
 }
-
-const withoutLine = ({ line: _line, ...rest }: Violation): Violation => rest;
 
 function Effects({ preview }: { preview: Preview }) {
   return (

@@ -7,11 +7,12 @@ interface FoldProps {
   readonly note?: ReactNode;
   /** Opens it whenever this turns true. */
   readonly opens?: boolean;
+  readonly onToggle?: (isOpen: boolean) => void;
   readonly children: ReactNode;
 }
 
 /** Details that most users do not need. They are rendered only while open. */
-export function Fold({ title, note, opens = false, children }: FoldProps) {
+export function Fold({ title, note, opens = false, onToggle, children }: FoldProps) {
   const [state, setState] = useState({ opens, isOpen: opens });
   if (state.opens !== opens) {
     setState({ opens, isOpen: opens || state.isOpen });
@@ -20,7 +21,10 @@ export function Fold({ title, note, opens = false, children }: FoldProps) {
     <details
       className={classes.fold}
       open={state.isOpen}
-      onToggle={({ currentTarget }) => setState({ opens, isOpen: currentTarget.open })}
+      onToggle={({ currentTarget }) => {
+        setState({ opens, isOpen: currentTarget.open });
+        onToggle?.(currentTarget.open);
+      }}
     >
       <summary>
         {title} {note !== undefined && <span className="q-dim">{note}</span>}

@@ -13,6 +13,7 @@ import { hasField, minorName, readField, readList, writeField, type Place } from
 import { faultIn } from './use-preview';
 import { ClassField, WorkerFields } from './worker-fields';
 import classes from './template.module.css';
+import { CONTROL_PLANE_COUNTS } from '../../../../src/domain/shared/display-labels';
 
 interface TextProps {
   readonly tenant: string;
@@ -77,12 +78,29 @@ export function TemplateForm({ onEnter, ...props }: FormProps & { onEnter: () =>
 const describeVersions = (talos: string, kubernetes: string): string =>
   `Talos ${talos} and Kubernetes ${kubernetes}${isMinor(talos) && isMinor(kubernetes) ? ', with automatic patches' : ''}`;
 
+/** A managed control plane has fewer Talos releases, depending on its size, and a narrower range of Kubernetes versions. */
+function offeredReleases(
+  { talosVersions, sizes }: Schemas['Options'],
+  text: string,
+): Schemas['Options']['talosVersions'] {
+  if (!hasField(text, MANAGED)) {
+    return talosVersions;
+  }
+  const chosen = readField(text, SIZE);
+  const size = sizes.find(({ name }) => name === chosen);
+  return talosVersions.flatMap(({ version, managed }) =>
+    managed === null || size?.talosVersions.includes(version) === false
+      ? []
+      : { version, managed, kubernetes: managed },
+  );
+}
+
 /** Exact Talos releases are listed only for the chosen minor version. */
 function VersionFields({ text, setText, violations }: FormProps) {
   const { data: options } = useQuery(optionsQuery);
   const fault = faultIn(violations);
   const talos = readField(text, TALOS) ?? '';
-  const releases = (options?.talosVersions ?? []).toReversed();
+  const releases = options === undefined ? [] : offeredReleases(options, text).toReversed();
   const minors = [...new Set(releases.map(({ version }) => minorName(version)))];
   const exact = releases
     .map(({ version }) => `v${version}`)
@@ -107,7 +125,7 @@ function VersionFields({ text, setText, violations }: FormProps) {
         label="Kubernetes"
         description={
           supported &&
-          `This Talos version supports ${supported.min} to ${supported.max}. Add a patch number to turn automatic patches off.`
+          `With this Talos version, choose ${supported.min} to ${supported.max}. Add a patch number to turn automatic patches off.`
         }
         inputWrapperOrder={['label', 'input', 'description', 'error']}
         value={readField(text, KUBERNETES) ?? ''}
@@ -139,7 +157,7 @@ export function ControlPlaneFields({ tenant, text, setText, violations }: FormPr
         <div className={classes.pair}>
           <CountInput
             label="Machines"
-            description="Use 1, 3 or 5. An even number adds no fault tolerance."
+            description={`${CONTROL_PLANE_COUNTS} An even number adds no fault tolerance.`}
             inputWrapperOrder={['label', 'input', 'description', 'error']}
             value={Number(readField(text, COUNT))}
             onChange={(value) => setText(writeField(text, COUNT, Number(value)))}
@@ -163,7 +181,7 @@ export function ControlPlaneFields({ tenant, text, setText, violations }: FormPr
 /** etcd needs a majority of its members. */
 const toleranceOf = (machines: number): string =>
   machines < 3
-    ? 'Upgrades and failures stop the API'
+    ? 'Reboots and failures stop the API'
     : `Survives the loss of ${counted(Math.floor((machines - 1) / 2), 'machine')}`;
 
 function Sizes({

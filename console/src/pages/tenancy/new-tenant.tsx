@@ -12,6 +12,7 @@ import { InvitationLink } from '../invitations/invitations';
 import { parseLabels } from '../machines/labels';
 import { firstLimitsOf, NewTenantQuota } from '../quota/quota-defaults';
 import { LabelsInput } from './edit-tenant';
+import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 export function NewTenant() {
   const navigate = useNavigate();
@@ -51,7 +52,7 @@ export function NewTenant() {
                 data-autofocus
                 required
                 label="Name"
-                description="Lowercase letters, digits and hyphens. Cannot be changed."
+                description={`Use ${NAME_RULE}. Cannot be changed.`}
                 {...field('name')}
               />
               <TextInput label="Display name" description="Defaults to the name." {...field('displayName')} />

@@ -5,6 +5,7 @@ import { useRefusals } from '../../api/permissions';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ShownOnce } from '../../ui/forms/shown-once';
 import { GrantFields, grantOf, leastIn } from '../access/grant';
+import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 const DAY = 86_400;
 const LIFETIMES = [
@@ -42,7 +43,7 @@ export function NewToken({ tenant }: { tenant: string }) {
               data-autofocus
               required
               label="Name"
-              description="Identifies the token in the audit log. Lowercase letters, digits and hyphens."
+              description={`Identifies the token in the audit log. Use ${NAME_RULE}.`}
               {...field('name')}
             />
             <GrantFields tenant={tenant} field={field} values={values} />

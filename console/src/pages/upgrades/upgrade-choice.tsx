@@ -16,7 +16,7 @@ import { UndoNotice } from '../templates/undo-notice';
 import { UpgradeWarning } from './upgrade-warning';
 import classes from '../clusters/cluster.module.css';
 import upgrade from './upgrade.module.css';
-import { UPGRADE_ACTION_LABELS } from '../../../../src/domain/shared/display-labels';
+import { formatViolation, UPGRADE_ACTION_LABELS } from '../../../../src/domain/shared/display-labels';
 
 export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   const context = useCluster();
@@ -87,9 +87,7 @@ function Path({
           <div key={version} className={upgrade.target}>
             <Radio value={version} label={version} disabled={!allowed && !isPaired} />
             {reason !== undefined && !isPaired && (
-              <p className="q-dim">
-                {reason} {remedy}
-              </p>
+              <p className="q-dim">{formatViolation({ reason: reason ?? '', remedy: remedy ?? '' })}</p>
             )}
             {warnings.map((warning) => (
               <p key={warning.code} className={upgrade.warning}>

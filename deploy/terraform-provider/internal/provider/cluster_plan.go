@@ -170,6 +170,8 @@ func reportedRefusal(diags *diag.Diagnostics, err error) bool {
 		switch violation.Code {
 		case "FILE_MISSING":
 			violations[index].Remedy = fmt.Sprintf("Add %q to the files argument.", orZero(violation.Missing))
+		case "BACKUP_REQUIRED":
+			violations[index].Remedy = "Take a backup, or set allow_unprotected to accept the risk of data loss."
 		case "MACHINE_CLASS_UNKNOWN":
 			violations[index].Remedy += " If this configuration creates the class, add it to depends_on."
 		}

@@ -20,8 +20,16 @@ func (m clusterModel) body() api.SyncTemplateJSONRequestBody {
 		files[name] = content.(types.String).ValueString()
 	}
 	return api.SyncTemplateJSONRequestBody{
-		Template: m.Template.ValueString(), Files: &files, FileName: m.FileName.ValueStringPointer(), Depth: new(fileDepth),
+		Template: m.Template.ValueString(), Files: &files, FileName: new(m.shownName()), Depth: new(fileDepth),
 	}
+}
+
+// shownName is the template's name in error messages. Without a file_name, that is the argument which holds it.
+func (m clusterModel) shownName() string {
+	if name := m.FileName.ValueString(); name != "" && name != defaultFileName {
+		return name
+	}
+	return "template"
 }
 
 func queryFlag[T ~string](value types.Bool) *T {

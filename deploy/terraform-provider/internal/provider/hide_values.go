@@ -85,7 +85,7 @@ func (m clusterModel) sources() map[string][]string {
 	for name, text := range *body.Files {
 		sources[path.Clean(name)] = strings.Split(text, "\n")
 	}
-	sources[path.Clean(m.FileName.ValueString())] = strings.Split(body.Template, "\n")
+	sources[path.Clean(m.shownName())] = strings.Split(body.Template, "\n")
 	return sources
 }
 

@@ -2,7 +2,7 @@
  * The output of three commands that begin with the verdict. `cluster get` then shows the settings, `cluster status` the
  * checks and machines, and `cluster explain` what happens next.
  */
-import { displayLabel } from '../../../domain/shared/display-labels';
+import { displayLabel, formatViolation } from '../../../domain/shared/display-labels';
 import { plain } from '../../output/plain-text';
 import type {
   ClusterUpgrades,
@@ -211,6 +211,8 @@ function upgradeLines(what: string, { current, targets }: ClusterUpgrades['talos
 }
 
 function targetLine({ version, allowed, reason = '', remedy = '', warnings }: UpgradeTarget): string {
-  const said = allowed ? warnings.map((warning) => warning.reason).join(' ') : `${reason} ${remedy}`;
+  const said = allowed
+    ? warnings.map((warning) => warning.reason).join(' ')
+    : formatViolation({ reason, remedy });
   return [version.padEnd(10), allowed ? 'yes' : 'no ', said].join(' ').trimEnd();
 }

@@ -6,6 +6,7 @@ import { isTable, printForPrograms, printList } from '../../output/print-result'
 import { relativeAge } from '../../output/relative-age';
 import { countFlag, type Session } from '../session';
 import { runChange, type ChangeFlags } from '../templates/run-change';
+import { TEMPLATE_PATHS } from '../../../domain/shared/name-inputs';
 
 const scaleCommand = (cluster: string): string => `quorate cluster address scale ${cluster} 1`;
 
@@ -36,7 +37,9 @@ export async function list(session: Session, cluster: string): Promise<void> {
 
 export function scale(session: Session, cluster: string, count: string, flags: ChangeFlags): Promise<void> {
   const body = { serviceAddresses: countFlag('the count', count) };
-  return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags);
+  return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags, [
+    [TEMPLATE_PATHS.serviceAddresses, 'the count', count],
+  ]);
 }
 
 export async function printMetalLb(session: Session, cluster: string): Promise<void> {

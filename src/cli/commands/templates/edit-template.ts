@@ -2,7 +2,6 @@
 import { parseAllDocuments, type Document } from 'yaml';
 import { type Session, durationFlag } from '../session';
 import type { ChangeFlags } from './run-change';
-import { ApiError } from '../../api/read-problem';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { warn, PREVIEW } from './template-views';
@@ -10,12 +9,17 @@ import { printOne } from '../../output/print-result';
 import { previewText } from './preview-text';
 import { shouldAsk, confirmYes } from '../../terminal/confirm';
 import { finishUnchanged, finishOperation } from '../operations/finish-operation';
-import type { Violation } from '../../api/api-types';
+import type { NamedInput } from '../../../domain/shared/name-inputs';
+import { inFlagTerms } from './in-flag-terms';
+import { ConcurrentChangeError, repeatIfStale } from './repeat-if-stale';
 
-/** A field of a document and its new value. Null removes the field, and undefined keeps it. */
-export type Edit = readonly [path: readonly string[], value: unknown];
+/** A field of a document, its new value, and the flag or argument that gave it. Null removes the field, and undefined keeps it. */
+export type Edit = readonly [path: readonly string[], value: unknown, name: string];
 
-export async function editTemplate(
+export const editTemplate: typeof editOnce = (session, ...rest) =>
+  repeatIfStale(session.terminal, () => editOnce(session, ...rest));
+
+async function editOnce(
   session: Session,
   cluster: string,
   edits: (document: Document) => readonly Edit[],
@@ -26,21 +30,15 @@ export async function editTemplate(
   durationFlag('--timeout', flags.timeout);
   const before = await api.get('clusters/{cluster}', { cluster });
   const { template, files } = await api.get('clusters/{cluster}/template', { cluster });
-  const input = { cluster, body: { template: edited(template, edits, pool), files } };
-  const preview = await api.dryRun('templates:sync', input).catch((error: unknown) => {
-    throw error instanceof ApiError && error.problem.errors
-      ? new ApiError(error.status, { ...error.problem, errors: error.problem.errors.map(withoutPlace) })
-      : error;
-  });
+  const { text, inputs } = edited(template, edits, pool);
+  const input = { cluster, body: { template: text, files } };
+  const preview = await inFlagTerms(inputs, api.dryRun('templates:sync', input));
   // The preview token covers only what follows the preview. Syncing the export would undo a change made before it.
   const after = await api.get('clusters/{cluster}', { cluster });
   if (after.id !== before.id || after.generation !== before.generation) {
-    throw new CliError(`${cluster} was changed by another request; this command changed nothing`, {
-      exitCode: EXIT.conflict,
-      next: 'run the command again',
-    });
+    throw new ConcurrentChangeError(cluster);
   }
-  warn(terminal, preview.warnings.map(withoutPlace));
+  warn(terminal, preview.warnings);
   if (flags.dryRun === true) {
     return printOne(session, preview, PREVIEW, () => previewText(preview, terminal));
   }
@@ -51,19 +49,19 @@ export async function editTemplate(
     }
   }
   const query = { previewToken: preview.token ?? undefined };
-  const { warnings: _shown, ...operation } = await api.post('templates:sync', { ...input, query });
+  const { warnings: _shown, ...operation } = await inFlagTerms(
+    inputs,
+    api.post('templates:sync', { ...input, query }),
+  );
   return (operation.unchanged ? finishUnchanged : finishOperation)(session, operation, flags);
 }
-
-/** The user has no file, so a line number would not help. */
-const withoutPlace = ({ file: _file, line: _line, column: _column, ...rest }: Violation): Violation => rest;
 
 /** Edits the Cluster document, or the Workers document of `pool`. The other documents keep their text. */
 function edited(
   template: string,
   edits: (document: Document) => readonly Edit[],
   pool: string | undefined,
-): string {
+): { readonly text: string; readonly inputs: readonly NamedInput[] } {
   const documents: Document.Parsed[] = parseAllDocuments(template, { compat: 'yaml-1.1' });
   const document = documents.find((one) =>
     pool === undefined
@@ -78,7 +76,10 @@ function edited(
           next: 'list the pools: quorate cluster pool list CLUSTER',
         });
   }
-  for (const [path, value] of edits(document)) {
+  const owner = pool === undefined ? 'Cluster' : `Workers[${pool}]`;
+  const inputs: NamedInput[] = [];
+  for (const [path, value, name] of edits(document)) {
+    inputs.push([[owner, ...path].join('.'), name, value]);
     if (value === null && document.hasIn(path)) {
       document.deleteIn(path);
     } else if (value !== null && value !== undefined) {
@@ -86,5 +87,6 @@ function edited(
     }
   }
   const start = documents[documents.indexOf(document) - 1]?.range[2] ?? 0;
-  return `${template.slice(0, start)}${document.toString({ lineWidth: 0 })}${template.slice(document.range[2])}`;
+  const text = `${template.slice(0, start)}${document.toString({ lineWidth: 0 })}${template.slice(document.range[2])}`;
+  return { text, inputs };
 }

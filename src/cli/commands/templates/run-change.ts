@@ -9,6 +9,9 @@ import { durationFlag, type Session } from '../session';
 import { PREVIEW, warn } from './template-views';
 import type { Input } from '../../api/routes';
 import { shouldAsk, confirmYes } from '../../terminal/confirm';
+import type { NamedInput } from '../../../domain/shared/name-inputs';
+import { inFlagTerms } from './in-flag-terms';
+import { repeatIfStale } from './repeat-if-stale';
 
 export interface DryRunFlags {
   readonly dryRun?: boolean;
@@ -30,19 +33,36 @@ type ChangeRoute =
   | 'templates:sync'
   | `clusters/{cluster}:${'scale' | 'add-pool' | 'remove-pool'}`;
 
-export async function runChange<R extends ChangeRoute>(
+/** A file is not synced again after a conflict, because it would undo the other change. */
+export function runChange<R extends ChangeRoute>(
+  session: Session,
+  route: R,
+  input: Input<'post', R>,
+  flags: ChangeFlags,
+  inputs: readonly NamedInput[] = [],
+): Promise<void> {
+  const send = (): Promise<void> => sendChange(session, route, input, flags, inputs);
+  return route === 'templates:sync' || flags.previewToken !== undefined
+    ? send()
+    : repeatIfStale(session.terminal, send);
+}
+
+async function sendChange<R extends ChangeRoute>(
   session: Session,
   given: R,
   typed: Input<'post', R>,
   flags: ChangeFlags,
+  inputs: readonly NamedInput[],
 ): Promise<void> {
   const { terminal, api } = session;
   // These routes differ only in their input, which the signature has checked.
   const route = given as 'templates:sync';
   const input = typed as Input<'post', 'templates:sync'>;
+  const named = <T extends Pick<SyncPreview, 'warnings'>>(call: Promise<T>): Promise<T> =>
+    given === 'templates:sync' ? call : inFlagTerms(inputs, call);
   durationFlag('--timeout', flags.timeout);
   if (flags.dryRun === true) {
-    const preview = await api.dryRun(route, input);
+    const preview = await named(api.dryRun(route, input));
     warn(terminal, preview.warnings);
     await printOne(session, preview, PREVIEW, (p) => previewText(p, terminal));
     refuseDestruction(preview, flags);
@@ -51,7 +71,7 @@ export async function runChange<R extends ChangeRoute>(
   // A template's preview does not throw if the sync is refused: the sync itself reports that. Only a dry run takes noRevert.
   const preview = await (given === 'templates:sync' && input.query?.noRevert === undefined
     ? api.post('templates:preview', input)
-    : api.dryRun(route, input));
+    : named(api.dryRun(route, input)));
   refuseDestruction(preview, flags);
   if (given === 'templates:sync') {
     printChanges(session, preview, flags);
@@ -60,7 +80,7 @@ export async function runChange<R extends ChangeRoute>(
   warn(terminal, reverts);
   const agreed = await confirmChange(session, preview, reverts.length > 0, flags);
   const query = { ...input.query, previewToken: flags.previewToken ?? agreed };
-  const { warnings, ...operation } = await api.post(route, { ...input, query });
+  const { warnings, ...operation } = await named(api.post(route, { ...input, query }));
   warn(
     terminal,
     warnings.filter(({ reason }) => !reverts.some((shown) => shown.reason === reason)),

@@ -3,6 +3,8 @@ import { addPoolCommand, type ChangeFlags, runChange } from './run-change';
 import { countFlag, namesFlag, type Session } from '../session';
 import { isTable, printList } from '../../output/print-result';
 import { poolSizeText } from '../clusters/cluster-texts';
+import { classPath, TEMPLATE_PATHS, type NamedInput } from '../../../domain/shared/name-inputs';
+import { versionInputs } from './in-flag-terms';
 
 export async function scale(
   session: Session,
@@ -11,13 +13,20 @@ export async function scale(
   flags: ChangeFlags & { readonly workers?: string },
 ): Promise<void> {
   const machines = Object.fromEntries(counts.map(readCount));
+  const inputs = Object.entries(machines).map(([pool, count]): NamedInput => [
+    classPath(pool, 'size'),
+    `${pool}=${count}`,
+    count,
+  ]);
   if (flags.workers !== undefined) {
     const count = countFlag('--workers', flags.workers);
-    machines[await onlyPool(session, cluster)] = count;
+    const pool = await onlyPool(session, cluster);
+    machines[pool] = count;
+    inputs.push(...poolInputs(pool, flags));
   } else if (counts.length === 0) {
     throw usageError('no count specified', 'add --workers COUNT, or POOL=COUNT');
   }
-  return runChange(session, 'clusters/{cluster}:scale', { cluster, body: { machines } }, flags);
+  return runChange(session, 'clusters/{cluster}:scale', { cluster, body: { machines } }, flags, inputs);
 }
 
 async function onlyPool({ api }: Session, cluster: string): Promise<string> {
@@ -49,7 +58,8 @@ export async function scalePool(
     machines: { [pool]: countFlag('the count', count) },
     ...(flags.remove !== undefined && { remove: namesFlag(flags.remove) }),
   };
-  return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags);
+  const input: NamedInput = [classPath(pool, 'size'), given === undefined ? '--workers' : 'the count', count];
+  return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags, [input]);
 }
 
 export async function listPools(session: Session, cluster: string): Promise<void> {
@@ -75,10 +85,19 @@ export async function listPools(session: Session, cluster: string): Promise<void
 }
 
 export function resize(session: Session, cluster: string, size: string, flags: ChangeFlags): Promise<void> {
-  return runChange(session, 'clusters/{cluster}:scale', { cluster, body: { size } }, flags);
+  return runChange(session, 'clusters/{cluster}:scale', { cluster, body: { size } }, flags, [
+    [TEMPLATE_PATHS.size, 'the size', size],
+  ]);
 }
 
 type PoolFlags = ChangeFlags & { readonly workers?: string; readonly min?: string; readonly max?: string };
+
+const poolInputs = (pool: string, flags: PoolFlags & { readonly class?: string }): NamedInput[] => [
+  [classPath(pool, 'name'), '--class', flags.class],
+  [classPath(pool, 'size'), '--workers', flags.workers],
+  [`${classPath(pool, 'autoscale')}.min`, '--min', flags.min],
+  [classPath(pool, 'autoscale'), '--max', flags.max],
+];
 
 function readRange({ workers, min, max }: PoolFlags): { min: number; max: number } | undefined {
   if (min === undefined && max === undefined) {
@@ -108,7 +127,7 @@ export async function autoscalePool(
   }
   const machines = flags.workers === undefined ? {} : { [pool]: countFlag('--workers', flags.workers) };
   const body = { machines, autoscale: { [pool]: range ?? null } };
-  return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags);
+  return runChange(session, 'clusters/{cluster}:scale', { cluster, body }, flags, poolInputs(pool, flags));
 }
 
 export async function addPool(
@@ -120,7 +139,7 @@ export async function addPool(
   const autoscale = readRange(flags);
   const size = autoscale ? { autoscale } : { size: countFlag('--workers', flags.workers ?? '1') };
   const body = { name, machineClass: flags.class, ...size };
-  return runChange(session, 'clusters/{cluster}:add-pool', { cluster, body }, flags);
+  return runChange(session, 'clusters/{cluster}:add-pool', { cluster, body }, flags, poolInputs(name, flags));
 }
 
 export function removePool(
@@ -146,10 +165,25 @@ export async function create(session: Session, name: string, flags: CreateFlags)
   const workers = flags.workers === undefined ? undefined : countFlag('--workers', flags.workers);
   const versions = { talosVersion: flags.talos, kubernetesVersion: flags.kubernetes };
   const body = { name, size: flags.size, workers, machineClass: flags.class, recommended, ...versions };
-  await runChange(session, 'clusters', { body }, flags);
-  if (recommended === undefined && isTable(session.format)) {
-    session.terminal.err(
-      `The versions of ${name} are pinned, so it gets no patch release by itself. With --recommended, a new cluster follows them.\n`,
+  await runChange(session, 'clusters', { body }, flags, [
+    [TEMPLATE_PATHS.name, 'the name', name],
+    [TEMPLATE_PATHS.size, '--size', flags.size],
+    ...versionInputs(flags),
+    ...poolInputs('workers', flags),
+  ]);
+  if (recommended === undefined && flags.dryRun !== true && isTable(session.format)) {
+    await hintAtPinnedVersions(session, name);
+  }
+}
+
+async function hintAtPinnedVersions({ api, terminal }: Session, cluster: string): Promise<void> {
+  // The cluster has been created, so a failure to read it must not fail the command.
+  const found = await api.get('clusters/{cluster}', { cluster, retryForMs: 0 }).catch(() => undefined);
+  const { talos, kubernetes } = found?.follows ?? {};
+  const pinned = [...(talos === null ? ['Talos'] : []), ...(kubernetes === null ? ['Kubernetes'] : [])];
+  if (pinned.length > 0) {
+    terminal.err(
+      `${cluster} gets no patch release of ${pinned.join(' or ')} by itself. A new cluster follows them if you give a minor version, or --recommended and no version.\n`,
     );
   }
 }

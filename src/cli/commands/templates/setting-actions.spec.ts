@@ -136,7 +136,7 @@ test.each([
   ['window set shop', 2, 'nothing to change'],
   ['set authorized-networks shop ,', 2, 'no network specified'],
   ['set workload-identity shop true', 2, 'expected on or off'],
-  [`${WINDOW} --days funday`, 1, '\n  Cluster.maintenanceWindow.days[0]: "funday" is not a day'],
+  [`${WINDOW} --days funday`, 1, '\n  --days: "funday" is not a day'],
 ])('%s exits with %d and syncs nothing', async (line, code, text) => {
   expect([await run(line), syncs()]).toEqual([code, []]);
   expect(terminal.stdout + terminal.stderr).toContain(text);
@@ -148,6 +148,14 @@ test.each([
 ])('on a terminal, the answer %s exits with %d', async (answer, code, count) => {
   Object.assign(terminal, { stdinIsTty: true, stderrIsTty: true, answers: [answer] });
   expect([await run(WINDOW), syncs().length]).toEqual([code, count]);
+});
+
+test('after one change by another request, the edit is made again', async () => {
+  const generations = [1];
+  server.on('GET tenants/acme/clusters/shop', () => ({
+    body: { ...CLUSTER, generation: generations.pop() ?? 2 },
+  }));
+  expect([await run(WINDOW), syncs().length]).toEqual([0, 1]);
 });
 
 test('a change by another request after the export is not undone', async () => {

@@ -15,6 +15,7 @@ export async function labels(
   const edits = Object.entries(parseLabelChanges(changes)).map(([key, value]): Edit => [
     ['labels', key],
     value,
+    `label ${key}`,
   ]);
   return editTemplate(session, cluster, () => edits, flags);
 }
@@ -32,7 +33,12 @@ export async function backups(
             ? '0s'
             : templateDuration('--interval', interval, '15m, 1h or 24h'),
         };
-  return editTemplate(session, cluster, () => [[['features', 'backupConfiguration'], value]], flags);
+  return editTemplate(
+    session,
+    cluster,
+    () => [[['features', 'backupConfiguration'], value, '--interval']],
+    flags,
+  );
 }
 
 export function auditLog(
@@ -44,7 +50,7 @@ export function auditLog(
   return editTemplate(
     session,
     cluster,
-    () => [[['features', 'auditLog'], policy === 'off' ? null : policy]],
+    () => [[['features', 'auditLog'], policy === 'off' ? null : policy, 'the policy']],
     flags,
   );
 }
@@ -58,7 +64,12 @@ export async function workloadIdentity(
   if (state !== 'on' && state !== 'off') {
     throw usageError(`expected on or off, not "${state}"`);
   }
-  return editTemplate(session, cluster, () => [[['features', 'workloadIdentity'], state === 'on']], flags);
+  return editTemplate(
+    session,
+    cluster,
+    () => [[['features', 'workloadIdentity'], state === 'on', 'workload identity']],
+    flags,
+  );
 }
 
 export async function authorizedNetworks(
@@ -73,7 +84,12 @@ export async function authorizedNetworks(
     throw usageError('no network specified', 'give networks such as 192.0.2.0/24, or all');
   }
   const value = networks.join() === 'all' ? null : networks;
-  return editTemplate(session, cluster, () => [[['features', 'authorizedNetworks'], value]], flags);
+  return editTemplate(
+    session,
+    cluster,
+    () => [[['features', 'authorizedNetworks'], value, 'the networks']],
+    flags,
+  );
 }
 
 interface PoolFlags extends ChangeFlags {
@@ -103,16 +119,25 @@ export async function setPool(
     throw usageError(`expected --repair on or off, not "${repair}"`);
   }
   const edits: Edit[] = [
-    [['machineClass', 'name'], flags.class],
-    [['maxSurge'], maxSurge && countFlag('--max-surge', maxSurge)],
-    [['repair', 'enabled'], repair && repair === 'on'],
-    [['repair', 'after'], repairAfter && templateDuration('--repair-after', repairAfter, '5m or 1h')],
-    [['repair', 'maxUnhealthy'], maxUnhealthy],
+    [['machineClass', 'name'], flags.class, '--class'],
+    [['maxSurge'], maxSurge && countFlag('--max-surge', maxSurge), '--max-surge'],
+    [['repair', 'enabled'], repair && repair === 'on', '--repair'],
+    [
+      ['repair', 'after'],
+      repairAfter && templateDuration('--repair-after', repairAfter, '5m or 1h'),
+      '--repair-after',
+    ],
+    [['repair', 'maxUnhealthy'], maxUnhealthy, '--max-unhealthy'],
     ...Object.entries(parseLabelChanges(namesFlag(label))).map(([key, value]): Edit => [
       ['nodeLabels', key],
       value,
+      `--label ${key}`,
     ]),
-    ...Object.entries(taintChanges(taint)).map(([key, value]): Edit => [['nodeTaints', key], value]),
+    ...Object.entries(taintChanges(taint)).map(([key, value]): Edit => [
+      ['nodeTaints', key],
+      value,
+      `--taint ${key}`,
+    ]),
   ];
   if (edits.every(([, value]) => value === undefined)) {
     throw usageError('nothing to change', 'add a flag such as --class, --label or --taint');
@@ -130,14 +155,15 @@ interface WindowFlags extends ChangeFlags {
 
 export async function setWindow(session: Session, cluster: string, flags: WindowFlags): Promise<void> {
   const { days, start, timeZone, duration, excludeDates } = flags;
-  const fields = {
-    days: days === undefined ? undefined : namesFlag(days),
-    start,
-    timeZone,
-    duration: duration === undefined ? undefined : templateDuration('--duration', duration, '2h or 4h30m'),
-    excludedDates: excludeDates === undefined ? undefined : namesFlag(excludeDates),
-  };
-  if (Object.values(fields).every((value) => value === undefined)) {
+  const length = duration === undefined ? undefined : templateDuration('--duration', duration, '2h or 4h30m');
+  const fields: Edit[] = [
+    [['days'], days === undefined ? undefined : namesFlag(days), '--days'],
+    [['start'], start, '--start'],
+    [['timeZone'], timeZone, '--time-zone'],
+    [['duration'], length, '--duration'],
+    [['excludedDates'], excludeDates === undefined ? undefined : namesFlag(excludeDates), '--exclude-dates'],
+  ];
+  if (fields.every(([, value]) => value === undefined)) {
     throw usageError('nothing to change', 'add --days, --start, --time-zone, --duration or --exclude-dates');
   }
   const edits = (document: Document): Edit[] => {
@@ -147,13 +173,13 @@ export async function setWindow(session: Session, cluster: string, flags: Window
         'add values such as --start 02:00 --time-zone Europe/Berlin',
       );
     }
-    return Object.entries(fields).map(([key, value]) => [['maintenanceWindow', key], value]);
+    return fields.map(([path, value, flag]) => [['maintenanceWindow', ...path], value, flag]);
   };
   return editTemplate(session, cluster, edits, flags);
 }
 
 export function removeWindow(session: Session, cluster: string, flags: ChangeFlags): Promise<void> {
-  return editTemplate(session, cluster, () => [[['maintenanceWindow'], null]], flags);
+  return editTemplate(session, cluster, () => [[['maintenanceWindow'], null, 'the window']], flags);
 }
 
 /** Flags may count days, which templates cannot. */

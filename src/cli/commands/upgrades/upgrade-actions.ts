@@ -1,4 +1,4 @@
-import type { UpgradePlan } from '../../api/api-types';
+import type { UpgradePlan, Violation } from '../../api/api-types';
 import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { plain } from '../../output/plain-text';
@@ -9,7 +9,8 @@ import { warn } from '../templates/template-views';
 import type { Input } from '../../api/routes';
 import { confirmYes, shouldAsk } from '../../terminal/confirm';
 import type { ChangeFlags } from '../templates/run-change';
-import { UPGRADE_ACTION_LABELS } from '../../../domain/shared/display-labels';
+import { formatViolation, UPGRADE_ACTION_LABELS } from '../../../domain/shared/display-labels';
+import { inFlagTerms, versionInputs } from '../templates/in-flag-terms';
 
 export interface VersionFlags {
   readonly talos?: string;
@@ -27,11 +28,14 @@ const toRequest = ({
   allowUnprotected,
 });
 
+const readPlan = (api: Session['api'], cluster: string, flags: VersionFlags): Promise<UpgradePlan> =>
+  inFlagTerms(
+    versionInputs(flags),
+    api.post('clusters/{cluster}/upgrade:plan', { cluster, body: toRequest(flags) }),
+  );
+
 export async function planUpgrade(session: Session, name: string, flags: VersionFlags): Promise<void> {
-  const plan = await session.api.post('clusters/{cluster}/upgrade:plan', {
-    cluster: name,
-    body: toRequest(flags),
-  });
+  const plan = await readPlan(session.api, name, flags);
   const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
   await printOne(session, plan, shape, planText);
   if (!plan.allowed) {
@@ -58,7 +62,7 @@ async function confirmMinorUpgrade(
     differs(flags.kubernetes, found.kubernetesVersion) ||
     (found.managed && differs(flags.talos, found.talosVersion))
   ) {
-    const plan = await api.post('clusters/{cluster}/upgrade:plan', { cluster, body: toRequest(flags) });
+    const plan = await readPlan(api, cluster, flags);
     if (plan.allowed) {
       terminal.err(`${planText(plan)}An upgrade to another minor version cannot be undone.\n`);
       await confirmYes(terminal);
@@ -81,16 +85,19 @@ export async function upgrade(
   if (shouldAsk(session.terminal, flags)) {
     await confirmMinorUpgrade(session, name, flags);
   }
-  const { warnings, ...operation } = await session.api.post('clusters/{cluster}/upgrade:start', {
-    cluster: name,
-    body: toRequest(flags),
-  });
+  const { warnings, ...operation } = await inFlagTerms(
+    versionInputs(flags),
+    session.api.post('clusters/{cluster}/upgrade:start', { cluster: name, body: toRequest(flags) }),
+  );
   warn(session.terminal, warnings);
   const finish = operation.unchanged ? finishUnchanged : finishOperation;
   return finish(session, operation, flags);
 }
 
 const SIGNS = { passed: 'ok     ', waits: 'waiting', warning: 'warning' } as const;
+
+const findingLine = (violation: Violation): string =>
+  `${violation.field === undefined ? '' : `${violation.field}: `}${formatViolation(violation)}`;
 
 function machineLine(machine: UpgradePlan['machines'][number]): string {
   // A server of an older release does not send it.
@@ -108,14 +115,8 @@ function planText(plan: UpgradePlan): string {
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   const lines = [
     `${cluster}: ${allowed ? 'allowed' : 'refused'}`,
-    ...section(
-      'Errors',
-      violations.map((v) => `${v.reason} ${v.remedy}`),
-    ),
-    ...section(
-      'Warnings',
-      warnings.map((w) => `${w.reason} ${w.remedy}`),
-    ),
+    ...section('Errors', violations.map(findingLine)),
+    ...section('Warnings', warnings.map(findingLine)),
   ];
   const rollout = [
     ...section(

@@ -56,7 +56,7 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
   PREVIEW_STALE: {
     status: 412,
     title: 'The preview is out of date',
-    help: 'Create and review a new preview, then sync with its token.',
+    help: 'Repeat the change. If you passed a preview token, review a new preview and pass its token.',
   },
   VERSION_CONFLICT: {
     status: 412,

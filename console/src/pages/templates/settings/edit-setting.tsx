@@ -8,7 +8,7 @@ import { ActionButton, type ButtonChoices } from '../../../ui/forms/action-butto
 import { ConfirmDialog } from '../../../ui/forms/confirm-dialog';
 import { Notice } from '../../../ui/notice';
 import { Loading } from '../../../ui/page';
-import { ProblemNotice } from '../../../ui/problem-notice';
+import { HidesTemplate, ProblemNotice } from '../../../ui/problem-notice';
 import { useCluster } from '../../clusters/cluster-context';
 import { BriefOutcome } from '../effects';
 import { UndoNotice } from '../undo-notice';
@@ -35,7 +35,9 @@ export function EditSetting({ refused, look = 'plain', ...setting }: EditProps &
         Edit<span className="q-hidden"> {setting.title.toLowerCase()}</span>…
       </ActionButton>
       {generation !== undefined && (
-        <SettingDialog {...setting} generation={generation} close={() => setGeneration(undefined)} />
+        <HidesTemplate value>
+          <SettingDialog {...setting} generation={generation} close={() => setGeneration(undefined)} />
+        </HidesTemplate>
       )}
     </>
   );

@@ -1,0 +1,26 @@
+/** Names the flag behind a request field that the server refused. */
+import type { Command } from 'commander';
+import { ApiError } from './api/read-problem';
+import type { CliError } from './cli-error';
+
+/** `--workers` stands for `workers`, and `--talos` for `talosVersion`. A field such as `ttlSeconds` keeps its unit. */
+function flagOf(pointer: string, command: Command): string | undefined {
+  const field = /^\/(\w+)/.exec(pointer)?.[1] ?? '';
+  const names = [field, field.replace(/Version$/, '')];
+  return command.options.find((option) => {
+    const name = option.attributeName();
+    return names.includes(name) && command.getOptionValueSource(name) === 'cli';
+  })?.long;
+}
+
+export function nameFlags(error: CliError, command: Command): CliError {
+  if (!(error instanceof ApiError)) {
+    return error;
+  }
+  return error.restate((violations) =>
+    violations.map((violation) => {
+      const field = flagOf(violation.path, command);
+      return field === undefined ? violation : { ...violation, field };
+    }),
+  );
+}
