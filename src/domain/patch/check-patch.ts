@@ -16,6 +16,7 @@ import { findWrongValues } from './find-wrong-values';
 import { asMapping, looksLikeJsonPatch, readJsonPatch, type WrittenOperation } from './read-json-patch';
 import { reservedFor, type PatchTarget } from './reserved-fields';
 import { talosHas } from '../version/talos-capabilities';
+import { ESCAPED_DIRECTIVE, findEscapedDirectives } from './escaped-directives';
 
 export interface PatchContext extends PatchTarget {
   /** The template's Talos version without `v`, if it is valid. */
@@ -112,6 +113,11 @@ class PatchChecker {
     const kind = this.kindOf(document);
     if (kind === 'unreadable') {
       return;
+    }
+    const escaped = findEscapedDirectives(document);
+    if (escaped.length > 0) {
+      // The other checks would report each of them again, as an unknown field or a wrong type.
+      return escaped.forEach((at) => this.refuse(at, '$$patch', ESCAPED_DIRECTIVE));
     }
     this.checkRepeated(document, kind?.name, seen);
     this.checkFields(document, kind?.name);

@@ -228,6 +228,15 @@ describe('touching a reserved field', () => {
     expect(JSON.stringify(document).split('"text":"z"')).toHaveLength(2);
   });
 
+  test.each([
+    'cluster: {apiServer: {admissionControl: {$$patch: delete}}}',
+    'cluster: {apiServer: {admissionControl: [{name: PodSecurity, $$patch: delete}]}}',
+    'machine: {nodeLabels: {a: {$$patch: delete}}}',
+    kind('HostnameConfig', '$$patch: delete'),
+  ])("talhelper's directive in %j gets one error, which suggests Talos's spelling", (text) => {
+    expect(check(text, OWN)).toMatchObject([{ remedy: 'Write $patch with one dollar sign.' }]);
+  });
+
   test('a directive that Talos does not know is refused', () => {
     expect(faults('machine: {sysctls: {$patch: replace}}', OWN)).toEqual(['1:29 DIRECTIVE $patch']);
   });

@@ -4,7 +4,13 @@ import type { TargetClass } from './conversion-target';
 import type { ConversionNote } from './convert-patches';
 import { setItems, textOfNode } from './editable-yaml';
 import { filterPatch, listFields, type Judge, type PatchField } from './filter-patch';
-import { judgeAddresses, judgeDoubtful, judgeUnportable, type Move } from './hardware-settings';
+import {
+  judgeAddresses,
+  judgeDoubtful,
+  judgeIpFamily,
+  judgeUnportable,
+  type Move,
+} from './hardware-settings';
 import { inlined, patchesOf, readEntry } from './patch-entry';
 import { judgeShared } from './shared-settings';
 import { siteDetector, type NamesSite } from './site-addresses';
@@ -69,7 +75,8 @@ export class PatchFitter {
 
   /** Does the same for patches that reach the managed control plane, which runs at the platform's site. */
   examineHosted(owner: Owner): void {
-    this.examine(owner, judgeAddresses(this.namesSite));
+    const judgeSite = judgeAddresses(this.namesSite);
+    this.examine(owner, (field) => judgeSite(field) ?? judgeIpFamily(field));
   }
 
   fieldsOf(documents: readonly YAMLMap[]): PatchField[] {

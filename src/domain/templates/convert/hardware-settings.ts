@@ -100,6 +100,14 @@ export const judgeUnportable =
 /** Lists of exceptions and comparisons do no harm in another network. */
 const HARMLESS = /\.(no_proxy|NO_PROXY|dnsDomain|podSubnets|serviceSubnets)$/;
 
+const OF_CLUSTER_NETWORK = /\.(podSubnets|serviceSubnets|clusterDNS)$/;
+
+/** The cluster's own subnets move with it, but its new machines may lack their IP family. */
+export const judgeIpFamily: Judge = ({ path, value }) =>
+  OF_CLUSTER_NETWORK.test(path) && textsIn(value).some((text) => text.includes(':'))
+    ? 'it uses IPv6, so each worker needs an IPv6 address; check that the new machines get one, or use only IPv4'
+    : undefined;
+
 export const judgeAddresses =
   (namesSite: NamesSite): Judge =>
   ({ path, value, isLeaf, name }) => {
@@ -162,4 +170,7 @@ function judgeSize(
 export const judgeDoubtful =
   ({ namesSite, shape, fields }: Move): Judge =>
   (field) =>
-    judgeAddresses(namesSite)(field) ?? judgeHardware(field) ?? (shape && judgeSize(field, shape, fields));
+    judgeAddresses(namesSite)(field) ??
+    judgeIpFamily(field) ??
+    judgeHardware(field) ??
+    (shape && judgeSize(field, shape, fields));

@@ -281,3 +281,23 @@ describe('a set that moves to a class', () => {
     expect(convertWith(patch).notes.filter((note) => /^(kept|dropped)/.test(note))).toEqual([]);
   });
 });
+
+test.each([
+  [
+    '"fd00:10:244::/56", 10.244.0.0/16',
+    '"fd00:10:96::/112", 10.96.0.0/12',
+    '"fd00:10:96::a"',
+    ['clusterDNS', 'podSubnets', 'serviceSubnets'],
+  ],
+  ['10.244.0.0/16', '10.96.0.0/12', '10.96.0.10', []],
+])(
+  'the subnets %s and %s with the DNS address %s get a note on IPv6 for %j',
+  (pods, services, dns, fields) => {
+    const patch = `{cluster: {network: {podSubnets: [${pods}], serviceSubnets: [${services}]}}, machine: {kubelet: {clusterDNS: [${dns}]}}}`;
+    const text = template(ofClass('omni')).replace('---', `patches: [{name: p, inline: ${patch}}]\n---`);
+    const noted = convert(text).notes.flatMap(
+      (note) => /^kept .*\.(\w+): it uses IPv6/.exec(note)?.[1] ?? [],
+    );
+    expect(noted.sort()).toEqual(fields);
+  },
+);
