@@ -5,8 +5,9 @@ import type { CliError } from './cli-error';
 
 /** `--workers` stands for `workers`, and `--talos` for `talosVersion`. A field such as `ttlSeconds` keeps its unit. */
 function flagOf(pointer: string, command: Command): string | undefined {
-  const field = /^\/(\w+)/.exec(pointer)?.[1] ?? '';
-  const names = [field, field.replace(/Version$/, '')];
+  const fields = pointer.startsWith('/') ? pointer.split('/') : [];
+  // The parts between the first and the last can be names that the user chose.
+  const names = [fields[1], fields.at(-1)].flatMap((field) => [field, field?.replace(/Version$/, '')]);
   return command.options.find((option) => {
     const name = option.attributeName();
     return names.includes(name) && command.getOptionValueSource(name) === 'cli';

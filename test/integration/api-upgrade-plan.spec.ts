@@ -11,8 +11,8 @@ beforeAll(async () => {
   token = await api.token('acme', 'admin');
   await post('clusters', { name: 'shop', talosVersion: '1.13.9', kubernetesVersion: '1.34.3' });
   await api.sql.query(`
-    INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, talos_version)
-    SELECT id, tenant_id, id, 'control-planes', 'cp', 'control-plane', true, 'Running', '1.13.9' FROM clusters`);
+    INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready, talos_version)
+    SELECT id, tenant_id, id, 'control-planes', 'cp', 'control-plane', true, 'Running', true, '1.13.9' FROM clusters`);
 });
 afterAll(() => api.close());
 
@@ -20,6 +20,14 @@ async function plan(versions: object): Promise<{ machines: unknown; text: string
   const { body } = await post('clusters/shop/upgrade:plan', { ...versions, allowUnprotected: true });
   return { machines: body.machines, text: JSON.stringify(body.consequences) };
 }
+
+const mark = (machine: string, kind: string): Promise<unknown> =>
+  api.sql.query(
+    `INSERT INTO machine_marks (tenant_id, cluster_id, machine_id, kind, by, at, reason)
+     SELECT tenant_id, cluster_id, id, $2, 'test', now(), 'test' FROM cluster_machines WHERE name = $1`,
+    [machine, kind],
+  );
+afterEach(() => api.sql.query('DELETE FROM machine_marks'));
 
 const PATCH = { talosVersion: '1.13.11' };
 
@@ -36,16 +44,23 @@ test.each([
   expect(text).not.toMatch(unsaid);
 });
 
-test.each([
-  ['keep', 'reboot', 'the Kubernetes API is unavailable'],
-  ['lock', 'skip', 'cp: not upgraded until unlocked'],
-])('with the mark %s, a patch release gives it the action %s', async (mark, action, said) => {
-  expect((await post(`clusters/shop/machines/cp:${mark}`, { reason: 'test' })).status).toBe(200);
+test('a patch release reboots a control-plane machine that an operator has protected', async () => {
+  await mark('cp', 'keep');
   const { machines, text } = await plan(PATCH);
-  await post(`clusters/shop/machines/cp:un${mark}`, {});
-  expect(machines).toMatchObject([{ action }]);
-  expect(text).toContain(said);
+  expect(machines).toMatchObject([{ action: 'reboot' }]);
   expect(text).not.toContain('new machine');
+});
+
+test('a patch release skips a locked worker, and reboots one with an unreadable version', async () => {
+  await api.sql.query(`
+    INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready, talos_version)
+    SELECT gen_random_uuid(), tenant_id, id, 'workers', worker, 'worker', false, 'Running', true, talos
+    FROM clusters, (VALUES ('a', '1.13.9'), ('b', 'custom')) given (worker, talos)`);
+  await mark('a', 'lock');
+  const { machines, text } = await plan(PATCH);
+  await api.sql.query(`DELETE FROM cluster_machines WHERE role = 'worker'`);
+  expect(machines).toMatchObject([{ action: 'replace' }, { action: 'skip' }, { action: 'reboot' }]);
+  expect(text).toContain('a: not upgraded until unlocked');
 });
 
 test('a plan without versions gives the action of the upgrade in progress', async () => {

@@ -65,7 +65,7 @@ test.each([
   ['upgrade shop --talos v1.13.8 --dry-run', '--talos: '],
   ['resize shop huge', 'the size: '],
   ['pool add shop gpu --class none', '--class: '],
-  ['pool autoscale shop workers --min 5 --max 2', '  --m'],
+  ['pool autoscale shop workers --min 5 --max 2', '--max: '],
   ['pool set shop workers --taint a=b:Never', '--taint a: '],
   ['pool set shop workers --label kubernetes.io/hostname=a', '--label kubernetes.io/hostname: '],
   ['pool set shop workers --max-unhealthy many', '--max-unhealthy: '],
@@ -75,8 +75,7 @@ test.each([
 ])('cluster %s says %j, and cites no template', async (line, text) => {
   const output = await quorate(`cluster ${line}`);
   expect(output).toContain(text);
-  expect(output).not.toMatch(/:\d+:\d+|Cluster\.|Workers\[/);
-  process.stderr.write(line + '\n' + output); //DBG
+  expect(output).not.toMatch(/template|:\d+:\d+|Cluster\.|Workers\[/);
 });
 
 test('a refused dry run has a full stop between the reason and the remedy', async () => {

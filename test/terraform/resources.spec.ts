@@ -242,3 +242,13 @@ describe("an operator's resources", () => {
     expect(await stored()).toMatchObject([{ state: 'Deleted' }, {}, { retired: true }]);
   });
 });
+
+test('an invalid value is reported under the name of its argument', async () => {
+  const workspace = await configured(`
+resource "quorate_token" "brief" {
+  name        = "brief"
+  role        = "viewer"
+  ttl_seconds = -1
+}`);
+  expect(await workspace.tofu(APPLY)).toMatch(/^exit 1 .* ttl_seconds: /);
+});

@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../clusters/cluster-spec';
 import { listMachineSets } from '../clusters/list-machine-sets';
 import { findReplacementObstacle, isPatchUpgrade } from '../clusters/upgrade-by-replacement';
 import type { MarkKind } from '../machines/machine-marks';
-import { sameVersion } from '../version/parse-version';
+import { readVersion, sameVersion } from '../version/parse-version';
 import { hasOwnImage, listImageChanges } from './list-image-changes';
 import type { ConfigEffect, ConfigGroup } from './preview-configs';
 
@@ -38,12 +38,16 @@ export interface GroupWithAction extends ConfigGroup {
 const hasMark = (machine: PreviewedMachine, kind: MarkKind): boolean =>
   machine.marks?.some((mark) => mark.kind === kind) === true;
 
+/** A machine reports its own versions, so they can be any text. */
+const readable = (version: string | null | undefined): string | undefined =>
+  typeof version === 'string' && readVersion(version) !== undefined ? version : undefined;
+
 /** Whether a new machine brings the Talos release. Its room, backup and volumes are known only when its turn comes. */
 export function replacesControlPlane({ before, after, machines, upgradesInPlace }: PreviewedChange): boolean {
   const own = machines.filter(
     ({ setName, state }) => setName === after.controlPlane.name && state !== 'Deleting',
   );
-  const versions = own.flatMap(({ talosVersion }) => talosVersion ?? []);
+  const versions = own.flatMap(({ talosVersion }) => readable(talosVersion) ?? []);
   const from = versions.find((version) => !sameVersion(version, after.talosVersion)) ?? before.talosVersion;
   const isProtected = own.some((machine) => hasMark(machine, 'lock') || hasMark(machine, 'keep'));
   const allows = (spec: ClusterSpec): boolean => {
@@ -64,7 +68,7 @@ export function listUpgradeActions(change: PreviewedChange): ReadonlyMap<string,
   const lockedIds = new Set(after.machines.filter(({ locked }) => locked).map(({ machineId }) => machineId));
   const actionOf = (machine: PreviewedMachine): UpgradeAction => {
     const has = (part: 'talosVersion' | 'kubernetesVersion'): boolean =>
-      sameVersion(machine[part] ?? before[part], after[part]);
+      sameVersion(readable(machine[part]) ?? before[part], after[part]);
     if (machine.state === 'Deleting' || (has('talosVersion') && has('kubernetesVersion'))) {
       return 'none';
     }

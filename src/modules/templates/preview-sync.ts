@@ -17,8 +17,10 @@ import {
   listUpgradeActions,
   withActions,
   type GroupWithAction,
+  type PreviewedChange,
   type UpgradeAction,
 } from '../../domain/preview/machine-actions';
+import type { ConfigGroup } from '../../domain/preview/preview-configs';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import type { ChangeTerms, CompiledTemplate, TemplateReview } from './ports/template-compiler';
@@ -55,7 +57,7 @@ export function previewSync(
   const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
   const machines = running.map((one) => ({ ...one, isWantedAgain: removals.withdrawn.includes(one.name) }));
   const groups = withRunningCounts(spec, ofTemplate, machines);
-  const change = { before: existing?.spec ?? spec, after: spec, machines, upgradesInPlace };
+  const change = existing && { before: existing.spec, after: spec, machines, upgradesInPlace };
   return {
     spec,
     exists: existing !== undefined,
@@ -66,8 +68,7 @@ export function previewSync(
       !refused &&
       outcome.action === 'update' &&
       protectionAfterSync(existing, spec) === existing?.deletionProtection,
-    groups: withActions(change, groups),
-    upgradeActions: listUpgradeActions(change),
+    ...actionsOf(change, groups),
     consequences: [
       ...pendingConsequences(removals),
       ...listConsequences(existing?.spec, spec, groups, machines, {
@@ -79,6 +80,16 @@ export function previewSync(
       ...(existing && warnOfHolds(existing).length === 0 ? immediateStart(existing.spec, spec, groups) : []),
     ],
   };
+}
+
+/** `change` is undefined for a new cluster. */
+function actionsOf(
+  change: PreviewedChange | undefined,
+  groups: readonly ConfigGroup[],
+): Pick<SyncPreview, 'groups' | 'upgradeActions'> {
+  return change === undefined
+    ? { groups: groups.map((group) => ({ ...group, action: group.effect })), upgradeActions: new Map() }
+    : { groups: withActions(change, groups), upgradeActions: listUpgradeActions(change) };
 }
 
 /** Throws if the previewed sync would be refused, so that a dry run fails as the real sync would. */

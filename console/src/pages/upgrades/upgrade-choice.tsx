@@ -87,7 +87,7 @@ function Path({
           <div key={version} className={upgrade.target}>
             <Radio value={version} label={version} disabled={!allowed && !isPaired} />
             {reason !== undefined && !isPaired && (
-              <p className="q-dim">{formatViolation({ reason: reason ?? '', remedy: remedy ?? '' })}</p>
+              <p className="q-dim">{formatViolation({ reason, remedy: remedy ?? '' })}</p>
             )}
             {warnings.map((warning) => (
               <p key={warning.code} className={upgrade.warning}>

@@ -147,7 +147,7 @@ func (o object[M]) Create(ctx context.Context, req resource.CreateRequest, resp 
 		return
 	}
 	// Finish despite an interrupt, so that the state records the object and its secret.
-	if !reported(&resp.Diagnostics, o.cannot("create"), o.create(context.WithoutCancel(ctx), &model)) {
+	if !reported(&resp.Diagnostics, o.cannot("create"), o.nameArguments(o.create(context.WithoutCancel(ctx), &model))) {
 		resp.Diagnostics.Append(resp.State.Set(ctx, model)...)
 	}
 }
@@ -180,7 +180,7 @@ func (o object[M]) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	}
 	isRecord := o.update == nil || (len(o.renewed) > 0 && !isRenewed)
 	// Finish despite an interrupt, so that the state records a new secret.
-	if isRecord || !reported(&resp.Diagnostics, o.cannot("update"), o.update(context.WithoutCancel(ctx), &model)) {
+	if isRecord || !reported(&resp.Diagnostics, o.cannot("update"), o.nameArguments(o.update(context.WithoutCancel(ctx), &model))) {
 		resp.Diagnostics.Append(resp.State.Set(ctx, model)...)
 		resp.Diagnostics.Append(resp.Private.SetKey(ctx, importedKey, nil)...)
 	}

@@ -18,9 +18,14 @@ export async function inFlagTerms<T extends Checked>(
     const { warnings, violations } = result;
     return { ...result, warnings: name(warnings), ...(violations && { violations: name(violations) }) };
   } catch (error) {
-    throw error instanceof ApiError ? error.restate(name) : error;
+    throw error instanceof ApiError ? retitle(error.restate(name)) : error;
   }
 }
+
+const retitle = (error: ApiError): ApiError =>
+  error.problem.code === 'TEMPLATE_INVALID'
+    ? new ApiError(error.status, { ...error.problem, title: 'The change is not valid' })
+    : error;
 
 export const versionInputs = (flags: {
   readonly talos?: string;

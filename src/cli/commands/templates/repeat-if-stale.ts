@@ -22,7 +22,8 @@ const isStale = (error: unknown): boolean =>
 export async function repeatIfStale(terminal: Terminal, edit: () => Promise<void>): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await edit();
+      await edit();
+      return;
     } catch (error) {
       if (!isStale(error) || attempt === MAX_ATTEMPTS) {
         throw error;

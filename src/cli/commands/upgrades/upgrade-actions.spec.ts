@@ -48,7 +48,13 @@ test('cluster upgrades shows allowed and refused versions, and retry-upgrade res
 });
 
 test('upgrading to the current versions changes nothing', async () => {
-  const plan = { cluster: 'shop', allowed: true, operations: [], machines: [{ name: 'shop-cp-1' }] };
+  const plan = {
+    cluster: 'shop',
+    allowed: true,
+    operations: [],
+    warnings: [],
+    machines: [{ name: 'shop-cp-1' }],
+  };
   server
     .on('POST tenants/acme/clusters/shop/upgrade:plan', { body: plan })
     .on('POST tenants/acme/clusters/shop/upgrade:start', {
@@ -76,7 +82,7 @@ test.each([
   server
     .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
     .on('POST tenants/acme/clusters/shop/upgrade:plan', {
-      body: { cluster: 'shop', allowed: true, operations: [] },
+      body: { cluster: 'shop', allowed: true, operations: [], warnings: [] },
     })
     .on('POST tenants/acme/clusters/shop/upgrade:start', { body: { ...fakeOperation(), warnings: [] } });
   await terminal.run('cluster', 'upgrade', 'shop', ...flags.split(' '));
@@ -92,7 +98,9 @@ test.each(['upgrade shop --dry-run', 'plan-upgrade shop'])(
         cluster: 'shop',
         allowed: false,
         refusal: { code: 'CHANGE_REFUSED', message: 'the change is refused' },
-        violations: [{ reason: 'It is a downgrade.', remedy: 'Use v1.13.9 or newer.' }],
+        violations: [
+          { path: 'Cluster.talos.version', reason: 'It is a downgrade', remedy: 'Use v1.13.9 or newer.' },
+        ],
         warnings: [],
         operations: ['upgrade'],
         checks: [{ name: 'EtcdHealthy', status: 'passed', message: '' }],
@@ -101,7 +109,9 @@ test.each(['upgrade shop --dry-run', 'plan-upgrade shop'])(
       },
     });
     expect(await terminal.run('cluster', ...words.split(' '), '--talos', 'v1.13.8')).toBe(5);
-    expect(terminal.stdout).toBe('shop: refused\nErrors\n  It is a downgrade. Use v1.13.9 or newer.\n');
+    expect(terminal.stdout).toBe(
+      'shop: refused\nErrors\n  --talos: It is a downgrade. Use v1.13.9 or newer.\n',
+    );
     expect(terminal.stderr).toContain('Error: the change is refused');
   },
 );

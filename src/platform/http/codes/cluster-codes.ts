@@ -4,7 +4,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   TEMPLATE_INVALID: {
     status: 422,
     title: 'The template is not valid',
-    help: 'errors[] lists the file, line and fix for each error; nothing was changed.',
+    help: 'errors[] lists the place and the fix for each error; nothing was changed.',
   },
   CHANGE_WOULD_REVERT: {
     status: 409,

@@ -120,6 +120,14 @@ test.each(CASES.map(([input, given, expected]) => ({ input, given, expected })))
   },
 );
 
+test.each([
+  ['a restore that has not stopped the API', undefined, cluster(OK).with(restore(1))],
+  ['a restore that has stopped it', true, cluster([NOT_READY, 180]).with(restore(4))],
+  ['an outage', true, cluster([NOT_READY, 180])],
+])('for %s, isDown is %s', (_, isDown, given) => {
+  expect(planCluster(given.build()).verdict.isDown).toBe(isDown);
+});
+
 test('the verdict counts the unhealthy machines, and names the backup to restore', () => {
   expect(planCluster(cluster(OK, [HUNG, 60], [HUNG, 60]).build()).verdict.message).toBe(
     'The Kubernetes API is serving, but 2 of 3 control-plane machines are unhealthy.',
