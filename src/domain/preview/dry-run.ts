@@ -1,13 +1,13 @@
 /** Dry runs of operator actions on stuck machines and clusters. */
 import type { RequestedRepair } from '../machines/repair';
 import type { Objection } from '../planner/disruption/operator-requests';
-import type { Refusal } from '../planner/model/plan';
 import { findStepRules } from '../planner/model/step-rules';
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import type { MachineStorage } from '../volumes/local-volumes';
 import type { Consequence } from './list-consequences';
 import { volumeConsequences } from './volume-consequences';
+import type { Refusal } from '../planner/model/refusal';
 
 export interface EndingMachine {
   readonly machine: string;

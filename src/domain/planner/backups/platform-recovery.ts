@@ -23,11 +23,12 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';
 import { isDeferral, kubernetesHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
+import type { RefusalReason, Refusal } from '../model/refusal';
 
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
 const MAY_BE_CLAIMED = 'it was a standby, so a release deletes it, but a tenant may have claimed it since';
-const HOLDS: readonly string[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
+const HOLDS: readonly RefusalReason[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
 
 /** Lists how a cluster's machines differ from the restored database. With no differences, it can be released. */
 export function compareWithRecords(snapshot: ClusterSnapshot, { at, drift = [] }: RecoveryView): string[] {
@@ -207,7 +208,7 @@ export function withholdRecovered(
         ...refused,
         ...next
           .filter((one) => !mayRun(one))
-          .map(({ type, target }) => ({ action: type, target, reason: 'PlatformRestored' })),
+          .map(({ type, target }): Refusal => ({ action: type, target, reason: 'PlatformRestored' })),
       ],
     },
     requeueAfterMs: Math.max(plan.requeueAfterMs ?? 0, RECHECK_MS),

@@ -4,8 +4,8 @@
  */
 import type { Contribution, Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import type { Refusal } from '../model/plan';
 import { withoutServiceLoss } from './without-service-loss';
+import type { Refusal } from '../model/refusal';
 
 export interface DisruptionRow {
   /** The planner's stable CamelCase name, reported as the blocker of other planners. */
@@ -67,7 +67,7 @@ const taken = ({ steps, waiting, refused = [] }: Asked): Part => ({ steps, waiti
 
 /** Reports the steps of a blocked planner as refused, and names the planner that blocks them. */
 function reportBlocked({ steps, waiting, refused = [] }: Asked, { by, why }: ChosenPlanner): Part {
-  const heldBack = steps.map(({ type, target }) => ({
+  const heldBack = steps.map(({ type, target }): Refusal => ({
     action: type,
     target,
     reason: 'HeldBack',

@@ -4,7 +4,7 @@ import type { Refusal as QuorumRefusal, Verdict } from '../../quorum/check-membe
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { MembershipChange } from '../model/cluster-view';
 import { isLeader } from '../observe/health/machine-health';
-import type { Refusal } from '../model/plan';
+import type { Refusal } from '../model/refusal';
 
 /** An etcd membership change that does not show within this time is considered lost, and is planned again. */
 export const CHANGE_LIMIT_MS = 60_000;
@@ -60,7 +60,7 @@ export function refusalOf(
   action: string,
   target: string,
   { reason, arithmetic }: Extract<Verdict, { allowed: false }>,
-): Refusal {
+): Refusal<QuorumRefusal> {
   const refusal = { action, target, reason };
   return arithmetic === undefined ? refusal : { ...refusal, arithmetic: { ...arithmetic } };
 }

@@ -7,8 +7,8 @@ import { counted } from '../../shared/counted';
 import type { ClusterPlan } from '../model/cluster-plan';
 import type { Hold } from '../../shared/hold';
 import { formatTime } from '../../shared/format-time';
-import type { Refusal } from '../model/plan';
 import { findStepRules } from '../model/step-rules';
+import type { Refusal } from '../model/refusal';
 
 const HELD_MS = 10_000;
 

@@ -1,5 +1,6 @@
 /** A planner's result, as plain data: the next steps, the conditions, and what it waits for or refuses. */
 import type { ConditionDraft } from '../../shared/condition';
+import type { Refusal } from './refusal';
 
 /** One action on one target. Each step type adds the fields that it needs, so that executing it takes no decisions. */
 export interface Step {
@@ -15,14 +16,6 @@ export interface Step {
   readonly deadlineMs: number;
   /** The step does not depend on other steps. Adjacent parallel steps may run concurrently. */
   readonly parallel?: boolean;
-}
-
-export interface Refusal {
-  readonly action: string;
-  readonly target: string;
-  readonly reason: string;
-  /** The numbers that explain a refused step, such as the etcd member counts `{n: 3, healthy: 2, quorum: 2}`. */
-  readonly arithmetic?: Readonly<Record<string, unknown>>;
 }
 
 /** The output of `cluster explain`: what happens next, what waits and what is refused. */

@@ -39,6 +39,7 @@ import { awaitsSuccessor, mayAwaitSuccessor } from '../observe/supply/observe-tu
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { findBrokenPair } from '../observe/etcd/broken-pair';
 import { runsUnprovenRelease } from '../observe/changes/observe-release';
+import type { ReplacementRefusal } from '../model/refusal';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);
@@ -153,7 +154,7 @@ function countUnhealthy(
   ).length;
 }
 
-const QUORUM_REASONS: readonly string[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
+const QUORUM_REASONS: readonly ReplacementRefusal[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
 
 /** Explains why a request to replace the machine would not run now; undefined if it would. */
 export function objectToReplacement(observed: ClusterSnapshot, asked: MachineView): Objection | undefined {

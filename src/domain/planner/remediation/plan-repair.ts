@@ -16,6 +16,7 @@ import { needsOverloadReboot } from './lone-overload';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
 import { isOverloaded, OVERLOADED } from '../observe/health/observe-overload';
 import type { HealthProblem } from '../observe/health/unhealthy-machines';
+import type { ReplacementRefusal } from '../model/refusal';
 
 /** How long to wait for a machine to recover after each repair action, before trying the next. */
 export const REPAIR_WAIT_MS: Readonly<Record<RepairAction, number>> = {
@@ -35,7 +36,7 @@ export const REPAIR_WORDS: Readonly<Record<RepairAction, string>> = {
 };
 
 /** Reasons for refusing to replace a machine that also rule out repairing it. */
-const NO_REPAIR_REASONS: readonly string[] = [
+const NO_REPAIR_REASONS: readonly ReplacementRefusal[] = [
   'Kept',
   'Locked',
   'NotOwned',
@@ -44,7 +45,7 @@ const NO_REPAIR_REASONS: readonly string[] = [
   OVERLOADED,
 ];
 /** Reasons for refusing to replace the only control-plane machine. They still allow repairing it. */
-const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
+const ONLY_MACHINE: readonly ReplacementRefusal[] = ['NotLost', 'BackupRequired'];
 
 /**
  * Plans a machine's next repair action, or waits for the previous one. Undefined if no action is left. `refusal` is why
@@ -53,7 +54,7 @@ const ONLY_MACHINE: readonly string[] = ['NotLost', 'BackupRequired'];
 export function planRepair(
   snapshot: ClusterSnapshot,
   problem: HealthProblem,
-  refusal: string | undefined,
+  refusal: ReplacementRefusal | undefined,
 ): Contribution | undefined {
   const { machine, message } = problem;
   if (refusal === OVERLOADED) {
@@ -113,7 +114,7 @@ const wasPowerCycled = ({ now }: ClusterSnapshot, { repair, history }: MachineVi
 export const mayPowerCycle = (
   snapshot: ClusterSnapshot,
   machine: MachineView,
-  refusal: string | undefined,
+  refusal: ReplacementRefusal | undefined,
 ): boolean => isRepairable(snapshot, machine, refusal) && isSafe(snapshot, 'PowerCycle', machine, refusal);
 
 /** Plans a repair step. One that stops etcd first waits for a running backup, and for a new one of the last copy. */
@@ -176,9 +177,9 @@ const hasBootedSince = ({ request }: Repair, { bootId }: MachineView['history'])
 const isRepairable = (
   snapshot: ClusterSnapshot,
   machine: MachineView,
-  refusal: string | undefined,
+  refusal: ReplacementRefusal | undefined,
 ): boolean =>
-  !NO_REPAIR_REASONS.includes(refusal ?? '') &&
+  (refusal === undefined || !NO_REPAIR_REASONS.includes(refusal)) &&
   !machine.gone &&
   machine.replacementAsked === undefined &&
   (holdsLastCopy(snapshot, machine) ||
@@ -222,7 +223,7 @@ function isSafe(
   snapshot: ClusterSnapshot,
   action: RepairAction,
   machine: MachineView,
-  refusal: string | undefined,
+  refusal: ReplacementRefusal | undefined,
 ): boolean {
   if (action === 'PowerOn') {
     return true;

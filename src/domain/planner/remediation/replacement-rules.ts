@@ -22,7 +22,6 @@ import {
   memberOf,
   stayingMachines,
 } from '../observe/etcd/leaving-machines';
-import type { Refusal } from '../model/plan';
 import {
   BOOT_BLOCKED,
   healthProblems,
@@ -42,6 +41,7 @@ import { observeSuccession } from '../observe/supply/observe-succession';
 import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
 import { waitsToJoin } from '../observe/etcd/quorum-loss';
+import type { Refusal, ReplacementRefusal } from '../model/refusal';
 
 /** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
@@ -64,7 +64,7 @@ export const NOT_MACHINE_FAULT = 'NotMachineFault';
 export const MANAGED_BOOT_BLOCKED = 'ManagedBootBlocked';
 
 export interface No {
-  readonly refusal: Refusal;
+  readonly refusal: Refusal<ReplacementRefusal>;
   readonly words: string;
 }
 
@@ -76,7 +76,7 @@ export function refuseReplacement(
   unhealthy: number,
 ): No | undefined {
   const { machine } = problem;
-  const no = (reason: string, words: string, arithmetic?: Refusal['arithmetic']): No => ({
+  const no = (reason: ReplacementRefusal, words: string, arithmetic?: Refusal['arithmetic']): No => ({
     words,
     refusal: { action: 'Remediate', target: machine.hostname, reason, ...(arithmetic && { arithmetic }) },
   });
@@ -274,7 +274,7 @@ function findBlockingRemediation(
   return others.find((r) => !failed.some((p) => p.machine.requestId === r.replacementRequestId));
 }
 
-type Say = (reason: string, words: string, arithmetic?: Refusal['arithmetic']) => No;
+type Say = (reason: ReplacementRefusal, words: string, arithmetic?: Refusal['arithmetic']) => No;
 
 /** Finds the earlier replacement that created this machine, if there was one. */
 export function previousOf(

@@ -14,7 +14,8 @@ import type { Remedy } from '../model/remedy';
 import { findWaysOut, type WayOut } from './ways-out';
 import { isManaged } from '../observe/supply/is-run-by-platform';
 import { withWaits } from '../observe/health/describe-waits';
-import { BOOT_BLOCKED } from '../observe/health/unhealthy-machines';
+import type { RefusalReason } from '../model/refusal';
+import { REFUSALS, FIX_OR_WAIT } from './causes/refusal-table';
 
 /** A command that both sides have, each for its own machines. */
 type MachineCommand = readonly [verb: 'replace' | 'forceDelete' | 'unprotect', machine: string];
@@ -107,24 +108,15 @@ function withWayOutOfLoss(snapshot: ClusterSnapshot, remedy: Remedy): Remedy {
     : withWay(remedy, way, start + recover);
 }
 
-const ADVICE: Readonly<Record<string, string>> = {
-  TooManyUnhealthy: 'Too many machines are unhealthy to replace automatically. Look for a common cause.',
-  RepairOff: 'Fix the machine, or turn on repair for its pool.',
-  NotOwned: 'Fix the machine, or replace it in the template.',
-  NodeStillReady: 'Fix the network path to its Talos API.',
-  RetriesExhausted: 'Find out why replacements fail. The next one is possible an hour after the last.',
-  RemediationPaused: 'Wait for the outage to end.',
-  BackupRequired: 'Fix the machine: it holds the only copy of etcd.',
-  NotLost: 'Fix the machine, and keep its data: it holds the only copy of etcd.',
-  [BOOT_BLOCKED]:
-    'Add the ExtensionServiceConfig, device or disk that Talos waits for, or remove what needs it from the template. To remove the last extension, write systemExtensions: [].',
-  QuorumLost: 'Recover the etcd members. Removing any would lose data.',
-};
-
 /** Advises on an unhealthy machine whose automatic replacement is refused for `reason`. */
-export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineView, reason: string): Remedy {
+export function adviseOnUnreplaced(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  reason: RefusalReason,
+): Remedy {
   const { name } = snapshot.cluster;
   const { hostname } = machine;
+  const fix = REFUSALS[reason].remedy ?? FIX_OR_WAIT;
   if (reason === NOT_MACHINE_FAULT) {
     const look = 'Look for an admission webhook that rejects Nodes, changed RBAC rules or a broken CNI:';
     const remedy = tenantActs(look, KUBECTL_COMMANDS.listWebhooks());
@@ -132,11 +124,7 @@ export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineVi
   }
   if (reason === MANAGED_BOOT_BLOCKED) {
     const cause = withWaits('The machine is booting', snapshot, machine, 'operator');
-    return adviseReplacement(
-      snapshot,
-      machine,
-      `${cause}. Correct the provider's image or the operator's patch.`,
-    );
+    return adviseReplacement(snapshot, machine, `${cause}. ${fix}`);
   }
   const allow = 'Fix the machine, or allow its replacement:';
   if (reason === 'Kept') {
@@ -146,21 +134,18 @@ export function adviseOnUnreplaced(snapshot: ClusterSnapshot, machine: MachineVi
   if (reason === 'Locked') {
     return tenantActs(allow, TENANT_COMMANDS.unlock(name, hostname));
   }
-  const advice =
-    reason === 'NotLost' && !mayServe(snapshot)
-      ? adviseOnLoss(snapshot)
-      : adviseReplacement(
-          snapshot,
-          machine,
-          ADVICE[reason] ?? 'Fix the machine, or wait for its replacement.',
-        );
   if (reason === 'RemediationPaused') {
+    const remedy = adviseReplacement(snapshot, machine, 'Wait for the outage to end.');
     return tellOperators(
-      advice,
+      remedy,
       'Wait for the outage to end, or inspect it:',
       OPERATOR_COMMANDS.listBreakers(),
     );
   }
+  const advice =
+    reason === 'NotLost' && !mayServe(snapshot)
+      ? adviseOnLoss(snapshot)
+      : adviseReplacement(snapshot, machine, fix);
   const ways = isManaged(snapshot, machine) ? findWaysOut(snapshot) : [];
   const way = ways.find((one) => one.machine === hostname) ?? ways.find(({ action }) => action === 'restore');
   return way === undefined ? advice : withWay(advice, way);

@@ -7,6 +7,7 @@ import { STEP_RULES } from '../model/step-rules';
 import { roundPrefix, type CheckedRollout } from '../observe/changes/failed-checks';
 import { isMachineReady } from '../observe/health/machine-health';
 import { isLeaving } from '../../machines/departure';
+import type { Refusal } from '../model/refusal';
 
 type Planner = (snapshot: ClusterSnapshot) => Decision;
 
@@ -34,7 +35,11 @@ export const afterHealthChecks =
       waiting: [...checks.waiting, ...decision.waiting],
       refused: [
         ...(decision.refused ?? []),
-        ...gated.map(({ type, target }) => ({ action: type, target, reason: 'HealthCheckNotPassed' })),
+        ...gated.map(({ type, target }): Refusal => ({
+          action: type,
+          target,
+          reason: 'HealthCheckNotPassed',
+        })),
       ],
     };
   };

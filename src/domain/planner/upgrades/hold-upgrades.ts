@@ -6,6 +6,7 @@
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { heldReason, describeHold, type RolloutHold } from '../observe/changes/upgrade-hold';
+import type { Refusal } from '../model/refusal';
 
 /** Wraps an upgrade planner so that it starts nothing while it is held. Work in progress is still tracked. */
 export function unlessHeld(
@@ -34,7 +35,7 @@ function withoutBeginning(
   hold: RolloutHold,
 ): Decision {
   const arithmetic = detailsOf(hold);
-  const refused = decision.steps.map(({ type, target }) => ({
+  const refused = decision.steps.map(({ type, target }): Refusal => ({
     action: type,
     target,
     reason: `Upgrade${heldReason(hold)}`,

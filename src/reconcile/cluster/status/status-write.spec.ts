@@ -358,7 +358,7 @@ test.each([
 ])(
   'while a health check holds an upgrade, an operation %s with the open stage "%s" is %s',
   (kind, name, state) => {
-    const refused = [{ action: 'DrainNode', target: 'w', reason: 'HealthCheckNotPassed' }];
+    const refused = [{ action: 'DrainNode', target: 'w', reason: 'HealthCheckNotPassed' } as const];
     const held = plan({
       complete: false,
       progress: [{ name, state: 'running', message: '' }],

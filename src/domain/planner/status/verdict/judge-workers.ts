@@ -15,18 +15,10 @@ import { isMachineReady, lacksOnlyExtension } from '../../observe/health/machine
 import { healthProblems } from '../../observe/health/unhealthy-machines';
 import { planRemediation } from '../../remediation/plan-remediation';
 import { adviseOnHold } from './advise';
+import { endsByItself } from '../causes/refusal-table';
 
 /** A reboot takes less. */
 const LOSS_MS = 2 * MINUTE_MS;
-
-/** Refusals of a replacement that end without a person. */
-const PASSING = [
-  'RemediationInProgress',
-  'RetryTooSoon',
-  'RemediationPaused',
-  'MachineBeingDeleted',
-  'ControlPlaneAway',
-];
 
 export function judgeWorkers(snapshot: ClusterSnapshot): WorkerHealth | undefined {
   const { hasLostWorkers, deleteRequestedAt } = snapshot.cluster;
@@ -91,7 +83,7 @@ function advise(snapshot: ClusterSnapshot, pools: readonly MachineSetView[]): Pi
     pools.flatMap((set) => healthProblems(snapshot, set)).map(({ machine }) => machine.hostname),
   );
   const isBlocked = planRemediation(snapshot).refused?.some(
-    ({ target, reason }) => names.has(target) && !PASSING.includes(reason),
+    ({ target, reason }) => names.has(target) && !endsByItself(reason),
   );
   const isOurs = pools.every(
     ({ sourceKind, repair }) => sourceKind !== 'machines' && repair?.enabled !== false,
