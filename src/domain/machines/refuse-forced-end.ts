@@ -1,8 +1,8 @@
 /** Decides a request to force a machine's removal, from what the planner has reported as stuck. */
 import type { StuckObject } from '../planner/model/cluster-plan';
 import { isForcedBySkippingDrain } from '../planner/status/stuck-drains';
-import { DELETION_DECISION } from '../planner/status/stuck-requests';
 import { DomainError } from '../shared/errors';
+import type { WaitCause } from '../planner/model/wait';
 
 interface Cluster {
   readonly stuck: readonly Omit<StuckObject, 'since' | 'actor'>[];
@@ -22,7 +22,7 @@ export function refuseUnlessForceable({ stuck }: Cluster, { name }: Machine, des
     const message = `the removal of machine ${name} is not listed as stuck and forceable, or was forced already`;
     throw new DomainError('refused', 'NOT_FORCEABLE', message);
   }
-  if (destroy && !entries.some(({ waitsFor }) => waitsFor === DELETION_DECISION)) {
+  if (destroy && !entries.some(({ waitsFor }) => waitsFor === ('DeletionDecision' satisfies WaitCause))) {
     const message = `the provider of machine ${name} has not asked for an approval of its deletion`;
     throw new DomainError('refused', 'NOT_FORCEABLE', message, {
       help: 'Repeat the request without destroy.',

@@ -54,9 +54,11 @@ import { explainVolumes } from './status/volume-status';
 import { withoutServiceLoss } from './disruption/without-service-loss';
 import { withLongProbes } from './remediation/probe-before-reboot';
 import { withUrgency } from './status/urgency';
+import { awaitProviders } from './provision/await-providers';
+import { describeWait } from './status/causes/read-wait';
 
 /** A plan without its diagnosis. */
-type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'>;
+type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'> & Pick<Contribution, 'waiting'>;
 
 export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
   const isDeleting = snapshot.cluster.deleteRequestedAt !== undefined;
@@ -73,7 +75,7 @@ function planActive(snapshot: ClusterSnapshot): DraftPlan {
   const guarded = applyGuards(snapshot, overriding === undefined ? steps : [overriding]);
   return addStatus(snapshot, {
     steps: guarded.steps,
-    waiting: [...guarded.waiting, ...waiting],
+    waiting: [...guarded.waiting, ...awaitProviders(snapshot).waiting, ...waiting],
     refused: planned.refused,
   });
 }
@@ -150,7 +152,8 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     steps,
     conditions,
     state,
-    explain: explain(summaryOf(state, conditions, waiting), steps, waiting, refused),
+    explain: explain(summaryOf(state, conditions, waiting), steps, refused),
+    waiting,
     requeueAfterMs: steps.length > 0 ? 0 : requeueAfter(snapshot, conditions, waiting),
     ...(isIdle && { watchedForMs: findCheckedPool(snapshot) ? FRESH_MS : IDLE_RESYNC_MS }),
     complete,
@@ -166,14 +169,15 @@ function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
   const next =
     backup ??
     (abandon === undefined ? sparingLostSite(snapshot, teardown) : { steps: [abandon], waiting: [] });
-  const { steps, waiting } = joinContributions([planPowerChecks(snapshot), next]);
+  const { steps, waiting } = joinContributions([planPowerChecks(snapshot), next, awaitProviders(snapshot)]);
   const left = snapshot.machines.filter((m) => !m.gone).length;
   const message = `${counted(left, 'machine')} and ${counted(snapshot.requests.length, 'machine request')} left`;
   return {
     steps,
     conditions: [{ type: 'Ready', status: 'False', reason: 'Deleting', message }],
     state: 'Deleting',
-    explain: explain(`being deleted: ${message}`, steps, waiting, []),
+    explain: explain(`being deleted: ${message}`, steps, []),
+    waiting,
     requeueAfterMs: steps.length > 0 ? 0 : requeueDeletion(snapshot, backup !== undefined),
     complete: false,
     progress,
@@ -182,14 +186,26 @@ function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
 }
 
 /** Adds the health verdict, what is stuck, and the commands that help. */
-function addDiagnosis(snapshot: ClusterSnapshot, draft: DraftPlan): ClusterPlan {
-  const stuck = findStuck(snapshot, draft.conditions);
+function addDiagnosis(snapshot: ClusterSnapshot, { waiting, ...draft }: DraftPlan): ClusterPlan {
+  const stuck = findStuck(
+    snapshot,
+    draft.conditions,
+    waiting.filter((wait) => 'cause' in wait),
+  );
+  const described = waiting.map((wait) =>
+    'cause' in wait ? { on: wait.on, message: describeWait(snapshot, wait).message } : wait,
+  );
   const workers = judgeWorkers(snapshot);
   return {
     ...draft,
     stuck,
     verdict: { ...judgeHealth(snapshot, draft.state), ...(workers && { workers }) },
-    explain: addCommandsToWaits(draft.explain, snapshot.cluster.name, stuck, draft.conditions),
+    explain: addCommandsToWaits(
+      { ...draft.explain, waiting: described },
+      snapshot.cluster.name,
+      stuck,
+      draft.conditions,
+    ),
   };
 }
 

@@ -6,6 +6,7 @@ import {
   previewReplacement,
   previewResume,
 } from './dry-run';
+import type { Refusal } from '../planner/model/refusal';
 
 const textOf = (consequences: readonly Consequence[]): string =>
   consequences.map(({ what, destructive }) => `${destructive ? '! ' : ''}${what}`).join('\n');
@@ -35,7 +36,7 @@ test.each([
   },
 );
 
-const refused = [
+const refused: Refusal[] = [
   { action: 'Remediate', target: 'cp-1', reason: 'Kept' },
   { action: 'ResetMachine', target: 'cp-2', reason: 'Paused' },
   { action: 'ApplyConfig', target: 'cp-3', reason: 'Paused' },

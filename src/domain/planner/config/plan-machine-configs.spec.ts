@@ -1,5 +1,6 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { planMachineConfigs } from './plan-machine-configs';
+import { describeWaits } from '../../../../test/support/describe-waits';
 
 test.each([
   [1, {}, 'installing or rebooting'],
@@ -26,7 +27,7 @@ test.each([
     .set({ id: 'w', name: 'workers', role: 'worker', replicas: 1 })
     .machine('w1', 'ready', { setId: 'w' })
     .seen('w1', { ready: false, nodeReady: false });
-  const { waiting } = planMachineConfigs(cluster.build());
+  const waiting = describeWaits(planMachineConfigs, cluster);
   expect(waiting.map(({ on, message }) => [on, message.includes('install your CNI')])).toEqual([
     ['w1', isNamed],
   ]);

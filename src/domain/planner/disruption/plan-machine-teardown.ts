@@ -4,7 +4,7 @@
  */
 import { waitsForExtension } from '../../machines/boot-waits';
 import { hasOutageFor } from '../../machines/machine-outages';
-import type { Contribution } from '../model/cluster-plan';
+import { NOTHING, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type GateReason } from '../model/cluster-step';
 import { hasConfig } from '../observe/health/machine-health';
@@ -174,9 +174,7 @@ export function planDecidedEnd({
     : [];
 }
 
-export const AWAITS_DECISION =
-  'the machine does not answer, so it is not deleted until someone has checked that it still exists';
-
+/** `awaitProviders` states what the request waits for between these steps. */
 export function planRequestTeardown(request: MachineRequestView, hasMachine: boolean): Contribution {
   const { id: requestId, name } = request;
   if (request.phase === 'Deprovisioned') {
@@ -206,24 +204,14 @@ export function planRequestTeardown(request: MachineRequestView, hasMachine: boo
       waiting: [],
     };
   }
-  if (request.gateOpenedAt === undefined) {
-    return { steps: [], waiting: [] };
+  const { gateOpenedAt, endForced, undecided } = request;
+  if (gateOpenedAt === undefined || endForced === undefined) {
+    return NOTHING;
   }
-  if (request.undecided !== undefined) {
-    return request.endForced === undefined
-      ? { steps: [], waiting: [{ on: name, message: AWAITS_DECISION }] }
-      : forget(request, `removal was forced without a deletion: ${request.endForced.reason}`, true);
+  if (undecided !== undefined) {
+    return forget(request, `removal was forced without a deletion: ${endForced.reason}`, true);
   }
-  const isOffline = isProviderOffline(request);
-  if (isOffline && request.endForced !== undefined) {
-    return forget(
-      request,
-      `removal was forced while the provider is offline: ${request.endForced.reason}`,
-      true,
-    );
-  }
-  const message = isOffline
-    ? 'WaitingForProvider: the provider is offline and will destroy the machine when it reconnects'
-    : 'the provider is destroying the machine';
-  return { steps: [], waiting: [{ on: name, message }] };
+  return isProviderOffline(request)
+    ? forget(request, `removal was forced while the provider is offline: ${endForced.reason}`, true)
+    : NOTHING;
 }

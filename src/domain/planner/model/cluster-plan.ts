@@ -4,6 +4,7 @@ import type { ClusterStep } from './cluster-step';
 import type { Explain, Plan } from './plan';
 import type { Remedy } from './remedy';
 import type { Verdict } from './verdict';
+import type { Wait } from './wait';
 
 export const CLUSTER_STATES = [
   'Pending',
@@ -55,7 +56,7 @@ export interface ClusterPlan extends Plan<ClusterStep> {
 
 export interface Contribution {
   readonly steps: readonly ClusterStep[];
-  readonly waiting: Explain['waiting'];
+  readonly waiting: readonly (Wait | Explain['waiting'][number])[];
   readonly refused?: Explain['refused'];
 }
 
@@ -92,6 +93,8 @@ export interface Decision extends Contribution {
   /** Steps that only record progress and disrupt nothing. They run whichever planner is chosen. */
   readonly followUps?: readonly ClusterStep[];
 }
+
+export const waitFor = (wait: Wait): Contribution => ({ steps: [], waiting: [wait] });
 
 export const waitingFor = (on: string, message: string): Contribution => ({
   steps: [],

@@ -1,5 +1,4 @@
 /** Supplies machines to each set: one request per replica, or one allocation per listed machine. */
-import { describeShortage } from '../../quota/machine-quotas';
 import { counted } from '../../shared/counted';
 import { describeSet } from '../../shared/display-labels';
 import { step, type ClusterStep } from '../model/cluster-step';
@@ -7,12 +6,8 @@ import { withWipeOrder } from '../disruption/departure-transitions';
 import { withDrain } from '../disruption/plan-removal-drain';
 import { planDecidedEnd, planMachineTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
-import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
-import {
-  type ClusterSnapshot,
-  type MachineRequestView,
-  type MachineSetView,
-} from '../model/cluster-snapshot';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
+import type { ClusterSnapshot, MachineSetView } from '../model/cluster-snapshot';
 import { failedMove } from '../observe/changes/standing-failures';
 import { isMoving, misplacedRequests, mustSuspendMove } from '../observe/supply/observe-move';
 import { findFullQuota, mayRemoveFirst, surgeFor } from '../observe/supply/observe-quota';
@@ -22,6 +17,7 @@ import { workersWantedAgain } from '../observe/supply/wanted-again';
 import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-removal';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { whyUnwanted } from '../observe/changes/replacement-terms';
+import type { Wait } from '../model/wait';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
   const parts = snapshot.sets.map((set) => planSet(snapshot, set));
@@ -57,13 +53,17 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
     );
   const waiting = wanted
     .filter((w) => w.availability === 'absent' || w.availability === 'taken')
-    .map((w) => ({
+    .map((w): Wait => ({
       on: `machine ${w.machineId}`,
-      message: w.availability === 'absent' ? 'not registered yet' : 'in use by another cluster',
+      cause: w.availability === 'absent' ? 'MachineNotRegistered' : 'MachineInUse',
     }));
   if (wanted.length < set.replicas) {
-    const message = `only ${wanted.length} of ${counted(set.replicas, 'machine')} found: join or label more for its machine class`;
-    waiting.push({ on: describeSet(set.name), message });
+    waiting.push({
+      on: describeSet(set.name),
+      cause: 'TooFewMachines',
+      found: wanted.length,
+      wanted: set.replicas,
+    });
   }
   const ends = planUnwanted(snapshot, set);
   return {
@@ -91,14 +91,11 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
     return NOTHING;
   }
   if (set.awaitsImage === true && set.replicas > aliveRequests(snapshot, set.id).length) {
-    return { steps: [], waiting: [{ on: describeSet(set.name), message: 'no installer image yet' }] };
+    return waitFor({ on: describeSet(set.name), cause: 'InstallerImage' });
   }
   if (set.requestSet === undefined) {
     return set.supply === undefined
-      ? {
-          steps: [],
-          waiting: [{ on: describeSet(set.name), message: 'the machine class or provider does not exist' }],
-        }
+      ? waitFor({ on: describeSet(set.name), cause: 'MachineSourceMissing' })
       : {
           steps: [
             step('CreateRequestSet', set.name, `${describeSet(set.name)} has no machine requests yet`, {
@@ -119,7 +116,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView): Contribu
       ...alive.flatMap(planDecidedEnd),
       ...removal.steps,
     ],
-    waiting: [...growth.waiting, ...waitingForProvider(alive), ...removal.waiting],
+    waiting: [...growth.waiting, ...removal.waiting],
   };
 }
 
@@ -129,7 +126,7 @@ function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId
   const full = findFullQuota(snapshot, set);
   const isRolling = poolRequests(snapshot, set).old.length > 0;
   if (full !== undefined && (alive.length < wanted || (isRolling && waitsForRoom(snapshot, set)))) {
-    return waitingFor(describeSet(set.name), `no new worker can be requested: ${describeShortage(full)}`);
+    return waitFor({ on: describeSet(set.name), cause: 'QuotaFull', quota: full });
   }
   if (alive.length >= wanted) {
     return NOTHING;
@@ -192,21 +189,4 @@ function resize(
     : `${counted(replicas, 'machine is', 'machines are')} needed, but ${requestSet.replicas} requested`;
   const fields = { setId, requestSetId: requestSet.id, replicas, shape: supply.shape };
   return [step('ResizeRequestSet', name, because, fields)];
-}
-
-function waitingForProvider(alive: readonly MachineRequestView[]): Contribution['waiting'] {
-  return alive
-    .filter((r) => r.machineId === undefined)
-    .map((r) => ({ on: r.name, message: describeRequest(r) }));
-}
-
-/** It never quotes the provider, whose messages may be the platform's. */
-function describeRequest({ givenUp, phase, lacksCapacity }: MachineRequestView): string {
-  if (givenUp) {
-    return 'the provider cannot create this machine';
-  }
-  if (phase !== 'Failed') {
-    return `the machine is being provisioned (${phase})`;
-  }
-  return `the provider ${lacksCapacity ? 'has no room for a machine of this size,' : 'failed'} and will try again`;
 }

@@ -17,6 +17,10 @@ export function planSchematics({ unregistered, now }: ClusterSnapshot): Contribu
     steps: unregistered
       .filter(isDue)
       .map(({ key, text }) => step('RegisterSchematic', 'the Image Factory', because, { key, text })),
-    waiting: [...new Set(failures)].map((message) => ({ on: 'the Image Factory', message })),
+    waiting: [...new Set(failures)].map((error) => ({
+      on: 'the Image Factory',
+      cause: 'ImageFactory',
+      error,
+    })),
   };
 }

@@ -4,7 +4,6 @@ import type { ClusterState } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
 import { areWorkersComplete } from './cluster-conditions';
-import { PROVIDER_LIMIT_MS } from './stuck-requests';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { awaitsNewMembers, isScaling, isSized } from './size-conditions';
 import { isMachineReady } from '../observe/health/machine-health';
@@ -14,6 +13,7 @@ import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue, hasHalted, isDone, UPGRADES } from './condition-queries';
 import { leavingMembers } from '../observe/supply/member-machines';
+import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
 
 /** Whether a Kubernetes component is restarting on a machine, whose API server may then be briefly unavailable. */
 export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>

@@ -1,6 +1,6 @@
 /** Builds what `quorate cluster explain` shows. */
 import { firstFew } from '../../shared/first-few';
-import type { ClusterState } from '../model/cluster-plan';
+import type { ClusterState, Contribution } from '../model/cluster-plan';
 import type { ClusterStep } from '../model/cluster-step';
 import type { Explain } from '../model/plan';
 import type { ConditionDraft } from '../../shared/condition';
@@ -18,7 +18,7 @@ const UNDER_WAY: Partial<Record<ClusterState, readonly ConditionType[]>> = {
 export function summaryOf(
   state: ClusterState,
   conditions: readonly ConditionDraft[],
-  waiting: Explain['waiting'],
+  waiting: Contribution['waiting'],
 ): string {
   if (state !== 'Ready') {
     const ready = conditions.find((c) => c.type === 'Ready')?.message ?? state;
@@ -41,13 +41,13 @@ export function summaryOf(
 export function explain(
   summary: string,
   steps: readonly ClusterStep[],
-  waiting: Explain['waiting'],
+
   refused: Explain['refused'],
 ): Explain {
   return {
     summary,
     next: steps.map(({ type, target, because }) => ({ type, target, because })),
-    waiting,
+    waiting: [],
     refused,
   };
 }

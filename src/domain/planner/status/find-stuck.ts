@@ -24,7 +24,6 @@ import {
 import { stuckAgents } from './stuck-agents';
 import { stuckDrains } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
-import { PROVIDER_LIMIT_MS, stuckRequestOf } from './stuck-requests';
 import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
 import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
@@ -33,6 +32,9 @@ import { stuckRollouts } from './stuck-rollouts';
 import { stuckRotation } from './stuck-rotation';
 import { stuckVolumes } from './volume-status';
 import { stuckSuccessors } from './stuck-successors';
+import type { Wait } from '../model/wait';
+import { asStuck } from './causes/read-wait';
+import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
 
 /** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * 60_000;
@@ -42,6 +44,7 @@ type Draft = Omit<StuckObject, 'forceable'>;
 export function findStuck(
   snapshot: ClusterSnapshot,
   conditions: readonly ConditionDraft[],
+  waiting: readonly Wait[],
 ): readonly StuckObject[] {
   const loss = lost(snapshot);
   const blockedMachines = [...unsparable(snapshot), ...unreplaced(snapshot)];
@@ -67,7 +70,7 @@ export function findStuck(
     ...stuckInstallations(snapshot),
     ...stuckVolumes(snapshot),
     ...unwiped(snapshot),
-    ...snapshot.requests.flatMap((r) => stuckRequestOf(snapshot, r) ?? []),
+    ...[...waiting].flatMap((wait) => asStuck(snapshot, wait) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
 }
 
@@ -288,7 +291,8 @@ function unreplaced(snapshot: ClusterSnapshot): Draft[] {
   const { refused = [], waiting } = planRemediation(snapshot);
   return overdue.flatMap(({ machine, since }) => {
     const no = refused.find(({ target }) => target === machine.hostname);
-    const words = waiting.find(({ on }) => on === machine.hostname)?.message ?? '';
+    const words =
+      waiting.filter((wait) => 'message' in wait).find(({ on }) => on === machine.hostname)?.message ?? '';
     return no === undefined || hasOwnAdvice(snapshot, machine)
       ? []
       : [

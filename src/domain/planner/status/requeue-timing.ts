@@ -1,10 +1,9 @@
 /** Decides how long to wait before a cluster is reconciled again. */
-import type { ClusterPlan } from '../model/cluster-plan';
+import type { ClusterPlan, Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { leavingMachines } from '../observe/etcd/leaving-machines';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
-import type { Explain } from '../model/plan';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue } from './condition-queries';
 import { isRestarting } from './cluster-state';
@@ -31,7 +30,7 @@ export const IDLE_RESYNC_MS = 30 * 60_000;
 export function requeueAfter(
   snapshot: ClusterSnapshot,
   conditions: readonly ConditionDraft[],
-  waiting: Explain['waiting'],
+  waiting: Contribution['waiting'],
 ): number {
   const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined);
   if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {

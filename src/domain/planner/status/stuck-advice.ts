@@ -16,6 +16,7 @@ import { isManaged } from '../observe/supply/is-run-by-platform';
 import { withWaits } from '../observe/health/describe-waits';
 import type { RefusalReason } from '../model/refusal';
 import { REFUSALS, FIX_OR_WAIT } from './causes/refusal-table';
+import type { Advised } from './causes/cause-rule';
 
 /** A command that both sides have, each for its own machines. */
 type MachineCommand = readonly [verb: 'replace' | 'forceDelete' | 'unprotect', machine: string];
@@ -37,7 +38,10 @@ export const adviseForcing = (
   request: MachineRequestView,
   name: string,
   advice: string,
-): Remedy => adviseOnMachine(snapshot, request, `${advice} To stop waiting:`, ['forceDelete', name]);
+): Advised => ({
+  ...adviseOnMachine(snapshot, request, `${advice} To stop waiting:`, ['forceDelete', name]),
+  forceable: true,
+});
 
 /** Checking a replacement reads the machine's whole set, so only a few are checked when many machines fail at once. */
 const MAX_CHECKS = 10;

@@ -8,13 +8,13 @@ import { configAccepted } from '../../../domain/planner/config/config-conditions
 import { planConfigRollout } from '../../../domain/planner/config/plan-config-rollout';
 import { step, type ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { CONFIG_CHANGE_LIMIT_MS } from '../../../domain/planner/observe/changes/observe-config-change';
-import { findStuck } from '../../../domain/planner/status/find-stuck';
 import type { ConfigMode, ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRow, ClusterRows, MachineRow, PatchRow } from '../cluster-rows';
 import { executeStep } from '../execute-step';
 import { buildSnapshot } from '../observe/build-snapshot';
 import { inputHash, machineConfigInput } from './machine-config-inputs';
+import { planCluster } from '../../../domain/planner/plan-cluster';
 
 const SET = aSetRow();
 const patchOf = (name: string): PatchRow => ({
@@ -120,7 +120,7 @@ describe('a patch that Talos rejects', () => {
       reason: 'ConfigRejected',
       message: 'a rejected its config: no',
     });
-    expect(findStuck(rollout.snapshot, []).map(({ waitsFor }) => waitsFor)).toEqual(['ConfigRejected']);
+    expect(planCluster(rollout.snapshot).stuck.map(({ waitsFor }) => waitsFor)).toEqual(['ConfigRejected']);
   });
 
   test('is sent again after a retry, and is withdrawn again if it still fails', async () => {

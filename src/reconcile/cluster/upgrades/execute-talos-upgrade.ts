@@ -15,6 +15,7 @@ import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare
 import { findMachine, findSet, targetOf } from '../step-target';
 import { guardInstaller, keepUnrecordedRun } from './guard-installer';
 import { WorkerLags } from '../../../domain/shared/worker-lags';
+import { describeWait } from '../../../domain/planner/status/causes/read-wait';
 
 /** How often the check before the reboot is made while answers are missing. */
 const QUORUM_CHECKS = 3;
@@ -97,7 +98,13 @@ async function requireQuorumBeforeReboot(
     const missesAnswer = !isComplete || seen.some(({ facts }) => facts.timedOut === true);
     if (!missesAnswer || attempt === QUORUM_CHECKS) {
       throw isComplete && refusal !== undefined
-        ? new DomainError('stale', 'MACHINE_NEEDED', refusal.waiting.map((w) => w.message).join('; '))
+        ? new DomainError(
+            'stale',
+            'MACHINE_NEEDED',
+            refusal.waiting
+              .map((w) => ('cause' in w ? describeWait(snapshot, w).message : w.message))
+              .join('; '),
+          )
         : new WorkerLags();
     }
   }

@@ -17,7 +17,6 @@ import { isOutOfSpace } from '../../observe/etcd/observe-etcd-space';
 import { REBUILD_ACTOR } from '../../observe/etcd/observe-restore';
 import { detectQuorumLoss } from '../../observe/etcd/quorum-loss';
 import { adviseOnOverload } from '../advise-on-overload';
-import { PROVIDER_LIMIT_MS } from '../stuck-requests';
 import {
   adviseOnAgents,
   adviseOnControllers,
@@ -30,6 +29,7 @@ import {
 import { isStarting, plannedUntil } from './expected-outage';
 import { earliest, lastServedAt } from './first-failure';
 import { haltedRelease } from '../../observe/changes/standing-failures';
+import { PROVIDER_LIMIT_MS } from '../causes/supply-causes';
 
 const NOBODY: Advice = { actor: 'nobody', next: '' };
 const SERVING = 'The Kubernetes API is serving';

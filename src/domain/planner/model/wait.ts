@@ -1,0 +1,30 @@
+/** What a cluster waits for, as data. `status/causes` has each cause's text and remedy. The names are part of the API. */
+import type { MachineQuota } from '../../quota/machine-quotas';
+import type { MachineRequestView } from './cluster-snapshot';
+
+export type Wait = {
+  /** The cluster, a machine, or another subject. It must be safe to show to the tenant. */
+  readonly on: string;
+  /** When the wait began. Without it, the wait never counts as stuck. */
+  readonly since?: Date | undefined;
+} & SupplyWait;
+
+export type WaitCause = Wait['cause'];
+
+export type WaitOf<Cause extends WaitCause> = Wait & { readonly cause: Cause };
+
+export type SupplyWait = Readonly<
+  | { cause: 'MachineNotRegistered' | 'MachineInUse' | 'MachineSourceMissing' | 'InstallerImage' }
+  | { cause: 'TooFewMachines'; found: number; wanted: number }
+  | { cause: 'QuotaFull'; quota: MachineQuota }
+  | { cause: 'ImageFactory'; error: string }
+  | {
+      cause:
+        | 'Provisioning'
+        | 'ProvisioningFailed'
+        | 'Deprovisioning'
+        | 'ProviderOffline'
+        | 'DeletionDecision';
+      request: MachineRequestView;
+    }
+>;

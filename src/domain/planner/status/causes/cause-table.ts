@@ -1,0 +1,11 @@
+/** The one table of the causes of waits. `explain`, `stuck`, the notifications and the manual are views of it. */
+import type { Wait } from '../../model/wait';
+import type { CauseRules, CauseRule } from './cause-rule';
+import { SUPPLY_CAUSES } from './supply-causes';
+
+export const WAIT_CAUSES: CauseRules<Wait> = {
+  ...SUPPLY_CAUSES,
+};
+
+/** The compiler cannot tell that a row is only ever given waits of its own cause. */
+export const ruleOf = ({ cause }: Pick<Wait, 'cause'>): CauseRule => WAIT_CAUSES[cause] as CauseRule;

@@ -1,0 +1,58 @@
+/** Applies a cause's row to one wait. */
+import { drainLimitOf, DRAIN_LIMIT_MS } from '../../disruption/plan-drain';
+import type { StuckObject } from '../../model/cluster-plan';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { Wait } from '../../model/wait';
+import { tellTenant } from '../remedies';
+import type { Advised } from './cause-rule';
+import { ruleOf } from './cause-table';
+
+/** The operators' text is present only if it differs. */
+export function describeWait(
+  snapshot: ClusterSnapshot,
+  wait: Wait,
+): { message: string; operatorMessage?: string } {
+  const { summary, text, tenantText } = ruleOf(wait);
+  const operatorMessage = text?.(wait, snapshot) ?? summary;
+  const message = tenantText?.(wait, snapshot) ?? operatorMessage;
+  return message === operatorMessage ? { message } : { message, operatorMessage };
+}
+
+/** Undefined if the wait ends by itself. */
+export function adviseOnWait(snapshot: ClusterSnapshot, wait: Wait): Advised | undefined {
+  const rule = ruleOf(wait);
+  if (rule.remedy === undefined) {
+    return undefined;
+  }
+  return rule.actor === 'either'
+    ? rule.advise(wait, snapshot)
+    : (rule.advise?.(wait, snapshot) ?? tellTenant(rule.actor, rule.remedy));
+}
+
+/** Undefined unless the wait has lasted too long. */
+export function asStuck(snapshot: ClusterSnapshot, wait: Wait): StuckObject | undefined {
+  const rule = ruleOf(wait);
+  const { on: name, cause, since } = wait;
+  if (rule.remedy === undefined || rule.stuck === 'never' || since === undefined) {
+    return undefined;
+  }
+  const { kind, after, waitsFor, text } = rule.stuck;
+  const limitMs = after === 'drainTimeout' ? drainTimeoutOf(snapshot, wait) : after;
+  // A halt is stuck at once, even if another clock has dated it in the future.
+  const isLate = limitMs === 0 || snapshot.now.getTime() - since.getTime() >= limitMs;
+  const advice = isLate ? adviseOnWait(snapshot, wait) : undefined;
+  return (
+    advice && {
+      kind: name === snapshot.cluster.name ? 'Cluster' : kind,
+      name,
+      waitsFor: waitsFor?.(wait, snapshot) ?? cause,
+      since,
+      message: text?.(wait, snapshot) ?? describeWait(snapshot, wait).message,
+      forceable: false,
+      ...advice,
+    }
+  );
+}
+
+const drainTimeoutOf = (snapshot: ClusterSnapshot, wait: Wait): number =>
+  'machine' in wait ? drainLimitOf(snapshot, wait.machine as MachineView) : DRAIN_LIMIT_MS;
