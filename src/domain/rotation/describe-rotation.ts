@@ -6,8 +6,8 @@ import type { Consequence } from '../preview/list-consequences';
 import { isLeaving } from '../machines/departure';
 import { memberMachines } from '../planner/observe/supply/member-machines';
 import { isToLeave } from '../planner/observe/supply/observe-turnover';
-import { offerForce } from '../planner/status/stuck-drains';
 import { chooseScope } from './rotation-scope';
+import { offerForce } from '../planner/status/stuck-advice';
 
 const TRUSTD_KEPT = 'the trustd token, because Talos before 1.14 needs a reboot to change it';
 const DISCOVERY_KEPT = 'the discovery identity, which is replaced only on request';

@@ -5,7 +5,7 @@ import { transitionOf, withWipeOrder } from '../disruption/departure-transitions
 import { planMachineTeardown, planRequestTeardown } from '../disruption/plan-machine-teardown';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import { withDrain } from '../disruption/plan-removal-drain';
-import { joinContributions, NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   machinesByRequest,
@@ -81,7 +81,7 @@ function planOutage(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     if (isReady) {
       return record(snapshot, machine, 'recover', 'its Node is Ready again');
     }
-    return isDown && !mustStay ? undefined : waitingFor(hostname, describeStranding(snapshot, machine));
+    return isDown && !mustStay ? undefined : waitFor({ on: hostname, cause: 'DataDisk', machine });
   }
   return allows(departure, 'strand') && mustStay && (isDown || isDrainDoubtful(snapshot, machine))
     ? record(snapshot, machine, 'strand', describeStranding(snapshot, machine))

@@ -2,14 +2,13 @@
  * A working machine with a data disk stays in service until the previous one is gone, and the template's health checks
  * have passed. Its storage system can then rebuild the replicas in between.
  */
-import { waitingFor, type Contribution } from '../model/cluster-plan';
+import { waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { findServerForRemoval } from '../observe/health/find-api-server';
 import { currentDeparture, dataDiskDepartures } from '../observe/supply/observe-data-disks';
 import { awaitHealthChecks, runningRound } from './await-health-checks';
-import { AWAITS_API } from './plan-drain';
 import { memberMachines } from '../observe/supply/member-machines';
 
 const ROUND = 'removal';
@@ -25,7 +24,7 @@ export function awaitTurn(snapshot: ClusterSnapshot, machine: MachineView): Cont
     const via = findServerForRemoval(snapshot, machine);
     const because = 'the node stays in service until its removal begins';
     return via === undefined
-      ? waitingFor(hostname, AWAITS_API)
+      ? waitFor({ on: hostname, cause: 'KubernetesApi', machine })
       : {
           steps: [step('UncordonNode', hostname, because, { machineId, viaMachineId: via.id })],
           waiting: [],
@@ -33,15 +32,12 @@ export function awaitTurn(snapshot: ClusterSnapshot, machine: MachineView): Cont
   }
   const first = currentDeparture(snapshot)?.machine ?? machine;
   if (first !== machine) {
-    return waitingFor(
-      hostname,
-      `machines with data disks leave one at a time, and ${first.hostname} is first`,
-    );
+    return waitFor({ on: hostname, cause: 'DataDiskQueue', first: first.hostname, isRebooting: false });
   }
   const rebooting = memberMachines(snapshot).find((other) => other.hasDataDisk && isUpgrading(other));
   return rebooting === undefined
     ? awaitRemovalChecks(snapshot, machine)
-    : waitingFor(hostname, `it leaves when ${rebooting.hostname}, which also has a data disk, has rebooted`);
+    : waitFor({ on: hostname, cause: 'DataDiskQueue', first: rebooting.hostname, isRebooting: true });
 }
 
 /** Undefined once the health checks allow the machine to leave. */
@@ -54,7 +50,7 @@ export function awaitRemovalChecks(
   }
   // A rollout has priority: two rounds would overwrite each other's results.
   if (runningRound(snapshot)?.startsWith(ROUND) === false) {
-    return waitingFor(hostname, 'it leaves after the health checks, which a rollout is running now');
+    return waitFor({ on: hostname, cause: 'ChecksInUse' });
   }
   return awaitHealthChecks(snapshot, removalRound(snapshot, hostname), {
     target: hostname,

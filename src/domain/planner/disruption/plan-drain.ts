@@ -5,7 +5,7 @@
  */
 import { counted } from '../../shared/counted';
 import { firstFew } from '../../shared/first-few';
-import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import type { BlockedDrain } from '../model/cluster-view';
 import type { NodeDrain } from '../model/machine-view';
@@ -33,8 +33,6 @@ export const DRAIN_RETRY_MS = 5_000;
 /** How long the drain before a reboot waits for an available API server. */
 const NO_API_LIMIT_MS = 60_000;
 
-export const AWAITS_API = 'the drain is waiting for the Kubernetes API';
-
 /** Plans the drain before a reboot; undefined once it is done. `since` is when the machine was first due to go down. */
 export function drainFirst(
   snapshot: ClusterSnapshot,
@@ -46,7 +44,7 @@ export function drainFirst(
   const isServing = facts?.contact === 'configured' && facts.nodeReady === true;
   // Its drain was for a removal, and ends with its return.
   if (isServing && machine.departure.state === 'Returning') {
-    return waitingFor(machine.hostname, 'it returns to service first');
+    return waitFor({ on: machine.hostname, cause: 'ReturningToService' });
   }
   // A leaving worker's drain belongs to its removal, and giving it up would allow the wipe.
   if (drain?.endedAt !== undefined || !isServing || isLeaving(machine.departure)) {
@@ -60,7 +58,9 @@ export function drainFirst(
   if (peer === undefined) {
     const isEarly = snapshot.now.getTime() - since.getTime() < NO_API_LIMIT_MS;
     const mayReturn = drain !== undefined || (hasPeers(snapshot, machine) && isEarly);
-    return mayReturn ? draining(machine, waitingFor(machine.hostname, AWAITS_API)) : undefined;
+    return mayReturn
+      ? draining(machine, waitFor({ on: machine.hostname, cause: 'KubernetesApi', machine }))
+      : undefined;
   }
   return evictPods(snapshot, machine, { viaMachineId: peer.id });
 }
@@ -78,7 +78,8 @@ export function evictPods(
 ): Decision {
   const { id: machineId, hostname, drain } = machine;
   if (drain !== undefined && now.getTime() - drain.triedAt.getTime() < DRAIN_RETRY_MS) {
-    return draining(machine, waitingFor(hostname, describeWait(drain)));
+    const cause = drain.failure === undefined ? 'Draining' : 'DrainFailing';
+    return draining(machine, waitFor({ on: hostname, cause, machine, drain }));
   }
   const because = 'the node must be drained before it goes down';
   return draining(machine, {
@@ -86,11 +87,6 @@ export function evictPods(
     waiting: [],
   });
 }
-
-const describeWait = (drain: NodeDrain): string =>
-  drain.failure === undefined
-    ? `waiting to evict ${listed(drain.left)}${blockedBy(drain)}`
-    : `cannot drain the node: ${drain.failure}`;
 
 export const drainLimitOf = ({ sets }: ClusterSnapshot, { setId }: MachineView): number =>
   sets.find(({ id }) => id === setId)?.drainLimitMs ?? DRAIN_LIMIT_MS;
@@ -121,7 +117,7 @@ function endDrain(
 export function describeTimeout(drain: NodeDrain, limitMs: number): string {
   const cause = drain.failure === undefined ? '' : `: ${drain.failure}`;
   const limit = limitMs % 60_000 === 0 ? counted(limitMs / 60_000, 'minute') : `${limitMs / 1000} seconds`;
-  return `${listed(drain.left)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
+  return `${listPods(drain)} could not be evicted within ${limit}${blockedBy(drain)}${cause}`;
 }
 
 function deferDrain(
@@ -169,7 +165,7 @@ export const begunFirst = (a: MachineView, b: MachineView): number =>
 const hasPeers = (snapshot: ClusterSnapshot, { id }: MachineView): boolean =>
   snapshot.machines.some((m) => m.setId === controlPlaneSet(snapshot)?.id && m.id !== id && !m.gone);
 
-const listed = (pods: readonly string[]): string => (pods.length === 0 ? 'the pods' : firstFew(pods));
+export const listPods = ({ left }: NodeDrain): string => (left.length === 0 ? 'the pods' : firstFew(left));
 
 /** Uncordons drained machines that are back, or no longer due to go down. */
 export function planUncordon(snapshot: ClusterSnapshot): Contribution {

@@ -4,7 +4,7 @@
  */
 import { waitsForExtension } from '../../machines/boot-waits';
 import { hasOutageFor } from '../../machines/machine-outages';
-import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type GateReason } from '../model/cluster-step';
 import { hasConfig } from '../observe/health/machine-health';
@@ -104,11 +104,10 @@ export function planMachineTeardown(
     };
   }
   if (end === WAITING) {
-    const message =
-      machine.resetSentAt === undefined
-        ? 'the machine is unreachable; the reset is skipped after five minutes'
-        : 'the reset is not confirmed yet';
-    return { steps: [], waiting: [{ on: hostname, message }] };
+    return waitFor({
+      on: hostname,
+      cause: machine.resetSentAt === undefined ? 'ResetUnreachable' : 'ResetNotConfirmed',
+    });
   }
   if (machine.requestId === undefined) {
     return {
@@ -130,9 +129,6 @@ export function planMachineTeardown(
       };
 }
 
-export const AWAITS_WIPE =
-  'the machine must be wiped before it is destroyed: if it joined etcd just before, etcd would lose quorum';
-
 /** Plans the teardown of a machine whose reset must not be skipped. A forced removal leaves the machine running. */
 export function planWipe(
   snapshot: ClusterSnapshot,
@@ -145,7 +141,7 @@ export function planWipe(
   }
   return checkEnd(snapshot.now, machine, requestedAt) === 'reset'
     ? planMachineTeardown(snapshot, machine, request, requestedAt)
-    : { steps: [], waiting: [{ on: machine.hostname, message: AWAITS_WIPE }] };
+    : waitFor({ on: machine.hostname, cause: 'NotWiped', request });
 }
 
 const forget = (

@@ -42,7 +42,9 @@ export function planNodeCleanup(snapshot: ClusterSnapshot): Contribution {
           ),
     waiting: tasks.map(([node, { action, failure }]) => ({
       on: `Node ${node}`,
-      message: `cannot ${action} it yet: ${failure}`,
+      cause: 'NodeCleanup',
+      action,
+      error: failure,
     })),
   };
 }

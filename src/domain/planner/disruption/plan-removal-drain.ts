@@ -3,7 +3,7 @@
  * Only a confirmed outage or a person skips the drain. A worker that a new one replaces, or that has a data disk, waits
  * for its budgets without a limit.
  */
-import { type Decision, waitingFor } from '../model/cluster-plan';
+import { waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { NodeDrain } from '../model/machine-view';
 import { step } from '../model/cluster-step';
@@ -13,7 +13,7 @@ import { isChangingWhileLeaving, isNodeDown, mayRunPods } from '../observe/healt
 import { leavesWithData } from '../observe/supply/observe-data-disks';
 import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
 import { isBeingReplaced } from '../observe/supply/observe-turnover';
-import { AWAITS_API, describeTimeout, DRAIN_LIMIT_MS, draining, drainLimitOf, evictPods } from './plan-drain';
+import { describeTimeout, DRAIN_LIMIT_MS, draining, drainLimitOf, evictPods } from './plan-drain';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 
 /** Puts a machine's drain before `removal`, which is what takes it out of service. */
@@ -21,7 +21,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
   const { id: machineId, hostname, drain } = machine;
   // A budget may allow the eviction of pods that are down only because of that change.
   if (isChangingWhileLeaving(snapshot, machine)) {
-    return waitingFor(hostname, 'its removal goes on after its reboot or config change');
+    return waitFor({ on: hostname, cause: 'ChangeBeforeRemoval' });
   }
   if (!needsDrain(snapshot, machine) || removal.steps.length + removal.waiting.length === 0) {
     return removal;
@@ -33,7 +33,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
   }
   const via = findServerForRemoval(snapshot, machine);
   if (via === undefined) {
-    return draining(machine, waitingFor(hostname, AWAITS_API));
+    return draining(machine, waitFor({ on: hostname, cause: 'KubernetesApi', machine }));
   }
   const limitMs = limitOf(snapshot, machine);
   if (

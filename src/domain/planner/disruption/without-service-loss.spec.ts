@@ -59,6 +59,12 @@ test('a dropped step becomes a wait, and its planner holds no turn', () => {
   const given = brokenPair().marked('a', { history: healthy });
   expect(withoutServiceLoss(given.build(), { steps: [leave('a')], waiting: [], holds: 'a leaves' })).toEqual({
     steps: [],
-    waiting: [{ on: 'a', message: expect.stringContaining('kube-scheduler works on 0 other machines') }],
+    waiting: [
+      {
+        on: 'a',
+        cause: 'MachineNeeded',
+        why: expect.stringContaining('kube-scheduler works on 0 other machines'),
+      },
+    ],
   });
 });

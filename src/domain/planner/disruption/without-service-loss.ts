@@ -7,16 +7,17 @@ import { STEP_RULES, type GivingUpStepType } from '../model/step-rules';
 import { leavingMachines, memberOf } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { whyNeeded } from '../observe/health/needed-machines';
+import type { Wait } from '../model/wait';
 
 /** Turns the steps that would give up a needed machine into waits. A planner that loses a step loses its turn too. */
 export function withoutServiceLoss(snapshot: ClusterSnapshot, decision: Decision): Decision {
   const givenUp: MachineView[] = [];
-  const waits: Decision['waiting'][number][] = [];
+  const waits: Wait[] = [];
   const steps = decision.steps.filter((step) => {
     const machine = givenUpBy(snapshot, step);
     const why = machine && whyNeeded(snapshot, machine, givenUp);
     if (machine !== undefined && why !== undefined) {
-      waits.push(describeNeed(machine, why));
+      waits.push({ on: machine.hostname, cause: 'MachineNeeded', why });
     } else if (machine !== undefined) {
       givenUp.push(machine);
     }
@@ -28,11 +29,6 @@ export function withoutServiceLoss(snapshot: ClusterSnapshot, decision: Decision
   const { holds: _holds, ...rest } = decision;
   return { ...rest, steps, waiting: [...decision.waiting, ...waits] };
 }
-
-const describeNeed = ({ hostname }: MachineView, why: string): Decision['waiting'][number] => ({
-  on: hostname,
-  message: `the machine works, and stays until others can take over: ${why}`,
-});
 
 const mayGiveUp = (step: ClusterStep): step is StepOf<GivingUpStepType> =>
   STEP_RULES[step.type].givesUpMachine !== 'never';

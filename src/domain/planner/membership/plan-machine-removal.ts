@@ -5,7 +5,7 @@
 import { hasOutage } from '../../machines/machine-outages';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
-import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitingFor, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   isProtected,
@@ -125,7 +125,7 @@ function planShutDown(
   const because = 'it has failed, and is protected';
   return facts?.contact === 'configured' && isDue
     ? { steps: [step('ShutDownMachine', hostname, because, { machineId, isKept: true })], waiting: [] }
-    : waitingFor(hostname, 'the machine is being shut down, and keeps its disk');
+    : waitFor({ on: hostname, cause: 'ShuttingDown' });
 }
 
 function requestsWithoutMachine(snapshot: ClusterSnapshot): readonly MachineRequestView[] {

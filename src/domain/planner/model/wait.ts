@@ -1,13 +1,14 @@
 /** What a cluster waits for, as data. `status/causes` has each cause's text and remedy. The names are part of the API. */
 import type { MachineQuota } from '../../quota/machine-quotas';
-import type { MachineRequestView } from './cluster-snapshot';
+import type { MachineRequestView, MachineView } from './cluster-snapshot';
+import type { NodeDrain } from './machine-view';
 
 export type Wait = {
   /** The cluster, a machine, or another subject. It must be safe to show to the tenant. */
   readonly on: string;
   /** When the wait began. Without it, the wait never counts as stuck. */
   readonly since?: Date | undefined;
-} & SupplyWait;
+} & (SupplyWait | RemovalWait);
 
 export type WaitCause = Wait['cause'];
 
@@ -27,4 +28,30 @@ export type SupplyWait = Readonly<
         | 'DeletionDecision';
       request: MachineRequestView;
     }
+>;
+
+export type RemovalWait = Readonly<
+  | {
+      cause:
+        | 'ReturningToService'
+        | 'ChangeBeforeRemoval'
+        | 'ChecksInUse'
+        | 'StandIn'
+        | 'ListingVolumes'
+        | 'ResetUnreachable'
+        | 'ResetNotConfirmed'
+        | 'ShuttingDown';
+    }
+  | { cause: 'Draining'; drain: NodeDrain }
+  | { cause: 'DrainFailing' | 'DisruptionBudget'; machine: MachineView; drain: NodeDrain }
+  | {
+      cause: 'KubernetesApi' | 'HealthCheck' | 'DataDisk' | 'VolumeFailed' | 'VolumesUnknown';
+      machine: MachineView;
+    }
+  | { cause: 'DataDiskQueue'; first: string; isRebooting: boolean }
+  | { cause: 'MachineNeeded'; why: string }
+  | { cause: 'NewPool'; pools: readonly string[]; hasSurge: boolean }
+  | { cause: 'NewWorkers'; count: number; areOutdated: boolean; hasSurge: boolean }
+  | { cause: 'NotWiped'; request: MachineRequestView }
+  | { cause: 'NodeCleanup'; action: string; error: string }
 >;

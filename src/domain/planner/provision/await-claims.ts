@@ -1,7 +1,7 @@
 /** Lists the claimed local volumes of a pool's workers just before one of them is chosen for removal. */
 import { describeSet } from '../../shared/display-labels';
 import { MINUTE_MS, SECOND_MS } from '../../shared/units';
-import { waitingFor, type Contribution } from '../model/cluster-plan';
+import { waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findServerForRemoval } from '../observe/health/find-api-server';
@@ -32,6 +32,6 @@ export function awaitClaims(
   const via = findServerForRemoval(snapshot, open);
   const because = 'workers with claimed local volumes leave last';
   return via === undefined || ageMs < RETRY_MS
-    ? waitingFor(describeSet(name), `waiting for the Kubernetes API to list the volumes, because ${because}`)
+    ? waitFor({ on: describeSet(name), cause: 'ListingVolumes' })
     : { steps: [step('ListClaims', name, because, { setId, viaMachineId: via.id })], waiting: [] };
 }

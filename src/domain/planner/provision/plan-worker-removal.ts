@@ -34,8 +34,7 @@ import {
   queuedWorkers,
 } from '../observe/supply/observe-turnover';
 import { awaitClaims } from './await-claims';
-
-const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
+import type { Wait } from '../model/wait';
 
 /** How many requests a pool should have now, with the old ones. */
 export function wantedWorkers(snapshot: ClusterSnapshot, set: MachineSetView): number {
@@ -60,8 +59,10 @@ const shrinksToo = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
 export function planRequestRemoval(snapshot: ClusterSnapshot, set: MachineSetView): Contribution {
   const { old, surplus } = poolRequests(snapshot, set);
   if (old.length + surplus.length === 0) {
-    const message = 'it stands in for a protected worker, and leaves when that is Ready again';
-    return { steps: [], waiting: neededStandIns(snapshot, set).map(({ name }) => ({ on: name, message })) };
+    return {
+      steps: [],
+      waiting: neededStandIns(snapshot, set).map(({ name }) => ({ on: name, cause: 'StandIn' })),
+    };
   }
   const machines = machinesByRequest(snapshot);
   const emptying = snapshot.requests.filter(
@@ -152,10 +153,12 @@ function paceRemoval(snapshot: ClusterSnapshot, set: MachineSetView, emptying: n
   const removesFirst = awaited.some((pool) => mayRemoveFirst(snapshot, pool));
   const credit = makesRoom(snapshot, set, awaited) ? Math.max(1, earned) : earned + (removesFirst ? 1 : 0);
   const count = firstToGiveWay(snapshot) === set ? Math.min(free, Math.max(0, credit)) : 0;
-  const pools = awaited.map(({ name }) => describeSet(name)).join(' and ');
-  const advice = awaited.every((pool) => maxSurgeOf(pool) > 0) ? `. ${NO_SURGE} there` : '';
-  const message = `its workers leave as those of ${pools} become ready${advice}`;
-  return { count, waiting: credit > 0 ? [] : [{ on: describeSet(set.name), message }] };
+  const pools = awaited.map(({ name }) => name);
+  const hasSurge = awaited.every((pool) => maxSurgeOf(pool) > 0);
+  return {
+    count,
+    waiting: credit > 0 ? [] : [{ on: describeSet(set.name), cause: 'NewPool', pools, hasSurge }],
+  };
 }
 
 /** A swap that began during a roll can fill the quota with old workers. One that the pools do not need then leaves first. */
@@ -203,9 +206,12 @@ function paceRoll(snapshot: ClusterSnapshot, set: MachineSetView, emptying: numb
       : ready + old.length - set.replicas + (mayRemoveFirst(snapshot, set) ? 1 : 0);
   const parallelism = hasDataDisks(snapshot, set) ? 1 : Math.max(1, maxSurge);
   const count = Math.max(0, Math.min(spare, parallelism - emptying));
-  const which = old.every(({ outdated }) => outdated)
-    ? `${counted(old.length, 'worker has', 'workers have')} the earlier class`
-    : `${counted(old.length, 'worker is', 'workers are')} to be replaced`;
-  const message = `${which}, and each leaves when a new one is ready${maxSurge > 0 ? `. ${NO_SURGE}` : ''}`;
-  return { count, waiting: spare > 0 ? [] : [{ on: describeSet(set.name), message }] };
+  const wait: Wait = {
+    on: describeSet(set.name),
+    cause: 'NewWorkers',
+    count: old.length,
+    areOutdated: old.every(({ outdated }) => outdated),
+    hasSurge: maxSurge > 0,
+  };
+  return { count, waiting: spare > 0 ? [] : [wait] };
 }

@@ -1,9 +1,9 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import type { EtcdMemberFact } from '../../machines/machine-facts';
-import { RESET_LIMIT_MS } from './find-stuck';
 import { planCluster } from '../plan-cluster';
 import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
+import { RESET_LIMIT_MS } from './causes/removal-causes';
 
 const word = { by: 'token:ann', at: T0, reason: 'why' };
 const { talosVersion, kubernetesVersion } = A_SPEC;

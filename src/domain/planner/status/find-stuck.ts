@@ -8,21 +8,14 @@ import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-
 import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/health/observe-discovery';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/changes/platform-work';
-import { AWAITS_WIPE } from '../disruption/plan-machine-teardown';
 import { planRemediation } from '../remediation/plan-remediation';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { healthProblems } from '../observe/health/unhealthy-machines';
 import { currentInstallFailure } from '../observe/health/observe-installation';
 import type { StuckObject } from '../model/cluster-plan';
-import {
-  adviseForcing,
-  adviseOnLoss,
-  adviseOnMachine,
-  adviseOnUnreplaced,
-  adviseReplacement,
-} from './stuck-advice';
+import { adviseOnLoss, adviseOnMachine, adviseOnUnreplaced, adviseReplacement } from './stuck-advice';
 import { stuckAgents } from './stuck-agents';
-import { stuckDrains } from './stuck-drains';
+import { heldRemovals } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
@@ -30,14 +23,10 @@ import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
 import { tellOperators, tellTenant, tenantActs } from './remedies';
 import { stuckRollouts } from './stuck-rollouts';
 import { stuckRotation } from './stuck-rotation';
-import { stuckVolumes } from './volume-status';
 import { stuckSuccessors } from './stuck-successors';
 import type { Wait } from '../model/wait';
 import { asStuck } from './causes/read-wait';
 import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
-
-/** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
-export const RESET_LIMIT_MS = 2 * 60_000;
 
 type Draft = Omit<StuckObject, 'forceable'>;
 
@@ -57,20 +46,21 @@ export function findStuck(
     ...blocked(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),
-    ...resetting(snapshot),
+
     // The advice on a lost quorum covers its machines, except those that a person has excluded from replacement.
     ...blockedMachines.filter(({ waitsFor }) => loss.length === 0 || ['Kept', 'Locked'].includes(waitsFor)),
   ];
   return [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
-    ...stuckDrains(snapshot),
+
     ...stuckRotation(snapshot),
     ...stuckOverload(snapshot),
     ...stuckAgents(snapshot, conditions),
     ...stuckInstallations(snapshot),
-    ...stuckVolumes(snapshot),
-    ...unwiped(snapshot),
-    ...[...waiting].flatMap((wait) => asStuck(snapshot, wait) ?? []),
+
+    ...[...waiting, ...heldRemovals(snapshot), ...resetting(snapshot), ...unwiped(snapshot)].flatMap(
+      (wait) => asStuck(snapshot, wait) ?? [],
+    ),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
 }
 
@@ -214,51 +204,19 @@ function undiscovered(snapshot: ClusterSnapshot): Draft[] {
   });
 }
 
-/** Reports machine resets that are slow. They need no action, because they time out soon. */
-function resetting({ now, machines, requests }: ClusterSnapshot): Draft[] {
+function resetting({ machines, requests }: ClusterSnapshot): Wait[] {
   const open = new Set(requests.filter((r) => r.gateOpenedAt !== undefined).map((r) => r.id));
-  return machines.flatMap(({ hostname, requestId = '', resetSentAt, gone }) =>
-    resetSentAt === undefined ||
-    gone ||
-    open.has(requestId) ||
-    now.getTime() - resetSentAt.getTime() < RESET_LIMIT_MS
-      ? []
-      : [
-          {
-            kind: 'Machine',
-            name: hostname,
-            waitsFor: 'ResetNotConfirmed',
-            since: resetSentAt,
-            message: 'the machine has not come back from a reset',
-            ...tellTenant('nobody', 'No action needed: the reset times out after five minutes.'),
-          } as const,
-        ],
-  );
+  return machines
+    .filter(
+      ({ requestId = '', resetSentAt, gone }) => resetSentAt !== undefined && !gone && !open.has(requestId),
+    )
+    .map(({ hostname: on, resetSentAt: since }) => ({ on, cause: 'ResetNotConfirmed', since }));
 }
 
-function unwiped(snapshot: ClusterSnapshot): StuckObject[] {
-  const { now } = snapshot;
-  return awaitingWipe(snapshot).flatMap(({ machine: { hostname, removal }, request }) => {
-    const since = removal?.leftAt ?? now;
-    if (request === undefined || now.getTime() - since.getTime() < PROVIDER_LIMIT_MS) {
-      return [];
-    }
-    return {
-      kind: 'Machine',
-      name: hostname,
-      waitsFor: 'NotWiped',
-      since,
-      message: AWAITS_WIPE,
-      ...adviseForcing(
-        snapshot,
-        request,
-        hostname,
-        'Make the machine reachable, or delete it at its provider.',
-      ),
-      forceable: true,
-    };
-  });
-}
+const unwiped = (snapshot: ClusterSnapshot): Wait[] =>
+  awaitingWipe(snapshot).flatMap(({ machine: { hostname: on, removal }, request }) =>
+    request === undefined ? [] : { on, cause: 'NotWiped', since: removal?.leftAt, request },
+  );
 
 function unsparable(snapshot: ClusterSnapshot): Draft[] {
   const membership = observeMembership(snapshot);

@@ -43,6 +43,18 @@ export const adviseForcing = (
   forceable: true,
 });
 
+export const offerForce = (
+  { cluster }: ClusterSnapshot,
+  { hostname, hasDataDisk }: MachineView,
+  advice: string,
+): Advised & { readonly forceable: true } => ({
+  ...tenantActs(
+    `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now:`,
+    TENANT_COMMANDS.forceDelete(cluster.name, hostname),
+  ),
+  forceable: true,
+});
+
 /** Checking a replacement reads the machine's whole set, so only a few are checked when many machines fail at once. */
 const MAX_CHECKS = 10;
 const checksOf = oncePer((_snapshot: ClusterSnapshot) => new Map<string, boolean>());

@@ -1,139 +1,77 @@
 /** Finds the removals whose drain waits for a disruption budget, a health check, an API server or a worker that is down. */
 import { isLeaving } from '../../machines/departure';
 import { awaitRemovalChecks } from '../disruption/await-turn';
-import { AWAITS_API, blockedBy, DRAIN_LIMIT_MS, drainLimitOf } from '../disruption/plan-drain';
 import { awaitsApiServer, isDrainFailing, isHeldByBudget } from '../disruption/plan-removal-drain';
 import type { StuckObject } from '../model/cluster-plan';
 import { unnamedWorkers, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
-import { describeStranding } from '../observe/supply/held-data';
-import { currentDeparture, leavesWithData } from '../observe/supply/observe-data-disks';
+import { currentDeparture } from '../observe/supply/observe-data-disks';
 import { poolRequests } from '../observe/supply/observe-turnover';
-import type { Remedy } from '../model/remedy';
-import { TENANT_COMMANDS } from './advised-commands';
-import { tenantActs } from './remedies';
-import { adviseOnMachine } from './stuck-advice';
+import type { Wait } from '../model/wait';
 
-const KUBERNETES_API = 'KubernetesApi';
-const HEALTH_CHECK = 'HealthCheck';
 export const STRANDED_DATA = 'DataDisk';
 export const WORKER_REMOVAL = 'WorkerRemoval';
 
 /** The waits of a removal that only the tenant can end. */
-export const TENANT_WAITS: readonly string[] = [DISRUPTION_BUDGET, HEALTH_CHECK, WORKER_REMOVAL];
+export const TENANT_WAITS: readonly string[] = [DISRUPTION_BUDGET, 'HealthCheck', WORKER_REMOVAL];
 
 /** Whether forcing the stuck machine's removal skips only its drain, and what comes before that. */
 export const isForcedBySkippingDrain = (stuck: Pick<StuckObject, 'waitsFor' | 'forceable'>): boolean =>
-  stuck.forceable && [KUBERNETES_API, STRANDED_DATA, ...TENANT_WAITS].includes(stuck.waitsFor);
+  stuck.forceable && ['KubernetesApi', STRANDED_DATA, ...TENANT_WAITS].includes(stuck.waitsFor);
 
-export const stuckDrains = (snapshot: ClusterSnapshot): StuckObject[] =>
+/** A planner states these waits only between its attempts. These last, so that a removal can be forced at any moment. */
+export const heldRemovals = (snapshot: ClusterSnapshot): Wait[] =>
   snapshot.cluster.deleteRequestedAt === undefined
     ? [...stranded(snapshot), ...heldByBudgets(snapshot), ...heldByChecks(snapshot), ...withoutApi(snapshot)]
     : [];
 
-function stranded(snapshot: ClusterSnapshot): StuckObject[] {
+function stranded(snapshot: ClusterSnapshot): Wait[] {
   return snapshot.machines
     .filter(({ departure, drainSkipAsked }) => departure.state === 'Stranded' && drainSkipAsked === undefined)
     .map((machine) => ({
-      kind: 'Machine',
-      name: machine.hostname,
-      waitsFor: STRANDED_DATA,
+      on: machine.hostname,
+      cause: 'DataDisk',
       since: machine.history.unhealthySince ?? machine.firstSeenAt,
-      message: describeStranding(snapshot, machine),
-      ...offerForce(snapshot, machine, 'The removal goes on when the machine returns.'),
+      machine,
     }));
 }
 
-/** Reports workers whose replacement a disruption budget has held for longer than a drain may take. */
-function heldByBudgets(snapshot: ClusterSnapshot): StuckObject[] {
+function heldByBudgets(snapshot: ClusterSnapshot): Wait[] {
   return snapshot.machines.flatMap((machine) => {
-    const { drain, hostname, departure } = machine;
-    const isLate =
-      isLeaving(departure) &&
-      departure.state !== 'Stranded' &&
-      drain !== undefined &&
-      snapshot.now.getTime() - drain.startedAt.getTime() >= drainLimitOf(snapshot, machine);
-    if (!isLate || !drain.budgets?.length || !isHeldByBudget(snapshot, machine)) {
-      return [];
-    }
-    const advice = 'Let the budget allow an eviction, or delete its pods on that Node yourself.';
-    const what = leavesWithData(snapshot, machine) ? 'removal' : 'replacement';
-    return {
-      kind: 'Machine',
-      name: hostname,
-      waitsFor: DISRUPTION_BUDGET,
-      since: drain.startedAt,
-      message: `its ${what} waits${blockedBy(drain)}`,
-      ...offerForce(snapshot, machine, advice),
-    };
+    const { drain, hostname: on, departure } = machine;
+    const isDraining = isLeaving(departure) && departure.state !== 'Stranded';
+    return isDraining && drain?.budgets?.length && isHeldByBudget(snapshot, machine)
+      ? { on, cause: 'DisruptionBudget', since: drain.startedAt, machine, drain }
+      : [];
   });
 }
 
-/** Reports a worker with a data disk whose removal the health checks have held for longer than a drain may take. */
-function heldByChecks(snapshot: ClusterSnapshot): StuckObject[] {
+function heldByChecks(snapshot: ClusterSnapshot): Wait[] {
   const departure = currentDeparture(snapshot);
   if (departure?.isQueued !== true) {
     return [];
   }
   const { machine, requestedAt: since } = departure;
-  const isLate = snapshot.now.getTime() - since.getTime() >= drainLimitOf(snapshot, machine);
-  if (!isLate || awaitRemovalChecks(snapshot, machine) === undefined) {
-    return [];
-  }
-  const message = "its removal waits for the template's health checks";
-  const advice = offerForce(snapshot, machine, 'The removal goes on when they pass.');
-  return [{ kind: 'Machine', name: machine.hostname, waitsFor: HEALTH_CHECK, since, message, ...advice }];
+  return awaitRemovalChecks(snapshot, machine) === undefined
+    ? []
+    : [{ on: machine.hostname, cause: 'HealthCheck', since, machine }];
 }
 
-export const offerForce = (
-  { cluster }: ClusterSnapshot,
-  { hostname, hasDataDisk }: MachineView,
-  advice: string,
-): Remedy & Pick<StuckObject, 'forceable'> => ({
-  ...tenantActs(
-    `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now:`,
-    TENANT_COMMANDS.forceDelete(cluster.name, hostname),
-  ),
-  forceable: true,
-});
-
-function withoutApi(snapshot: ClusterSnapshot): StuckObject[] {
+function withoutApi(snapshot: ClusterSnapshot): Wait[] {
   const downSince = apiDownSince(snapshot);
   if (downSince === undefined && snapshot.machines.every(({ drain }) => drain?.failure === undefined)) {
     return [];
   }
-  return machinesToDrain(snapshot).flatMap((machine) => {
-    const { drain } = machine;
+  return machinesToDrain(snapshot).flatMap((machine): Wait | [] => {
+    const { drain, hostname: on } = machine;
     if (downSince !== undefined && awaitsApiServer(snapshot, machine)) {
-      return forceable(snapshot, machine, downSince, AWAITS_API);
+      return { on, cause: 'KubernetesApi', since: downSince, machine };
     }
-    const isLate =
-      drain !== undefined && snapshot.now.getTime() - drain.startedAt.getTime() >= DRAIN_LIMIT_MS;
-    return isLate && isDrainFailing(snapshot, machine)
-      ? forceable(snapshot, machine, drain.startedAt, `cannot drain the node: ${drain.failure ?? ''}`)
+    return drain !== undefined && isDrainFailing(snapshot, machine)
+      ? { on, cause: 'DrainFailing', since: drain.startedAt, machine, drain }
       : [];
   });
 }
-
-const forceable = (
-  snapshot: ClusterSnapshot,
-  machine: MachineView,
-  since: Date,
-  message: string,
-): StuckObject => ({
-  kind: 'Machine',
-  name: machine.hostname,
-  waitsFor: KUBERNETES_API,
-  since,
-  message,
-  ...adviseOnMachine(
-    snapshot,
-    machine,
-    'The removal goes on when the API accepts the drain. To remove the machine now, whatever pods it runs:',
-    ['forceDelete', machine.hostname],
-  ),
-  forceable: true,
-});
 
 /** When the last API server stopped serving; undefined unless the outage of each is confirmed. */
 function apiDownSince({ machines, requests, now }: ClusterSnapshot): Date | undefined {

@@ -12,7 +12,8 @@ import { mayLackPatches } from '../observe/changes/leaving-configs';
 import { mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
 import { behind } from '../observe/changes/observe-rotation';
 import { isToLeave } from '../observe/supply/observe-turnover';
-import { offerForce, WORKER_REMOVAL } from './stuck-drains';
+import { WORKER_REMOVAL } from './stuck-drains';
+import { offerForce } from './stuck-advice';
 
 export function stuckRotation(snapshot: ClusterSnapshot): StuckObject[] {
   const { caRotation, deleteRequestedAt } = snapshot.cluster;

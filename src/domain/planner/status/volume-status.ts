@@ -1,13 +1,11 @@
 /** Reports failed volumes. They make no machine unready, but they halt the replacement of workers that have them. */
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
-import type { Contribution, StuckObject } from '../model/cluster-plan';
+import type { Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { describeVolumes } from '../observe/health/describe-waits';
 import { lackingVolumes } from '../observe/supply/observe-turnover';
-import { TENANT_COMMANDS } from './advised-commands';
-import { tenantActs } from './remedies';
-import { adviseReplacement } from './stuck-advice';
+import type { Wait } from '../model/wait';
 
 export const VOLUME_FAILED = 'VolumeFailed';
 export const VOLUMES_UNKNOWN = 'VolumesUnknown';
@@ -31,40 +29,16 @@ export function volumeConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
 const haltingWorkers = (snapshot: ClusterSnapshot): MachineView[] =>
   snapshot.sets.filter(({ role }) => role === 'worker').flatMap((set) => lackingVolumes(snapshot, set));
 
-const describeHalt = (snapshot: ClusterSnapshot, machine: MachineView): string =>
-  `${describeVolumes(snapshot, machine) ?? 'its volumes could not be listed'}, so no old worker leaves for it`;
-
 export const explainVolumes = (snapshot: ClusterSnapshot): Contribution => ({
   steps: [],
-  waiting: haltingWorkers(snapshot).map((m) => ({ on: m.hostname, message: describeHalt(snapshot, m) })),
+  waiting: haltingWorkers(snapshot).map(awaitVolumes),
 });
 
-export function stuckVolumes(snapshot: ClusterSnapshot): StuckObject[] {
-  return (snapshot.cluster.deleteRequestedAt === undefined ? haltingWorkers(snapshot) : []).flatMap(
-    (machine) => {
-      const { hostname: name, facts, history, firstSeenAt } = machine;
-      const base = {
-        kind: 'Machine',
-        name,
-        message: describeHalt(snapshot, machine),
-        forceable: false,
-      } as const;
-      if (facts?.failedVolumes !== undefined) {
-        const fix =
-          "Choose a class that can hold the volume, or correct or remove the volume's patch, and run:";
-        const since = history.healthyAt ?? firstSeenAt;
-        return { ...base, waitsFor: VOLUME_FAILED, since, ...tenantActs(fix, TENANT_COMMANDS.sync()) };
-      }
-      const outage = history.outages?.volumes;
-      const fix = 'Find out why Talos does not list its volumes.';
-      return outage?.confirmed === true
-        ? {
-            ...base,
-            waitsFor: VOLUMES_UNKNOWN,
-            since: outage.since,
-            ...adviseReplacement(snapshot, machine, fix),
-          }
-        : [];
-    },
-  );
+function awaitVolumes(machine: MachineView): Wait {
+  const { hostname: on, facts, history, firstSeenAt } = machine;
+  if (facts?.failedVolumes !== undefined) {
+    return { on, cause: VOLUME_FAILED, since: history.healthyAt ?? firstSeenAt, machine };
+  }
+  const outage = history.outages?.volumes;
+  return { on, cause: VOLUMES_UNKNOWN, since: outage?.confirmed ? outage.since : undefined, machine };
 }

@@ -2,9 +2,11 @@
 import type { Wait } from '../../model/wait';
 import type { CauseRules, CauseRule } from './cause-rule';
 import { SUPPLY_CAUSES } from './supply-causes';
+import { REMOVAL_CAUSES } from './removal-causes';
 
 export const WAIT_CAUSES: CauseRules<Wait> = {
   ...SUPPLY_CAUSES,
+  ...REMOVAL_CAUSES,
 };
 
 /** The compiler cannot tell that a row is only ever given waits of its own cause. */

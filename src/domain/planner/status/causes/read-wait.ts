@@ -1,7 +1,7 @@
 /** Applies a cause's row to one wait. */
 import { drainLimitOf, DRAIN_LIMIT_MS } from '../../disruption/plan-drain';
 import type { StuckObject } from '../../model/cluster-plan';
-import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import type { Wait } from '../../model/wait';
 import { tellTenant } from '../remedies';
 import type { Advised } from './cause-rule';
@@ -55,4 +55,4 @@ export function asStuck(snapshot: ClusterSnapshot, wait: Wait): StuckObject | un
 }
 
 const drainTimeoutOf = (snapshot: ClusterSnapshot, wait: Wait): number =>
-  'machine' in wait ? drainLimitOf(snapshot, wait.machine as MachineView) : DRAIN_LIMIT_MS;
+  'machine' in wait ? drainLimitOf(snapshot, wait.machine) : DRAIN_LIMIT_MS;
