@@ -6,10 +6,9 @@ import { STEP_RULES } from '../model/step-rules';
 
 export function awaitJournal({ cluster }: ClusterSnapshot, planned: readonly ClusterStep[]): Contribution {
   const steps = planned.filter((step) => !needsJournal(cluster, step));
-  const message =
-    'new certificates and keys are not sent to machines until they are saved in the backup store, which is unavailable';
+
   const waits = cluster.unrecorded === 'secrets' || steps.length < planned.length;
-  return { steps, waiting: waits ? [{ on: 'the backup store', message }] : [] };
+  return { steps, waiting: waits ? [{ on: 'the backup store', cause: 'BackupStore' }] : [] };
 }
 
 function needsJournal({ unrecorded }: ClusterView, { type }: ClusterStep): boolean {

@@ -29,7 +29,7 @@ export function awaitUndoBackup(snapshot: ClusterSnapshot, restore: RestoreView)
     steps: [],
     followUps: wasAsked ? [] : [step('AskForBackup', cluster.name, message, { occasion: 'restore' })],
     holds: message,
-    waiting: [{ on: cluster.name, message }],
+    waiting: [{ on: cluster.name, cause: 'Backup', before: 'the restore' }],
   };
 }
 

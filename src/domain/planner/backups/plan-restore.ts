@@ -5,7 +5,7 @@
 import { announceWipe } from '../disruption/announce-wipe';
 import { confirmedPower } from '../../machines/machine-presence';
 import { formatTime } from '../../shared/format-time';
-import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { stayingMachines } from '../observe/etcd/leaving-machines';
@@ -50,7 +50,7 @@ function awaitFence(snapshot: ClusterSnapshot, lost: MachineView): Decision {
     steps: [],
     followUps: back ? [step('CancelRebuild', back.hostname, 'the machine is running again', {})] : [],
     holds: `${hostname} is being fenced for a rebuild`,
-    waiting: [{ on: hostname, message: 'waiting for the provider to remove the machine before the rebuild' }],
+    waiting: [{ on: hostname, cause: 'Fencing' }],
   };
 }
 
@@ -81,7 +81,7 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
       }),
     ),
     holds: `etcd is being restored to the backup from ${formatTime(restore.takenAt)}`,
-    waiting: unwiped.map((m) => ({ on: m.hostname, message: 'wiping before the etcd restore' })),
+    waiting: unwiped.map((m) => ({ on: m.hostname, cause: 'RestoreWipe' })),
   };
 }
 
@@ -99,20 +99,17 @@ function planRestoreEnd(snapshot: ClusterSnapshot): Decision {
     return planRestoreFailure(snapshot);
   }
   if (needsNodeSync(snapshot)) {
-    return waitingFor(
-      cluster.name,
-      "the restore is waiting for the removal of the backup's bootstrap tokens",
-    );
+    return waitFor({ on: cluster.name, cause: 'RestoreCleanup', stale: 'bootstrap tokens' });
   }
   if (awaitsExtensionCas(snapshot)) {
-    return waitingFor(cluster.name, "the restore is waiting for the removal of the backup's client CAs");
+    return waitFor({ on: cluster.name, cause: 'RestoreCleanup', stale: 'client CAs' });
   }
   const lacking = whoLacksCurrentCa(snapshot, via);
   if (
     lacking !== undefined &&
     now.getTime() - (cluster.bootstrappedAt ?? now).getTime() < CURRENT_CA_LIMIT_MS
   ) {
-    return waitingFor(cluster.name, `the restore is waiting for ${lacking} to get the current CA`);
+    return waitFor({ on: cluster.name, cause: 'RestoreAwaitsCa', lacking });
   }
   const staleNodes = (cluster.restore?.formerNodes ?? []).filter((name) => !living.has(name));
   const fields = { viaMachineId: via.id, staleNodes, ...(lacking !== undefined && { lacksCa: lacking }) };

@@ -1,8 +1,7 @@
 /** Requests a backup once, and waits for it before a risky step. */
 import { hasOutageFor } from '../../machines/machine-outages';
-import { counted } from '../../shared/counted';
 import { formatTime } from '../../shared/format-time';
-import { waitingFor, type Contribution, type Decision } from '../model/cluster-plan';
+import { waitFor, type Contribution, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type WithoutBackup } from '../model/cluster-step';
 import { hasConfig } from '../observe/health/machine-health';
@@ -99,7 +98,7 @@ export function tryBackup(
   // Attempts that failed while etcd was down say nothing about the next one.
   const from = isOverdue ? since : latestReturn(members, since);
   if (!isOverdue && members.every(({ history }) => history.outages?.etcd !== undefined)) {
-    return { waiting: waitingFor(cluster.name, 'waiting for an etcd member to back up') };
+    return { waiting: waitFor({ on: cluster.name, cause: 'BackupAwaitsEtcd' }) };
   }
   const hasFailed = (cluster.backup?.failures ?? 0) > 0;
   // A deletion also waits for a backup that is only queued. One that was paused past its limit still gets an attempt.
@@ -129,7 +128,7 @@ const nameOf = (occasion: BackupOccasion): string => (occasion === 'request' ? '
 
 /** Makes a machine's restart wait for the backup that it might interrupt. */
 export const awaitRunningBackup = (snapshot: ClusterSnapshot, hostname: string): Contribution | undefined =>
-  isBackupRunning(snapshot) ? waitingFor(hostname, 'the repair is waiting for a running backup') : undefined;
+  isBackupRunning(snapshot) ? waitFor({ on: hostname, cause: 'BackupRunning' }) : undefined;
 
 function isBackupRunning({ cluster, now }: ClusterSnapshot): boolean {
   const since = cluster.backup?.runningSince;
@@ -155,10 +154,10 @@ export function awaitBackup(
   const { askedAt, failures } = backup;
   const wasAsked =
     askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() < ASK_AGAIN_MS;
-  const because = `backing up etcd before the ${nameOf(occasion)}`;
-  const tried = failures > 0 ? `; ${counted(failures, 'attempt has', 'attempts have')} failed` : '';
+  const before = `the ${nameOf(occasion)}`;
+  const because = `backing up etcd before ${before}`;
   return {
     steps: wasAsked ? [] : [step('AskForBackup', name, because, { occasion })],
-    waiting: [{ on: name, message: `${because}${tried}` }],
+    waiting: [{ on: name, cause: failures > 0 ? 'BackupFailing' : 'Backup', before }],
   };
 }

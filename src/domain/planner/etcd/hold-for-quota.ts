@@ -1,9 +1,8 @@
 /** Blocks a resize to a tier whose quota is smaller than etcd's data: etcd would become read-only. */
 import { etcdQuotaOf } from '../../sizes/size-tiers';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { isOutOfSpace, servingMembers } from '../observe/etcd/observe-etcd-space';
-import { mebibytes, waitForEtcd } from './upkeep-round';
 
 export function holdForQuota(snapshot: ClusterSnapshot): Decision {
   const quota = etcdQuotaOf(snapshot.cluster.spec.controlPlane.source);
@@ -11,8 +10,10 @@ export function holdForQuota(snapshot: ClusterSnapshot): Decision {
   if (quota === undefined || used <= quota || !isResizing(snapshot)) {
     return NOTHING;
   }
-  const holds = `etcd holds ${mebibytes(used)}, but the new size allows ${mebibytes(quota)}: delete Kubernetes objects or choose a larger size`;
-  return { ...waitForEtcd(holds), holds };
+  return {
+    ...waitFor({ on: 'etcd', cause: 'EtcdTooLarge', usedBytes: used, quotaBytes: quota }),
+    holds: 'etcd holds more data than the new size allows',
+  };
 }
 
 /** Two sizes may differ only in their quota, which a config change applies without new machines. */

@@ -7,7 +7,7 @@ import {
   refuseExpired,
   refuseOutOfService,
 } from '../disruption/operator-requests';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { EtcdUpkeep } from '../model/cluster-view';
 import { servingMembers } from '../observe/etcd/observe-etcd-space';
@@ -42,7 +42,7 @@ function continueRound(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision {
     const unfit = whyNotHealthy(snapshot);
     return unfit === undefined
       ? end('Succeeded', 'every etcd member is defragmented')
-      : { ...NOTHING, waiting: [{ on: 'etcd', message: `the defragmentation is blocked: ${unfit}` }] };
+      : waitFor({ on: 'etcd', cause: 'ControlPlaneUnhealthy', work: 'the defragmentation', why: unfit });
   }
   return (
     awaitBackup(snapshot, 'request', round.startedAt) ??

@@ -3,7 +3,7 @@
  * compact etcd during the alarm, because its compactor writes a key first.
  */
 import { tryBackup } from '../disruption/await-backup';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { EtcdUpkeep } from '../model/cluster-view';
 import { step } from '../model/cluster-step';
@@ -17,7 +17,6 @@ import {
   mebibytes,
   nextMember,
   openRound,
-  waitForEtcd,
 } from './upkeep-round';
 
 /** If etcd still fills this share of its quota after defragmentation, its NOSPACE alarm would return at once. */
@@ -42,7 +41,7 @@ export function planSpaceRecovery(snapshot: ClusterSnapshot): Decision {
     last?.cause === 'no-space' &&
     last.updatedAt > cluster.bootstrappedAt &&
     ageMs(last, now) < RETRY_MS[last.outcome ?? 'done'];
-  return isTooSoon ? waitForEtcd(describeNoSpace(snapshot)) : beginRound('no-space', BECAUSE);
+  return isTooSoon ? waitFor({ on: 'etcd', cause: 'EtcdFull' }) : beginRound('no-space', BECAUSE);
 }
 
 /** An unreachable etcd member does not stop NOSPACE recovery, because it cannot be replaced during the alarm. */

@@ -1,6 +1,6 @@
 /** Helpers shared by etcd NOSPACE recovery and routine defragmentation. */
 import { leaderLast } from '../disruption/disruption-safety';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { EtcdUpkeep } from '../model/cluster-view';
 import { step } from '../model/cluster-step';
@@ -25,8 +25,6 @@ export function openRound(
 
 export const ageMs = ({ updatedAt }: EtcdUpkeep, now: Date): number => now.getTime() - updatedAt.getTime();
 
-export const waitForEtcd = (message: string): Decision => ({ steps: [], waiting: [{ on: 'etcd', message }] });
-
 /** Waits until probes show the result of the latest etcd maintenance action. Undefined once they do. */
 export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision | undefined {
   const members = servingMembers(snapshot);
@@ -35,9 +33,9 @@ export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decis
   const isBack = members.some((m) => m.etcd.memberId === round.pending && probedAfter(m, DELIVERY_MS));
   if (round.pending !== undefined && !isBack && ageMs(round, snapshot.now) < DEFRAGMENT_LIMIT_MS) {
     const inFlight = `etcd member ${round.pending} is being defragmented`;
-    return { ...waitForEtcd(inFlight), inFlight };
+    return { ...waitFor({ on: 'etcd', cause: 'Defragmenting', memberId: round.pending }), inFlight };
   }
-  return members.every((m) => probedAfter(m, 0)) ? undefined : waitForEtcd('checking the etcd members');
+  return members.every((m) => probedAfter(m, 0)) ? undefined : waitFor({ on: 'etcd', cause: 'ProbingEtcd' });
 }
 
 /** Chooses the next etcd member to defragment: followers first, and the leader last. */

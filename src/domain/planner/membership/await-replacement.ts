@@ -3,16 +3,14 @@ import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { awaitsReplacement, leavingMachines } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
+import type { Wait } from '../model/wait';
 
 /** The departing machine gets no upgrades or new configs, so the other machines must not move ahead of it. */
 export function holdForReplacement(snapshot: ClusterSnapshot): Decision {
   const membership = observeMembership(snapshot);
   const waiting = leavingMachines(snapshot)
     .filter((leaving) => awaitsReplacement(snapshot, membership, leaving))
-    .map(({ machine }) => ({
-      on: machine.hostname,
-      message: 'the machine stays in etcd until its replacement can take over',
-    }));
+    .map(({ machine }): Wait => ({ on: machine.hostname, cause: 'SuccessorJoining' }));
   const [first] = waiting;
   return first === undefined
     ? NOTHING

@@ -3,9 +3,9 @@
  * During creation all configs go out together, and etcd admits one learner at a time.
  */
 import { mayAdd } from '../../quorum/check-membership-change';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import { isInService, type ClusterSnapshot } from '../model/cluster-snapshot';
-import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
+import { refusalOf } from '../disruption/membership-change';
 import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { isSettling, mayTryConfig } from '../observe/changes/config-status';
@@ -13,6 +13,7 @@ import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { joiningMachines } from '../observe/etcd/joining-machines';
 import { findReleaseTester } from '../observe/supply/successor-failure';
 import { planPromotion } from './plan-promotion';
+import type { Wait } from '../model/wait';
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {
   if (!snapshot.cluster.hasSecrets) {
@@ -34,7 +35,11 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
   const again = waiting.find((m) => m.id === joining?.id);
   const next = again ?? waiting[0];
   if (joining !== undefined && again === undefined) {
-    const others = waiting.map((m) => ({ on: m.hostname, message: `${joining.hostname} joins first` }));
+    const others = waiting.map((m): Wait => ({
+      on: m.hostname,
+      cause: 'JoinQueued',
+      other: joining.hostname,
+    }));
     return { steps: [], holds: `${joining.hostname} is joining the control plane`, waiting: others };
   }
   if (next === undefined) {
@@ -43,17 +48,15 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
   const { hostname } = next;
   const tester = findReleaseTester(snapshot);
   if (tester !== undefined && tester !== next) {
-    const message = `${tester.hostname} must first work with Talos ${snapshot.cluster.spec.talosVersion}`;
-    return { steps: [], waiting: [{ on: hostname, message }] };
+    return waitFor({ on: hostname, cause: 'ReleaseTrial', other: tester.hostname });
   }
   const verdict = mayAdd(observeMembership(snapshot), { now: snapshot.now, changeInFlight: false });
   const holds = `${hostname} is about to join the control plane`;
   if (!verdict.allowed) {
-    const message = `cannot join: ${QUORUM_MESSAGES[verdict.reason]}`;
     return {
       steps: [],
       holds,
-      waiting: [{ on: hostname, message }],
+      waiting: [{ on: hostname, cause: 'QuorumRule', change: 'join', refusal: verdict.reason }],
       refused: [refusalOf('ApplyConfig', hostname, verdict)],
     };
   }

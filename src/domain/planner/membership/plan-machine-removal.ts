@@ -5,7 +5,7 @@
 import { hasOutage } from '../../machines/machine-outages';
 import { headcount, type Membership } from '../../quorum/etcd-membership';
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
-import { NOTHING, waitingFor, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   isProtected,
@@ -15,7 +15,7 @@ import {
 } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/health/machine-health';
-import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
+import { findPeer, pendingChange, refusalOf } from '../disruption/membership-change';
 import {
   awaitingWipe,
   awaitsReplacement,
@@ -37,6 +37,7 @@ import { planScaleDown } from './plan-scale-down';
 import { withNodeCleanup } from '../disruption/plan-node-cleanup';
 import { isBootstrapAbandoned } from '../observe/etcd/observe-bootstrap';
 import { mayBeKept } from '../observe/etcd/kept-successors';
+import type { Wait } from '../model/wait';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;
@@ -149,8 +150,12 @@ function nextToLeave(
     return NOTHING;
   }
   if (!membership.known) {
-    const message = `cannot leave etcd: ${QUORUM_MESSAGES.MembershipUnknown}`;
-    return { steps: [], waiting: [{ on: first.machine.hostname, message }] };
+    return waitFor({
+      on: first.machine.hostname,
+      cause: 'QuorumRule',
+      change: 'leave etcd',
+      refusal: 'MembershipUnknown',
+    });
   }
   const change = pendingChange(snapshot, membership);
   const candidates = staying.flatMap((d): Candidate[] => {
@@ -163,18 +168,17 @@ function nextToLeave(
   const flying = candidates.find((c) => c.memberId === change?.memberId);
   if (flying !== undefined) {
     const inFlight = `${flying.machine.hostname} is leaving etcd`;
-    return { steps: [], inFlight, waiting: [{ on: flying.machine.hostname, message: 'leaving etcd' }] };
+    return { steps: [], inFlight, waiting: [{ on: flying.machine.hostname, cause: 'LeavingEtcd' }] };
   }
   const due = candidates.filter((c) => !c.verdict.allowed || !awaitsReplacement(snapshot, membership, c));
   const next = due.find((c) => c.verdict.allowed);
   const others = due.filter((c) => c !== next);
   const leaving = next === undefined ? NOTHING : leave(snapshot, membership, next);
-  const queue = others.map(({ machine, verdict }) => ({
-    on: machine.hostname,
-    message: verdict.allowed
-      ? 'waiting for another member to leave etcd first'
-      : `cannot leave etcd: ${QUORUM_MESSAGES[verdict.reason]}`,
-  }));
+  const queue = others.map(({ machine: { hostname: on }, verdict }): Wait =>
+    verdict.allowed
+      ? { on, cause: 'LeaveQueued' }
+      : { on, cause: 'QuorumRule', change: 'leave etcd', refusal: verdict.reason },
+  );
   return {
     ...leaving,
     waiting: [...leaving.waiting, ...queue],
@@ -197,10 +201,7 @@ function leave(
   const answers = !machine.gone && facts?.contact === 'configured' && facts.etcd !== undefined;
   const doomed = doomedJoiners(snapshot).map((one) => one.machine.hostname);
   if (answers && !isLearner && headcount(membership.members).n - 1 <= doomed.length) {
-    return waitingFor(
-      hostname,
-      `the machine stays in etcd until the provider has destroyed ${doomed.join(', ')}, which could still join`,
-    );
+    return waitFor({ on: hostname, cause: 'PossibleJoiners', joiners: doomed });
   }
   // Leaving deletes the member's data, which a machine of a lost site must keep, and so must a protected one that failed.
   const keepsData = request?.isAtLostSite === true || (isProtected(machine) && mayBeKept(machine, request));
@@ -213,17 +214,11 @@ function leave(
   }
   // Until its outage is confirmed, the machine may still return and leave etcd by itself.
   if (!machine.gone && !answers && !hasOutage(machine, 'etcd')) {
-    return {
-      steps: [],
-      waiting: [{ on: hostname, message: 'the machine is unreachable and cannot leave etcd gracefully' }],
-    };
+    return waitFor({ on: hostname, cause: 'LeaveUnreachable' });
   }
   const peer = findPeer(snapshot, membership.members, memberId);
   if (peer === undefined) {
-    return {
-      steps: [],
-      waiting: [{ on: hostname, message: 'no other etcd member is reachable to remove this one' }],
-    };
+    return waitFor({ on: hostname, cause: 'NoEtcdPeer' });
   }
   const because = isLearner ? 'the learner was never promoted' : 'the machine cannot leave etcd gracefully';
   const removing = step('RemoveMember', hostname, because, { memberId, viaMachineId: peer.id });

@@ -4,15 +4,15 @@
  */
 import { mayRemove, type Verdict } from '../../quorum/check-membership-change';
 import type { EtcdMember, Membership } from '../../quorum/etcd-membership';
-import { counted } from '../../shared/counted';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { provesQuorum } from '../observe/health/is-available';
 import { hasConfig } from '../observe/health/machine-health';
-import { findPeer, pendingChange, QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
+import { findPeer, pendingChange, refusalOf } from '../disruption/membership-change';
 import { knownMemberId, observeMembership } from '../observe/etcd/observe-membership';
 import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
+import type { Wait } from '../model/wait';
 
 /** How long an etcd member must be seen without a machine to count as a stray. */
 export const STRAY_AFTER_MS = 60_000;
@@ -29,7 +29,12 @@ export function planMembershipRepair(snapshot: ClusterSnapshot): Decision {
   const change = pendingChange(snapshot, membership);
   if (change !== undefined && strays.some((m) => m.id === change.memberId)) {
     const inFlight = `the removal of etcd member ${change.memberId} is not confirmed yet`;
-    return { ...NOTHING, followUps, inFlight, waiting: [{ on: change.memberId, message: inFlight }] };
+    return {
+      ...NOTHING,
+      followUps,
+      inFlight,
+      waiting: [{ on: change.memberId, cause: 'MemberRemoval', memberId: change.memberId }],
+    };
   }
   const [first] = strays;
   return first === undefined
@@ -77,27 +82,27 @@ function removal(
   const { cluster, now } = snapshot;
   const since = cluster.strays.find((s) => s.memberId === stray.id)?.since ?? now;
   const holds = `etcd member ${stray.id} has no machine`;
-  const wait = (message: string): Decision => ({
-    steps: [],
-    holds,
-    waiting: [{ on: `etcd member ${stray.id}`, message }],
-  });
+  const on = `etcd member ${stray.id}`;
+  const hold = (wait: Wait): Decision => ({ ...waitFor(wait), holds });
   const memberless = withoutMember(snapshot, membership);
   const limit = mayBeJoining(stray, memberless) ? JOINING_LIMIT_MS : STRAY_AFTER_MS;
   if (now.getTime() - since.getTime() < limit) {
-    const after = counted(limit / 60_000, 'minute');
-    return wait(`orphaned member; it will be removed if it still has no machine after ${after}`);
+    return hold({ on, cause: 'OrphanedMember', limitMs: limit });
   }
   const doubtful = unaccounted(stray, memberless);
   if (doubtful !== undefined) {
-    return wait(`it may belong to ${doubtful.hostname}, whose member ID is unknown`);
+    return hold({ on, cause: 'OrphanInDoubt', other: doubtful.hostname });
   }
   const verdict = mayRemoveStray(snapshot, membership, stray);
   const peer = findPeer(snapshot, membership.members, stray.id);
-  if (!verdict.allowed || peer === undefined) {
-    const words = verdict.allowed ? 'no healthy member is reachable' : QUORUM_MESSAGES[verdict.reason];
-    const refused = verdict.allowed ? [] : [refusalOf('RemoveMember', stray.id, verdict)];
-    return { ...wait(`cannot remove the orphaned member: ${words}`), refused };
+  if (!verdict.allowed) {
+    return {
+      ...hold({ on, cause: 'QuorumRule', change: 'remove the orphaned member', refusal: verdict.reason }),
+      refused: [refusalOf('RemoveMember', stray.id, verdict)],
+    };
+  }
+  if (peer === undefined) {
+    return hold({ on, cause: 'NoEtcdPeer' });
   }
   const fields = { memberId: stray.id, viaMachineId: peer.id };
   const remove = step('RemoveMember', stray.name || stray.id, 'no machine owns this etcd member', fields);

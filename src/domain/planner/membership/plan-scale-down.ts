@@ -7,7 +7,7 @@ import type { Membership } from '../../quorum/etcd-membership';
 import { mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
 import { scaleDownOrder } from '../observe/supply/scale-down-order';
-import { type Decision, NOTHING } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   machinesByRequest,
@@ -18,13 +18,14 @@ import {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { hasConfig, isLeader } from '../observe/health/machine-health';
-import { QUORUM_MESSAGES, refusalOf } from '../disruption/membership-change';
+import { refusalOf } from '../disruption/membership-change';
 import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
 import { servesWorkers } from '../observe/supply/observe-move';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { whyNotServing } from '../observe/supply/observe-successor';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { whyNeeded } from '../observe/health/needed-machines';
+import type { WaitOf } from '../model/wait';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);
@@ -73,8 +74,10 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   }
   const spare = withoutNeeded(snapshot, set, ordered);
   if (spare.length === 0) {
-    const message = 'the machine stays until its replacement exists';
-    return { steps: [], waiting: ordered.slice(0, 1).map(({ name }) => ({ on: name, message })) };
+    return {
+      steps: [],
+      waiting: ordered.slice(0, 1).map(({ name }) => ({ on: name, cause: 'SuccessorMissing' })),
+    };
   }
   const pool = spare.map((r): Surplus => ({
     machine: machines.get(r.id),
@@ -182,16 +185,16 @@ function removeSurplus(
   if (first === undefined) {
     return NOTHING;
   }
-  const wait = (message: string): Decision => ({ steps: [], waiting: [{ on: first.name, message }] });
-  const awaitedBy = ({ machine }: Surplus): string[] =>
+
+  const awaitedBy = ({ machine }: Surplus): WaitOf<'SuccessorNotReady'>['successors'] =>
     successors.flatMap((successor) => {
       const why = whyNotServing(snapshot, successor.machine, machine);
-      return why === undefined ? [] : `${successor.name} to be ready (${why})`;
+      return why === undefined ? [] : { name: successor.name, why };
     });
   const isBroken = first.machine !== undefined && !isVoter(membership, first.machine.id);
   const replaced = pool.filter((one) => isBroken || awaitedBy(one).length === 0);
   if (replaced.length === 0) {
-    return wait(`removal is waiting for ${awaitedBy(first).join(', ')}`);
+    return waitFor({ on: first.name, cause: 'SuccessorNotReady', successors: awaitedBy(first) });
   }
   // If the control plane needs them all, `withoutServiceLoss` reports the wait.
   const spare = replaced.filter(
@@ -207,7 +210,7 @@ function removeSurplus(
   return verdict === undefined || verdict.allowed
     ? NOTHING
     : {
-        ...wait(`cannot scale down: ${QUORUM_MESSAGES[verdict.reason]}`),
+        ...waitFor({ on: first.name, cause: 'QuorumRule', change: 'scale down', refusal: verdict.reason }),
         // Without an etcd member list only a repair or a rebuild can help, so the waiting scale-down must not block them.
         ...(membership.known && { holds: `${first.name} is waiting to leave the control plane` }),
         refused: [refusalOf(first.giveUp.type, first.name, verdict)],

@@ -1,4 +1,5 @@
 /** What a cluster waits for, as data. `status/causes` has each cause's text and remedy. The names are part of the API. */
+import type { Refusal as QuorumRefusal } from '../../quorum/check-membership-change';
 import type { MachineQuota } from '../../quota/machine-quotas';
 import type { MachineRequestView, MachineView } from './cluster-snapshot';
 import type { NodeDrain } from './machine-view';
@@ -8,7 +9,7 @@ export type Wait = {
   readonly on: string;
   /** When the wait began. Without it, the wait never counts as stuck. */
   readonly since?: Date | undefined;
-} & (SupplyWait | RemovalWait);
+} & (SupplyWait | RemovalWait | EtcdWait | RestoreWait);
 
 export type WaitCause = Wait['cause'];
 
@@ -54,4 +55,48 @@ export type RemovalWait = Readonly<
   | { cause: 'NewWorkers'; count: number; areOutdated: boolean; hasSurge: boolean }
   | { cause: 'NotWiped'; request: MachineRequestView }
   | { cause: 'NodeCleanup'; action: string; error: string }
+>;
+
+export type EtcdWait = Readonly<
+  | {
+      cause:
+        | 'BootstrapAwaitsBoot'
+        | 'BootstrapAwaitsWipe'
+        | 'BootstrapAwaitsRemoval'
+        | 'BootstrapMachineMissing';
+    }
+  | {
+      cause:
+        | 'LeavingEtcd'
+        | 'LeaveQueued'
+        | 'LeaveUnreachable'
+        | 'NoEtcdPeer'
+        | 'SuccessorMissing'
+        | 'SuccessorJoining';
+    }
+  | { cause: 'JoinQueued' | 'ReleaseTrial' | 'OrphanInDoubt'; other: string }
+  | {
+      cause: 'QuorumRule';
+      change: 'join' | 'leave etcd' | 'scale down' | 'remove the orphaned member';
+      refusal: QuorumRefusal;
+    }
+  | { cause: 'QuorumAtRisk'; machine: MachineView }
+  | { cause: 'SuccessorNotReady'; successors: readonly { readonly name: string; readonly why: string }[] }
+  | { cause: 'PossibleJoiners'; joiners: readonly string[] }
+  | { cause: 'OrphanedMember'; limitMs: number }
+  | { cause: 'MemberRemoval' | 'Defragmenting'; memberId: string }
+  | { cause: 'ProbingEtcd' | 'EtcdFull' }
+  | { cause: 'EtcdTooLarge'; usedBytes: number; quotaBytes: number }
+  | { cause: 'ControlPlaneUnhealthy'; work: string; why: string }
+>;
+
+export type RestoreWait = Readonly<
+  | { cause: 'Backup' | 'BackupFailing'; before: string }
+  | { cause: 'BackupAwaitsEtcd' | 'BackupRunning' | 'BackupStore' }
+  | { cause: 'Fencing' | 'RestoreWipe' | 'RestoreRunning' | 'ProtectedFromRestore' }
+  | { cause: 'RestoreCleanup'; stale: 'bootstrap tokens' | 'client CAs' }
+  | { cause: 'RestoreAwaitsCa'; lacking: string }
+  | { cause: 'Restore'; voters: number; lost: number; quorum: number; since: Date }
+  | { cause: 'MoveAwaitsHealth' | 'LostSiteShutdown' | 'LostMachineServes' }
+  | { cause: 'MaintenanceWindow'; work: 'upgrade' | 'config' | 'move'; opensAt: Date }
 >;

@@ -20,6 +20,7 @@ import { memberOf } from '../observe/etcd/leaving-machines';
 import { SHUT_DOWN_AGAIN_MS } from '../disruption/plan-machine-teardown';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasConfig } from '../observe/health/machine-health';
+import type { Wait } from '../model/wait';
 
 /** How long a machine that does not shut down can delay a restore. */
 const SHUT_DOWN_LIMIT_MS = 5 * MINUTE_MS;
@@ -69,15 +70,18 @@ export function sparingLostSite(snapshot: ClusterSnapshot, planned: Contribution
   const isSpared = (one: ClusterStep): boolean =>
     ('machineId' in one && machines.some(({ id }) => id === one.machineId)) ||
     ('requestId' in one && unneeded.some(({ requestId }) => requestId === one.requestId));
-  const describe = (machine: MachineView): string =>
-    isUnstoppable(snapshot, machine) && blocksRestore(snapshot, machine)
-      ? 'the machine cannot be shut down and still serves the old etcd, so the restore waits until a platform operator powers it off'
-      : 'the machine is being shut down, because its infrastructure is lost';
+  const waitOf = (machine: MachineView): Wait => ({
+    on: machine.hostname,
+    cause:
+      isUnstoppable(snapshot, machine) && blocksRestore(snapshot, machine)
+        ? 'LostMachineServes'
+        : 'LostSiteShutdown',
+  });
   return {
     steps: planned.steps.filter((one) => !isSpared(one)),
     waiting: [
       ...planned.waiting.filter(({ on }) => !machines.some(({ hostname }) => hostname === on)),
-      ...machines.map((machine) => ({ on: machine.hostname, message: describe(machine) })),
+      ...machines.map(waitOf),
     ],
   };
 }

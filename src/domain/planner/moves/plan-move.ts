@@ -8,7 +8,7 @@
 import { describeLeftRunning } from '../../moves/lost-site';
 import { NEEDS_BACKUPS } from '../../moves/preview-move';
 import { awaitBackup } from '../disruption/await-backup';
-import { NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   isInService,
@@ -21,10 +21,9 @@ import { stayingMachines } from '../observe/etcd/leaving-machines';
 import { isMachineReady } from '../observe/health/machine-health';
 import { findMoveFailure, JOIN_LIMIT_MS, type MoveFailure } from '../observe/supply/move-failure';
 import { controlPlaneRequests, mustSuspendMove, windowOfMove } from '../observe/supply/observe-move';
-import { describeWindow } from '../observe/changes/observe-window';
 import { hasPlannedWork } from '../observe/changes/planned-work';
 
-const MAINTENANCE = 'planned maintenance of the control plane';
+export const MOVE_FOR_TENANTS = 'planned maintenance of the control plane';
 
 type Change = Pick<StepOf<'AdvanceMove'>, 'state' | 'message' | 'isTenantCause' | 'placeWith'>;
 
@@ -82,7 +81,7 @@ function planClock({ cluster }: ClusterSnapshot, { clock }: MoveView): Contribut
   if (clock.state === wanted) {
     return undefined;
   }
-  const because = `${MAINTENANCE} ${isHeld ? 'is on hold' : 'goes on'}`;
+  const because = `${MOVE_FOR_TENANTS} ${isHeld ? 'is on hold' : 'goes on'}`;
   return { steps: [step('TimeMove', cluster.name, because, { isHeld })], waiting: [] };
 }
 
@@ -107,7 +106,7 @@ function halt(snapshot: ClusterSnapshot, move: MoveView, failure: MoveFailure): 
 }
 
 const advance = ({ cluster }: ClusterSnapshot, verb: string, change: Change): Contribution => ({
-  steps: [step('AdvanceMove', cluster.name, `${MAINTENANCE} ${verb}`, change)],
+  steps: [step('AdvanceMove', cluster.name, `${MOVE_FOR_TENANTS} ${verb}`, change)],
   waiting: [],
 });
 
@@ -116,20 +115,17 @@ function awaitStart(snapshot: ClusterSnapshot, { at }: MoveView): Contribution |
   const { cluster, now } = snapshot;
   const window = windowOfMove(snapshot);
   if (window !== undefined) {
-    return waitingFor(cluster.name, `${MAINTENANCE} is ${describeWindow(window)}`);
+    return waitFor({ on: cluster.name, cause: 'MaintenanceWindow', work: 'move', opensAt: window.opensAt });
   }
   if (!isHealthyAndIdle(snapshot)) {
-    return waitingFor(
-      cluster.name,
-      `${MAINTENANCE} is waiting for a healthy control plane without other changes`,
-    );
+    return waitFor({ on: cluster.name, cause: 'MoveAwaitsHealth' });
   }
   const notBefore = new Date(Math.max(at.getTime(), now.getTime() - JOIN_LIMIT_MS));
   const backup = awaitBackup(snapshot, 'request', notBefore);
-  const because = `backing up etcd before ${MAINTENANCE}`;
+  const because = `backing up etcd before ${MOVE_FOR_TENANTS}`;
   return (
     backup && {
-      ...waitingFor(cluster.name, because),
+      ...waitFor({ on: cluster.name, cause: 'Backup', before: MOVE_FOR_TENANTS }),
       steps: backup.steps.map((one) => ({ ...one, because })),
     }
   );

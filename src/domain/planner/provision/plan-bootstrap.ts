@@ -3,7 +3,7 @@
  * bootstrap a second one. Another is chosen only if no machine reports an etcd member and the pinned machine is
  * destroyed, or is gone and was never called. Otherwise it could return and start a second etcd.
  */
-import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   activeMachines,
@@ -35,8 +35,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   const machines = activeMachines(snapshot).filter((m) => m.setId === set.id);
   const [unwiped] = unwipedMachines(snapshot);
   if (unwiped !== undefined) {
-    const message = 'etcd cannot be bootstrapped elsewhere until this machine is wiped or destroyed';
-    return { steps: [], waiting: [{ on: unwiped.hostname, message }] };
+    return waitFor({ on: unwiped.hostname, cause: 'BootstrapAwaitsWipe' });
   }
   const member = machines.find((m) => m.facts?.etcd !== undefined);
   if (member !== undefined && cluster.restore !== undefined && !isRestoredEtcd(snapshot, member)) {
@@ -51,9 +50,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   }
   const pinned = snapshot.machines.find((m) => m.id === cluster.bootstrapMachineId);
   if (pinned?.gone === true && cluster.bootstrapSentAt !== undefined) {
-    const message =
-      'the provider reports this machine missing, but etcd may have started on it; bootstrap is blocked until it is confirmed destroyed';
-    return { steps: [], waiting: [{ on: pinned.hostname, message }] };
+    return waitFor({ on: pinned.hostname, cause: 'BootstrapMachineMissing' });
   }
   // Do not bootstrap the chosen machine if it is being removed and got no Bootstrap call yet.
   const isGivenUp =
@@ -63,9 +60,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   }
   const leaving = cluster.bootstrapSentAt === undefined ? findUnwipedLeavingMachine(snapshot) : undefined;
   if (leaving !== undefined) {
-    const message =
-      'etcd cannot be bootstrapped until this machine is wiped or destroyed, because it could join';
-    return { steps: [], waiting: [{ on: leaving.hostname, message }] };
+    return waitFor({ on: leaving.hostname, cause: 'BootstrapAwaitsRemoval' });
   }
   const { restore } = cluster;
   return mayCall(snapshot, pinned)
@@ -80,10 +75,7 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
         ],
         waiting: [],
       }
-    : {
-        steps: [],
-        waiting: [{ on: pinned.hostname, message: 'etcd will be bootstrapped once the machine has booted' }],
-      };
+    : waitFor({ on: pinned.hostname, cause: 'BootstrapAwaitsBoot' });
 }
 
 function mayCall(snapshot: ClusterSnapshot, pinned: MachineView): boolean {

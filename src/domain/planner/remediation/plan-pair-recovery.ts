@@ -6,7 +6,7 @@
 import { survivorOf } from '../../backups/order-sources';
 import { confirmedPower } from '../../machines/machine-presence';
 import { awaitBackup, awaitRunningBackup } from '../disruption/await-backup';
-import { type Decision, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import { isProtected, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { findBrokenPair, findRevivedSurvivor, type BrokenPair } from '../observe/etcd/broken-pair';
@@ -109,7 +109,7 @@ function rebuild(
     return NOTHING;
   }
   if (isProtected(other)) {
-    return waitingFor(other.hostname, 'the machine is protected, so it is not wiped for a restore');
+    return waitFor({ on: other.hostname, cause: 'ProtectedFromRestore' });
   }
   const because = `the machine is lost, so etcd is restored from the backup that ${other.hostname} has just made`;
   const fields = { requestId: lost.requestId ?? '', restoreFrom };

@@ -2,8 +2,7 @@
 import { isOperatorPause } from '../../access/pause-owner';
 import type { ConditionDraft } from '../../shared/condition';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { detectQuorumLoss, describeLoss } from '../observe/etcd/quorum-loss';
-import { QUORUM_MESSAGES } from '../disruption/membership-change';
+import { detectQuorumLoss } from '../observe/etcd/quorum-loss';
 import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-machines';
 import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/health/observe-discovery';
 import { observeMembership } from '../observe/etcd/observe-membership';
@@ -13,7 +12,7 @@ import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { healthProblems } from '../observe/health/unhealthy-machines';
 import { currentInstallFailure } from '../observe/health/observe-installation';
 import type { StuckObject } from '../model/cluster-plan';
-import { adviseOnLoss, adviseOnMachine, adviseOnUnreplaced, adviseReplacement } from './stuck-advice';
+import { adviseOnUnreplaced, adviseReplacement } from './stuck-advice';
 import { stuckAgents } from './stuck-agents';
 import { heldRemovals } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
@@ -26,7 +25,6 @@ import { stuckRotation } from './stuck-rotation';
 import { stuckSuccessors } from './stuck-successors';
 import type { Wait } from '../model/wait';
 import { asStuck } from './causes/read-wait';
-import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
 
 type Draft = Omit<StuckObject, 'forceable'>;
 
@@ -36,11 +34,10 @@ export function findStuck(
   waiting: readonly Wait[],
 ): readonly StuckObject[] {
   const loss = lost(snapshot);
-  const blockedMachines = [...unsparable(snapshot), ...unreplaced(snapshot)];
+  const blockedMachines = unreplaced(snapshot);
   const drafts = [
     ...held(snapshot, conditions),
-    ...loss,
-    ...restoring(snapshot),
+
     ...stuckRollouts(snapshot, conditions),
     ...stuckSuccessors(snapshot),
     ...blocked(snapshot),
@@ -58,9 +55,14 @@ export function findStuck(
     ...stuckAgents(snapshot, conditions),
     ...stuckInstallations(snapshot),
 
-    ...[...waiting, ...heldRemovals(snapshot), ...resetting(snapshot), ...unwiped(snapshot)].flatMap(
-      (wait) => asStuck(snapshot, wait) ?? [],
-    ),
+    ...[
+      ...waiting,
+      ...heldRemovals(snapshot),
+      ...resetting(snapshot),
+      ...unwiped(snapshot),
+      ...(loss.length > 0 ? loss : unsparable(snapshot)),
+      ...restoring(snapshot),
+    ].flatMap((wait) => asStuck(snapshot, wait) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
 }
 
@@ -101,48 +103,17 @@ function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[
   ];
 }
 
-function lost(snapshot: ClusterSnapshot): Draft[] {
+function lost(snapshot: ClusterSnapshot): Wait[] {
   const { name, deleteRequestedAt, restore } = snapshot.cluster;
   const isRestoring = restore !== undefined && restore.by !== REBUILD_ACTOR;
   const loss = deleteRequestedAt === undefined && !isRestoring ? detectQuorumLoss(snapshot) : undefined;
-  return loss === undefined
-    ? []
-    : [
-        {
-          kind: 'Cluster',
-          name,
-          waitsFor: 'Restore',
-          since: loss.since,
-          message: describeLoss(snapshot, loss),
-          ...adviseOnLoss(snapshot),
-        },
-      ];
+  return loss === undefined ? [] : [{ on: name, cause: 'Restore', ...loss }];
 }
 
-function restoring({
-  cluster: { name, managed, restore, deleteRequestedAt },
-  now,
-}: ClusterSnapshot): Draft[] {
-  if (
-    restore === undefined ||
-    deleteRequestedAt !== undefined ||
-    now.getTime() - restore.at.getTime() < PROVIDER_LIMIT_MS
-  ) {
-    return [];
-  }
-  const see = 'See what is blocking it:';
-  const remedy = tellTenant(managed ? 'platform' : 'tenant', see, TENANT_COMMANDS.explain(name));
-  return [
-    {
-      kind: 'Cluster',
-      name,
-      waitsFor: 'RestoreRunning',
-      since: restore.at,
-      message: 'the restore has not finished',
-      ...(managed ? tellOperators(remedy, see, OPERATOR_COMMANDS.inspect(name)) : remedy),
-    },
-  ];
-}
+const restoring = ({ cluster: { name, restore, deleteRequestedAt } }: ClusterSnapshot): Wait[] =>
+  restore === undefined || deleteRequestedAt !== undefined
+    ? []
+    : [{ on: name, cause: 'RestoreRunning', since: restore.at }];
 
 function blocked(snapshot: ClusterSnapshot): Draft[] {
   const { name, managed, deleteRequestedAt } = snapshot.cluster;
@@ -218,17 +189,15 @@ const unwiped = (snapshot: ClusterSnapshot): Wait[] =>
     request === undefined ? [] : { on, cause: 'NotWiped', since: removal?.leftAt, request },
   );
 
-function unsparable(snapshot: ClusterSnapshot): Draft[] {
+function unsparable(snapshot: ClusterSnapshot): Wait[] {
   const membership = observeMembership(snapshot);
   return leavingMachines(snapshot)
     .filter((departure) => !departure.handedOver && isStuck(snapshot, membership, departure))
-    .map(({ machine, requestedAt }) => ({
-      kind: 'Machine',
-      name: machine.hostname,
-      waitsFor: 'QuorumAtRisk',
-      since: requestedAt,
-      message: `removal is blocked: ${QUORUM_MESSAGES.QuorumAtRisk}`,
-      ...adviseOnMachine(snapshot, machine, 'Recover the member that is down, or wait until it is replaced.'),
+    .map(({ machine, requestedAt: since }) => ({
+      on: machine.hostname,
+      cause: 'QuorumAtRisk',
+      since,
+      machine,
     }));
 }
 

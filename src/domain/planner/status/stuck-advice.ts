@@ -33,6 +33,10 @@ export function adviseOnMachine(
     : tenantActs(advice, command && TENANT_COMMANDS[command[0]](name, command[1]));
 }
 
+/** For the side that runs the control plane. */
+export const adviseOnControlPlane = ({ cluster }: ClusterSnapshot, advice: string): Remedy =>
+  cluster.managed ? platformActs(advice) : tenantActs(advice);
+
 export const adviseForcing = (
   snapshot: ClusterSnapshot,
   request: MachineRequestView,

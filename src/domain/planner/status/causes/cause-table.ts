@@ -3,10 +3,14 @@ import type { Wait } from '../../model/wait';
 import type { CauseRules, CauseRule } from './cause-rule';
 import { SUPPLY_CAUSES } from './supply-causes';
 import { REMOVAL_CAUSES } from './removal-causes';
+import { ETCD_CAUSES } from './etcd-causes';
+import { RESTORE_CAUSES } from './restore-causes';
 
 export const WAIT_CAUSES: CauseRules<Wait> = {
   ...SUPPLY_CAUSES,
   ...REMOVAL_CAUSES,
+  ...ETCD_CAUSES,
+  ...RESTORE_CAUSES,
 };
 
 /** The compiler cannot tell that a row is only ever given waits of its own cause. */
