@@ -7,12 +7,13 @@ import { labelsAndTaintsOf, printTaint } from '../../kubernetes/labels-and-taint
 import { nodeNameOf } from '../../machines/reported-names';
 import { sortKeys } from '../../shared/sort-keys';
 import type { PoolNode, PoolNodesRecord, TaintTimes, WantedNodes } from '../model/autoscaling-view';
-import { NOTHING, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { whyProtected } from './protect-machine';
 import { memberMachines } from '../observe/supply/member-machines';
+import type { Wait } from '../model/wait';
 
 /** The delay after a failure, or while no autoscaler runs. */
 const RETRY_MS = 60_000;
@@ -72,12 +73,8 @@ export function planPoolNodes(snapshot: ClusterSnapshot): Contribution {
   const pools = poolsOf(snapshot);
   const fingerprint = fingerprintOf(snapshot, listed, pools);
   if (last?.fingerprint === fingerprint && last.isAutoscaled === isAutoscaled && !isDue(snapshot, last)) {
-    const message = problemOf(last);
-    return {
-      steps: [],
-      waiting:
-        message === undefined ? [] : [{ on: isAutoscaled ? 'autoscaling' : "the workers' Nodes", message }],
-    };
+    const problem = problemOf(last);
+    return problem === undefined ? NOTHING : waitFor(problem);
   }
   const keys = Object.values(pools).flatMap(({ taints }) => taints.map(({ key }) => key));
   const taintKeys = [...new Set([...keys, ...(last?.taintKeys ?? [])])].slice(0, MOST_TAINT_KEYS);
@@ -116,9 +113,14 @@ function taintTimesOf({ cluster, now }: ClusterSnapshot, pools: WantedNodes['poo
   );
 }
 
-function problemOf({ failure, isAutoscaled, isRunning, awaitsIds }: PoolNodesRecord): string | undefined {
-  const ofIds = awaitsIds && 'a Node waits for a cloud controller to give it a provider ID';
-  return failure ?? (isAutoscaled === true && !isRunning ? NOT_RUNNING : ofIds);
+function problemOf({ failure, isAutoscaled, isRunning, awaitsIds }: PoolNodesRecord): Wait | undefined {
+  const on = isAutoscaled === true ? 'autoscaling' : "the workers' Nodes";
+  if (failure !== undefined) {
+    return { on, cause: 'PoolNodes', error: failure };
+  }
+  return isAutoscaled === true && !isRunning
+    ? { on, cause: 'AutoscalerNotRunning' }
+    : awaitsIds && { on, cause: 'ProviderId' };
 }
 
 function isDue({ now }: ClusterSnapshot, last: PoolNodesRecord): boolean {

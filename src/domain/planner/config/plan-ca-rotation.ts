@@ -4,10 +4,8 @@
  */
 import type { ConditionDraft } from '../../shared/condition';
 import { counted } from '../../shared/counted';
-import { firstFew } from '../../shared/first-few';
-import { formatTime } from '../../shared/format-time';
 import { chooseScope } from '../../rotation/rotation-scope';
-import { joinContributions, NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import type { CaRotationView } from '../model/cluster-view';
 import { step, type ClusterStep } from '../model/cluster-step';
@@ -25,6 +23,7 @@ import { areExtensionCasSettled } from '../observe/changes/observe-extension-cas
 import { planExtensionCas } from './plan-extension-cas';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
 import { isToLeave } from '../observe/supply/observe-turnover';
+import type { Wait } from '../model/wait';
 
 export const CA_ROTATION = 'AuthoritiesReplaced';
 
@@ -38,16 +37,11 @@ const PHASES = [
 
 const RESTART_RETRY_MS = 5_000;
 
-const graceText = (until: Date): string =>
-  `the new CAs start signing at ${formatTime(until)}: fetch kubeconfigs before then, and restart pods afterwards`;
-
 /** A restore and a new control-plane machine need a rotation's work on tokens, CAs and chains too. */
 export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
   const { caRotation } = snapshot.cluster;
   return joinContributions([
-    ...awaitingChain(snapshot).map(({ hostname }) =>
-      waitingFor(hostname, 'waiting for the certificate chain that pods with an earlier CA accept'),
-    ),
+    ...awaitingChain(snapshot).map(({ hostname }) => waitFor({ on: hostname, cause: 'CertificateChain' })),
     planNodeCredentials(snapshot),
     planExtensionCas(snapshot),
     caRotation === undefined
@@ -83,9 +77,9 @@ function wasSentSecrets({ turnsLeft = Infinity, at }: CaRotationView, machine: M
 }
 
 function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contribution {
-  const message = whyWait(snapshot, rotation);
-  if (message !== undefined) {
-    return waitingFor(snapshot.cluster.name, message);
+  const wait = whyWait(snapshot, rotation);
+  if (wait !== undefined) {
+    return waitFor(wait);
   }
   const isReady =
     !awaitsWorkers(snapshot) &&
@@ -95,29 +89,32 @@ function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contrib
   return isReady ? { steps: [nextPhase(snapshot, rotation)], waiting: [] } : NOTHING;
 }
 
-function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): string | undefined {
+function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): Wait | undefined {
+  const on = snapshot.cluster.name;
   const { turnsLeft, issueAfter = snapshot.now } = rotation;
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
   // A halted Talos upgrade blocks the CA rotation: machines that await it get no config, and only a user can resume it.
   if (awaited.length > 0 && observeRollout(snapshot).isHalted) {
-    return `the CA rotation is blocked by a halted Talos upgrade: run "quorate cluster rollout retry ${snapshot.cluster.name}"`;
+    return { on, cause: 'RotationAwaitsUpgrade' };
   }
   if (awaited.length > 0) {
-    return `CA rotation is waiting for machines to be healthy with their config, or removed: ${firstFew(awaited)}`;
+    return { on, cause: 'RotationAwaitsMachines', hostnames: awaited };
   }
   // Without the new CAs it could not be wiped, and could still join etcd.
   const kept = snapshot.setAside?.map(({ hostname }) => hostname) ?? [];
   if (kept.length > 0) {
-    return `CA rotation is waiting for failed machines to be unprotected and removed: ${firstFew(kept)}`;
+    return { on, cause: 'RotationAwaitsKept', hostnames: kept };
   }
   if (snapshot.cluster.restore?.begunAt !== undefined) {
-    return 'CA rotation is waiting for the restore';
+    return { on, cause: 'RotationAwaitsRestore' };
   }
   // A member whose config is up to date has the old identity only if a repair has spread the control plane.
   if (activeMachines(snapshot).some(({ facts }) => facts?.hasRetiringIdentity === true)) {
-    return 'the new discovery identity is waiting for a move that brings the control plane to one provider';
+    return { on, cause: 'RotationAwaitsMove' };
   }
-  return turnsLeft === ISSUING && snapshot.now < issueAfter ? graceText(issueAfter) : undefined;
+  return turnsLeft === ISSUING && snapshot.now < issueAfter
+    ? { on, cause: 'RotationGrace', until: issueAfter }
+    : undefined;
 }
 
 function nextPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): ClusterStep {
@@ -174,9 +171,12 @@ function planWorkloadRestart(snapshot: ClusterSnapshot): Contribution | undefine
   const isWaiting = restart !== undefined && (restart.failure ?? restart.rolling) !== undefined;
   const isDue = !isWaiting || snapshot.now.getTime() - restart.triedAt.getTime() >= RESTART_RETRY_MS;
   if (via === undefined || !isDue) {
-    const rolling = restart?.rolling && `${firstFew(restart.rolling)} must finish restarting first`;
-    const message = `waiting to restart the kube-system workloads: ${restart?.failure ?? rolling ?? 'no API server is ready'}`;
-    return { steps: [], waiting: [{ on: name, message }] };
+    return waitFor({
+      on: name,
+      cause: 'WorkloadRestart',
+      error: restart?.failure,
+      rolling: restart?.rolling,
+    });
   }
   const because = 'running pods trust only the old CA';
   return { steps: [step('RestartSystemWorkloads', name, because, { viaMachineId: via.id })], waiting: [] };

@@ -2,7 +2,7 @@
  * Rolls out configs that need a reboot in upgrade order: etcd followers, the etcd leader, then worker sets by name.
  * Each machine is drained first. `planTalosUpgrade` tracks the outcome.
  */
-import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   type ClusterSnapshot,
@@ -109,7 +109,7 @@ function rebootOf(snapshot: ClusterSnapshot, machine: MachineView): Decision {
   const { id: machineId, hostname, role, facts } = machine;
   const { bootId, talosVersion: version } = facts ?? {};
   if (bootId === undefined || version === undefined) {
-    return waitingFor(machine, 'the config change needs a reboot, but the boot ID is unknown');
+    return waitFor({ on: hostname, cause: 'BootIdUnknown' });
   }
   const drain = drainFirst(snapshot, machine, machine.configRejection?.at ?? snapshot.now, 'config');
   if (drain !== undefined) {

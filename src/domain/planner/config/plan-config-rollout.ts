@@ -4,13 +4,7 @@
  * rejects the config or is rolled back.
  */
 import { lacksNode } from '../../machines/evaluate-machine-health';
-import {
-  type Decision,
-  joinContributions,
-  NOTHING,
-  type Contribution,
-  waitingFor,
-} from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import {
   isInService,
   type ClusterSnapshot,
@@ -19,7 +13,6 @@ import {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import {
-  AWAITS_RETRY,
   awaitsRetry,
   configAwaitsWindow,
   finalRejection,
@@ -29,7 +22,7 @@ import {
 } from '../observe/changes/config-status';
 import { whyWorkersAwaitAgents } from '../observe/changes/await-agents';
 import { awaitsTrustd } from '../observe/changes/observe-rotation';
-import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
+import { awaitedWindow } from '../observe/changes/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
 import { isMachineReady } from '../observe/health/machine-health';
 import {
@@ -88,7 +81,7 @@ function awaitWindow(snapshot: ClusterSnapshot, due: readonly MachineView[]): Co
   return joinContributions(
     due.map((m) =>
       window && configAwaitsWindow(snapshot, m)
-        ? waitingFor(m.hostname, `the platform's config change is ${describeWindow(window)}`)
+        ? waitFor({ on: m.hostname, cause: 'MaintenanceWindow', work: 'config', opensAt: window.opensAt })
         : NOTHING,
     ),
   );
@@ -98,7 +91,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   const verdict = observeConfigChange(snapshot, machine);
   if (verdict === undefined) {
     return awaitsRetry(snapshot, machine) && !isMachineReady(machine)
-      ? waitingFor(machine.hostname, AWAITS_RETRY)
+      ? waitFor({ on: machine.hostname, cause: 'ConfigRetry' })
       : NOTHING;
   }
   const { id: machineId, hostname } = machine;
@@ -121,7 +114,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     }
     case 'pending':
     case 'stalled':
-      return waitingFor(hostname, `verifying the config: ${message}`);
+      return waitFor({ on: hostname, cause: 'VerifyingConfig', why: message });
   }
 }
 
@@ -134,7 +127,7 @@ function planControlPlane(
   const [next] = candidates(snapshot, outdated)
     .filter((m) => changing === undefined || m === changing)
     .sort((a, b) => Number(isDisrupted(b)) - Number(isDisrupted(a)));
-  const queued = outdated.filter((m) => m !== next).map((m) => describeWait(snapshot, m));
+  const queued = outdated.filter((m) => m !== next).map((m) => waitInQueue(snapshot, m));
   if (next === undefined) {
     return joinContributions(queued);
   }
@@ -143,7 +136,7 @@ function planControlPlane(
   const first =
     down === undefined
       ? { steps: [{ ...applyStep(next), disruptive }], waiting: [] }
-      : waitingFor(next.hostname, `the config change is waiting for the API server of ${down.hostname}`);
+      : waitFor({ on: next.hostname, cause: 'ConfigAwaitsApiServer', other: down.hostname });
   return joinContributions([first, ...queued]);
 }
 
@@ -175,7 +168,9 @@ function planWorkers(
   const isHeld = (m: MachineView): boolean => (isRepairing || agents !== undefined) && isMachineReady(m);
   const fresh = able.filter((m) => m.configChange === undefined && !isHeld(m));
   const wait = (m: MachineView): Contribution =>
-    agents !== undefined && able.includes(m) ? waitingFor(m.hostname, agents) : describeWait(snapshot, m);
+    agents !== undefined && able.includes(m)
+      ? waitFor({ on: m.hostname, cause: 'RotationAwaitsAgents', why: agents })
+      : waitInQueue(snapshot, m);
   const next = new Set([
     ...able.filter((m) => m.configChange !== undefined),
     ...fresh.slice(0, Math.max(0, set.updateParallelism - changing.length)),
@@ -213,12 +208,11 @@ function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
 const applyStep = ({ id: machineId, hostname }: MachineView): ClusterStep =>
   step('ApplyConfig', hostname, 'the config changed', { machineId, mode: 'live', verify: true });
 
-function describeWait(snapshot: ClusterSnapshot, { hostname, setId }: MachineView): Contribution {
+function waitInQueue(snapshot: ClusterSnapshot, { hostname, setId }: MachineView): Contribution {
   const halted = haltedRollouts(snapshot).get(setId);
-  return waitingFor(
-    hostname,
+  return waitFor(
     halted === undefined || finalRejection(snapshot, halted) === undefined
-      ? 'the config change is queued'
-      : `config not applied: the rollout halted at ${halted.hostname}`,
+      ? { on: hostname, cause: 'ConfigQueued' }
+      : { on: hostname, cause: 'ConfigRolloutHalted', other: halted.hostname },
   );
 }

@@ -3,8 +3,7 @@
  * read their client CAs. A rotation leaves the old CA there, and a backup brings back the CAs of its time and cluster.
  */
 import { retryAt } from '../../rotation/attempts';
-import { EXTENSION_CONFIG_MAP } from '../../rotation/credential-record';
-import { NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { currentCaRemoval, mayHaveReplacedCas } from '../observe/changes/observe-extension-cas';
@@ -27,5 +26,5 @@ export function planExtensionCas(snapshot: ClusterSnapshot): Contribution {
   }
   return last?.failure === undefined
     ? NOTHING
-    : waitingFor(name, `could not remove replaced CAs from ${EXTENSION_CONFIG_MAP}: ${last.failure}`);
+    : waitFor({ on: name, cause: 'ExtensionCas', error: last.failure });
 }

@@ -6,11 +6,12 @@ import { whyNotJoin } from '../../machines/evaluate-join';
 import { MINUTE_MS } from '../../shared/units';
 import { compareVersions, minorsUp } from '../../version/parse-version';
 import { whyWrongImage } from '../disruption/plan-install';
-import { waitingFor, type Contribution } from '../model/cluster-plan';
+import { waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { ImageReplacement } from '../model/machine-view';
 import { releaseForNewMachines } from '../observe/changes/standing-failures';
 import { step } from '../model/cluster-step';
+import type { Wait } from '../model/wait';
 
 /** How long a machine may take to come back with the image. Up to Talos 1.12, a failed upgrade is not reported. */
 export const IMAGE_LIMIT_MS = 10 * MINUTE_MS;
@@ -32,11 +33,11 @@ export function planImageReplacement(
   }
   const from = facts?.talosVersion;
   if (from === undefined || facts?.schematicId === undefined || facts.isInstalled !== true) {
-    return waitingFor(hostname, "the machine's image is not known yet");
+    return waitFor({ on: hostname, cause: 'ImageUnknown' });
   }
-  const awaited = last?.schematicId === schematicId ? describeAttempt(last, snapshot.now) : undefined;
+  const awaited = last?.schematicId === schematicId ? awaitAttempt(hostname, last, snapshot.now) : undefined;
   if (awaited !== undefined) {
-    return waitingFor(hostname, awaited);
+    return waitFor(awaited);
   }
   // Talos is neither downgraded nor taken past a minor version.
   const to = compareVersions(from, target) < 0 && (minorsUp(from, target) ?? 2) <= 1 ? target : from;
@@ -48,10 +49,10 @@ export function planImageReplacement(
 }
 
 /** Undefined once another attempt is due. */
-function describeAttempt({ at, failure }: ImageReplacement, now: Date): string | undefined {
+function awaitAttempt(on: string, { at, failure }: ImageReplacement, now: Date): Wait | undefined {
   const ageMs = now.getTime() - at.getTime();
   if (failure === undefined) {
-    return ageMs < IMAGE_LIMIT_MS ? 'replacing the disk image before the first config' : undefined;
+    return ageMs < IMAGE_LIMIT_MS ? { on, cause: 'ReplacingImage' } : undefined;
   }
-  return ageMs < FAILED_IMAGE_RETRY_MS ? `the disk image could not be replaced: ${failure}` : undefined;
+  return ageMs < FAILED_IMAGE_RETRY_MS ? { on, cause: 'ImageReplacementFailed', error: failure } : undefined;
 }

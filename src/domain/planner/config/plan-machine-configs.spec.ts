@@ -1,6 +1,6 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { planMachineConfigs } from './plan-machine-configs';
-import { describeWaits } from '../../../../test/support/describe-waits';
+import { planWithTexts } from '../../../../test/support/describe-waits';
 
 test.each([
   [1, {}, 'installing or rebooting'],
@@ -27,7 +27,7 @@ test.each([
     .set({ id: 'w', name: 'workers', role: 'worker', replicas: 1 })
     .machine('w1', 'ready', { setId: 'w' })
     .seen('w1', { ready: false, nodeReady: false });
-  const waiting = describeWaits(planMachineConfigs, cluster);
+  const { waiting } = planWithTexts(planMachineConfigs, cluster.build());
   expect(waiting.map(({ on, message }) => [on, message.includes('install your CNI')])).toEqual([
     ['w1', isNamed],
   ]);

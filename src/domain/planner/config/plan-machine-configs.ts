@@ -4,7 +4,7 @@
  */
 import { describeCertificateFault, describeUnknownCa } from '../../machines/describe-certificate';
 import { hasConfig } from '../observe/health/machine-health';
-import { joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import {
   isInService,
   activeMachines,
@@ -18,7 +18,6 @@ import { step } from '../model/cluster-step';
 import {
   configAwaitsWindow,
   currentRejection,
-  describeRejection,
   finalRejection,
   haltedRollouts,
   isHeldByLock,
@@ -74,10 +73,10 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
     // The config rollout reports a rollback that is not final.
     return finalRejection(snapshot, machine) === undefined
       ? NOTHING
-      : { steps: [], waiting: [{ on: hostname, message: `the machine ${describeRejection(rejection)}` }] };
+      : waitFor({ on: hostname, cause: 'ConfigRejected', machine, rejection });
   }
   if (machine.awaitsImage === true) {
-    return { steps: [], waiting: [{ on: hostname, message: 'no installer image yet' }] };
+    return waitFor({ on: hostname, cause: 'InstallerImage' });
   }
   const image = planImageReplacement(snapshot, machine);
   if (image !== undefined) {
@@ -85,7 +84,7 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   }
   const unfit = whyNotInstall(snapshot, machine) ?? whyNotJoin(snapshot, machine);
   if (unfit !== undefined) {
-    return { steps: [], waiting: [{ on: hostname, message: `config not applied: ${unfit}` }] };
+    return waitFor({ on: hostname, cause: 'NotInstallable', why: unfit });
   }
   if (contact === 'maintenance' && !isSettling(snapshot, machine)) {
     const because =
@@ -96,7 +95,7 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
     };
   }
   if (isHeldByLock(machine)) {
-    return { steps: [], waiting: [{ on: hostname, message: 'config not applied: the machine is locked' }] };
+    return waitFor({ on: hostname, cause: 'MachineLocked', skipped: 'config' });
   }
   return awaitsUpgrade(snapshot, machine) ? NOTHING : planChange(snapshot, machine);
 }

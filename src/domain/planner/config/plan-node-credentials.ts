@@ -5,7 +5,7 @@
 import { hasFailedForLong, lastedMs, retryAt } from '../../rotation/attempts';
 import type { NodeCredentialSync } from '../../rotation/credential-record';
 import { SECOND_MS } from '../../shared/units';
-import { NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { currentNodeSync, needsNodeSync, wantedRenewals } from '../observe/changes/observe-rotation';
@@ -30,11 +30,9 @@ export function planNodeCredentials(snapshot: ClusterSnapshot): Contribution {
     return { steps: [step('SyncNodeCredentials', name, BECAUSE[renewals], fields)], waiting: [] };
   }
   if (last?.failure !== undefined) {
-    return waitingFor(name, `could not update the bootstrap tokens and kubelets' renewals: ${last.failure}`);
+    return waitFor({ on: name, cause: 'NodeCredentials', error: last.failure });
   }
-  return last !== undefined && dueAt(last) < Infinity
-    ? waitingFor(name, 'waiting for the API servers to forget the old bootstrap token')
-    : NOTHING;
+  return last !== undefined && dueAt(last) < Infinity ? waitFor({ on: name, cause: 'TokenCache' }) : NOTHING;
 }
 
 function dueAt(last: NodeCredentialSync): number {

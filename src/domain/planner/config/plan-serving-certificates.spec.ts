@@ -2,6 +2,7 @@ import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../t
 import { remember } from '../../machines/machine-history';
 import { planCluster } from '../plan-cluster';
 import { planServingCertificates } from './plan-serving-certificates';
+import { planWithTexts } from '../../../../test/support/describe-waits';
 
 const at = (...addresses: string[]) => ({ network: { addresses, dependsOn: [] } });
 
@@ -30,7 +31,10 @@ test.each<[string, SnapshotBuilder]>([
   ],
   ['the address of a machine that is gone', asking(['192.168.1.3']).marked('b', { gone: true })],
 ])('a request for %s is approved', (_, given) => {
-  expect(planServingCertificates(given.build())).toMatchObject({ steps: [APPROVAL], waiting: [] });
+  expect(planWithTexts(planServingCertificates, given.build())).toMatchObject({
+    steps: [APPROVAL],
+    waiting: [],
+  });
 });
 
 const unreachable = { contact: 'unreachable' } as const;
@@ -84,7 +88,7 @@ test.each<[string, SnapshotBuilder]>([
     asking(OWN).seen('cp', { servingRequests: [{ name: 'csr', uid: 'uid', node: 'a' }] }),
   ],
 ])('a request for %s stays pending, and explain says so', (_, given) => {
-  expect(planServingCertificates(given.build())).toEqual({
+  expect(planWithTexts(planServingCertificates, given.build())).toEqual({
     steps: [],
     waiting: [{ on: 'a', message: expect.stringContaining('serving certificate is pending') }],
   });
@@ -100,11 +104,13 @@ test('a failed approval is shown, and tried again after a minute', () => {
   const given = asking(OWN).with({
     servingApproval: { uids: ['uid'], at: T0.toISOString(), failure: 'a webhook refused' },
   });
-  expect(planServingCertificates(given.at(later(59_000)).build())).toEqual({
+  expect(planWithTexts(planServingCertificates, given.at(later(59_000)).build())).toEqual({
     steps: [],
     waiting: [{ on: 'a', message: expect.stringMatching(/a webhook refused$/) }],
   });
-  expect(planServingCertificates(given.at(later(60_000)).build()).steps).toMatchObject([APPROVAL]);
+  expect(planWithTexts(planServingCertificates, given.at(later(60_000)).build()).steps).toMatchObject([
+    APPROVAL,
+  ]);
 });
 
 test.each([

@@ -14,6 +14,7 @@ import { findApiServer } from '../observe/health/find-api-server';
 import { platformAddresses } from '../observe/health/platform-addresses';
 import { memberMachines } from '../observe/supply/member-machines';
 import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
+import type { Wait } from '../model/wait';
 
 /** The delay after a failure. It also outlasts a probe result that still lists an approved request. */
 const RETRY_MS = MINUTE_MS;
@@ -27,10 +28,10 @@ export function planServingCertificates(snapshot: ClusterSnapshot): Contribution
   }
   const isRecent = last !== undefined && Math.abs(snapshot.now.getTime() - Date.parse(last.at)) < RETRY_MS;
   const wasTried = ({ uid }: ServingRequest): boolean => isRecent && last.uids.includes(uid);
-  const waiting = judged.flatMap(({ request, worker, refusal }) => {
+  const waiting = judged.flatMap(({ request, worker, refusal }): Wait[] => {
     const why = refusal ?? (wasTried(request) ? last?.failure : undefined);
-    const message = `its request for a serving certificate is pending, so it has no logs or metrics: ${why ?? ''}`;
-    return why === undefined ? [] : [{ on: worker.hostname, message }];
+
+    return why === undefined ? [] : [{ on: worker.hostname, cause: 'ServingCertificate', why }];
   });
   const sound = judged.flatMap(({ request, refusal }) => (refusal === undefined ? request : []));
   const fields = { viaMachineId: via.id, requests: sound.map(({ name, uid }) => ({ name, uid })) };

@@ -4,7 +4,7 @@
  */
 import type { ConditionDraft } from '../../shared/condition';
 import { firstFew } from '../../shared/first-few';
-import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import type { BootstrapManifests } from '../model/cluster-view';
 import { step, type ClusterStep } from '../model/cluster-step';
@@ -91,7 +91,7 @@ function planSync(snapshot: ClusterSnapshot): Contribution {
     return NOTHING;
   }
   if (!isOld && made?.failure !== undefined && !mayTryAgain(made, now)) {
-    return waitingFor(WHAT, made.failure.message);
+    return waitFor({ on: WHAT, cause: 'BootstrapManifests', error: made.failure.message });
   }
   // Update the bootstrap manifests without waiting for workers, which tolerate a newer kube-proxy and may stay down.
   const controlPlane = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');

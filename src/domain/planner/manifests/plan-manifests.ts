@@ -84,7 +84,11 @@ export function planManifests(snapshot: ClusterSnapshot): Contribution {
       ),
     waiting: manifests
       .filter((manifest) => isFailing(manifest) && !isDue(manifest))
-      .map(({ name, failure }) => ({ on: `manifest ${name}`, message: failure?.message ?? '' })),
+      .map(({ name, failure }) => ({
+        on: `manifest ${name}`,
+        cause: 'ManifestFailed',
+        error: failure?.message ?? '',
+      })),
   };
 }
 

@@ -2,14 +2,15 @@
 import type { Refusal as QuorumRefusal } from '../../quorum/check-membership-change';
 import type { MachineQuota } from '../../quota/machine-quotas';
 import type { MachineRequestView, MachineView } from './cluster-snapshot';
-import type { NodeDrain } from './machine-view';
+import type { NodeDrain, ConfigRejection } from './machine-view';
+import type { ConditionDraft } from '../../shared/condition';
 
 export type Wait = {
   /** The cluster, a machine, or another subject. It must be safe to show to the tenant. */
   readonly on: string;
   /** When the wait began. Without it, the wait never counts as stuck. */
   readonly since?: Date | undefined;
-} & (SupplyWait | RemovalWait | EtcdWait | RestoreWait);
+} & (SupplyWait | RemovalWait | EtcdWait | RestoreWait | ConfigWait | RotationWait | AddonWait);
 
 export type WaitCause = Wait['cause'];
 
@@ -99,4 +100,38 @@ export type RestoreWait = Readonly<
   | { cause: 'Restore'; voters: number; lost: number; quorum: number; since: Date }
   | { cause: 'MoveAwaitsHealth' | 'LostSiteShutdown' | 'LostMachineServes' }
   | { cause: 'MaintenanceWindow'; work: 'upgrade' | 'config' | 'move'; opensAt: Date }
+>;
+
+export type ConfigWait = Readonly<
+  | { cause: 'ImageUnknown' | 'ReplacingImage' | 'ConfigQueued' | 'ConfigRetry' | 'BootIdUnknown' }
+  | { cause: 'ImageReplacementFailed'; error: string }
+  | { cause: 'NotInstallable' | 'VerifyingConfig'; why: string }
+  | { cause: 'MachineLocked'; skipped: 'config' | 'Talos' | 'Kubernetes' }
+  | { cause: 'ConfigAwaitsApiServer' | 'ConfigRolloutHalted'; other: string }
+  | { cause: 'ConfigRejected'; machine: MachineView; rejection: ConfigRejection }
+  | { cause: 'PatchesReverted'; setId: string; why: string; wasRejected: boolean }
+>;
+
+export type RotationWait = Readonly<
+  | {
+      cause:
+        | 'CertificateChain'
+        | 'TokenCache'
+        | 'RotationAwaitsUpgrade'
+        | 'RotationAwaitsRestore'
+        | 'RotationAwaitsMove';
+    }
+  | { cause: 'RotationAwaitsMachines' | 'RotationAwaitsKept'; hostnames: readonly string[] }
+  | { cause: 'RotationGrace'; until: Date }
+  | { cause: 'RotationAwaitsAgents'; why: string }
+  | { cause: 'WorkloadRestart'; error: string | undefined; rolling: readonly string[] | undefined }
+  | { cause: 'NodeCredentials' | 'ExtensionCas'; error: string }
+  | { cause: 'WorkerRemoval'; machine: MachineView; why: string }
+>;
+
+export type AddonWait = Readonly<
+  | { cause: 'ManifestFailed' | 'BootstrapManifests' | 'PoolNodes'; error: string }
+  | { cause: 'AutoscalerNotRunning' | 'ProviderId' }
+  | { cause: 'ServingCertificate'; why: string }
+  | { cause: 'Konnectivity' | 'WorkloadNetwork' | 'AgentRestart'; condition: ConditionDraft }
 >;

@@ -1,7 +1,7 @@
 import { aCluster, later, T0 } from '../../../../test/support/a-cluster';
 import { planRemediation } from './plan-remediation';
 import { pool, stepsOf } from '../../../../test/support/a-pool';
-import { describeWaits } from '../../../../test/support/describe-waits';
+import { planWithTexts } from '../../../../test/support/describe-waits';
 
 const NOW = later(2 * 3_600_000);
 const replacementAsked = { by: 'token:admin', at: NOW, reason: 'lost' };
@@ -51,7 +51,9 @@ test.each([
     .machine('a', 'ready', { history: { healthyAt: T0, memberId: 'a' } })
     .set({ id: 'w', name: 'w', role: 'worker', sourceKind: 'machines', replicas: 1, wantedMachineIds })
     .machine('x', 'down', { setId: 'w', history: { healthyAt: T0, unhealthySince: NOW } });
-  expect(describeWaits(planRemediation, cluster).map(({ message }) => message)).toEqual(messages);
+  expect(planWithTexts(planRemediation, cluster.build()).waiting.map(({ message }) => message)).toEqual(
+    messages,
+  );
 });
 
 test.each([

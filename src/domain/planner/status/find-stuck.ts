@@ -13,18 +13,18 @@ import { healthProblems } from '../observe/health/unhealthy-machines';
 import { currentInstallFailure } from '../observe/health/observe-installation';
 import type { StuckObject } from '../model/cluster-plan';
 import { adviseOnUnreplaced, adviseReplacement } from './stuck-advice';
-import { stuckAgents } from './stuck-agents';
 import { heldRemovals } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
 import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
 import { tellOperators, tellTenant, tenantActs } from './remedies';
-import { stuckRollouts } from './stuck-rollouts';
-import { stuckRotation } from './stuck-rotation';
+import { stuckRollouts, haltedConfigs } from './stuck-rollouts';
+import { heldRotation } from './stuck-rotation';
 import { stuckSuccessors } from './stuck-successors';
 import type { Wait } from '../model/wait';
 import { asStuck } from './causes/read-wait';
+import { withoutRefusedRetries } from './halt-advice';
 
 type Draft = Omit<StuckObject, 'forceable'>;
 
@@ -38,7 +38,7 @@ export function findStuck(
   const drafts = [
     ...held(snapshot, conditions),
 
-    ...stuckRollouts(snapshot, conditions),
+    ...stuckRollouts(snapshot),
     ...stuckSuccessors(snapshot),
     ...blocked(snapshot),
     ...halfInstalled(snapshot),
@@ -47,12 +47,11 @@ export function findStuck(
     // The advice on a lost quorum covers its machines, except those that a person has excluded from replacement.
     ...blockedMachines.filter(({ waitsFor }) => loss.length === 0 || ['Kept', 'Locked'].includes(waitsFor)),
   ];
-  return [
+  const stuck = [
     ...drafts.map((draft) => ({ ...draft, forceable: false })),
 
-    ...stuckRotation(snapshot),
     ...stuckOverload(snapshot),
-    ...stuckAgents(snapshot, conditions),
+
     ...stuckInstallations(snapshot),
 
     ...[
@@ -62,8 +61,12 @@ export function findStuck(
       ...unwiped(snapshot),
       ...(loss.length > 0 ? loss : unsparable(snapshot)),
       ...restoring(snapshot),
+      ...haltedConfigs(snapshot),
+      ...heldRotation(snapshot),
+      ...outdatedAgents(snapshot, conditions),
     ].flatMap((wait) => asStuck(snapshot, wait) ?? []),
   ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
+  return withoutRefusedRetries(snapshot, conditions, stuck);
 }
 
 function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[]): Draft[] {
@@ -173,6 +176,15 @@ function undiscovered(snapshot: ClusterSnapshot): Draft[] {
         }
       : [];
   });
+}
+
+/** Agents lack the fixes of their new image until they have restarted. */
+function outdatedAgents({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[]): Wait[] {
+  const { name: on, pause, agentsOutdatedSince: since } = cluster;
+  const condition = conditions.find(({ type }) => type === 'KonnectivityUpToDate');
+  return condition === undefined || condition.reason === 'OutsideWindow' || pause !== undefined
+    ? []
+    : [{ on, cause: 'AgentRestart', since, condition }];
 }
 
 function resetting({ machines, requests }: ClusterSnapshot): Wait[] {

@@ -9,6 +9,7 @@ import { agentRolloutConditions } from '../manifests/agent-rollout';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 import { memberMachines } from '../observe/supply/member-machines';
+import type { Wait } from '../model/wait';
 
 /** How long a network path must fail before it is reported. Shorter failures are usually an installation or a reboot. */
 const SETTLE_MS = 3 * 60_000;
@@ -31,9 +32,10 @@ export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
   );
   const agents = [...konnectivityConditions(snapshot), ...rollout]
     .filter(({ status }) => status === 'False')
-    .map(({ message }) => ({ on: 'konnectivity', message }));
-  const { status, message } = workloadNetworkCondition(snapshot);
-  const workload = status === 'False' ? [{ on: 'the workload network', message }] : [];
+    .map((condition): Wait => ({ on: 'konnectivity', cause: 'Konnectivity', condition }));
+  const condition = workloadNetworkCondition(snapshot);
+  const workload: Wait[] =
+    condition.status === 'False' ? [{ on: 'the workload network', cause: 'WorkloadNetwork', condition }] : [];
   return { steps: [], waiting: [...waiting, ...agents, ...workload] };
 }
 

@@ -17,6 +17,7 @@ import { withWaits } from '../observe/health/describe-waits';
 import type { RefusalReason } from '../model/refusal';
 import { REFUSALS, FIX_OR_WAIT } from './causes/refusal-table';
 import type { Advised } from './causes/cause-rule';
+import type { Wait } from '../model/wait';
 
 /** A command that both sides have, each for its own machines. */
 type MachineCommand = readonly [verb: 'replace' | 'forceDelete' | 'unprotect', machine: string];
@@ -31,6 +32,12 @@ export function adviseOnMachine(
   return isManaged(snapshot, machine)
     ? platformActs(advice, command && OPERATOR_COMMANDS[command[0]](name, command[1]))
     : tenantActs(advice, command && TENANT_COMMANDS[command[0]](name, command[1]));
+}
+
+/** For the side that runs the machine which the wait is on. */
+export function adviseOnSubject(snapshot: ClusterSnapshot, { on }: Wait, advice: string): Remedy {
+  const machine = snapshot.machines.find(({ hostname }) => hostname === on);
+  return machine === undefined ? tenantActs(advice) : adviseOnMachine(snapshot, machine, advice);
 }
 
 /** For the side that runs the control plane. */
@@ -51,7 +58,7 @@ export const offerForce = (
   { cluster }: ClusterSnapshot,
   { hostname, hasDataDisk }: MachineView,
   advice: string,
-): Advised & { readonly forceable: true } => ({
+): Advised => ({
   ...tenantActs(
     `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now:`,
     TENANT_COMMANDS.forceDelete(cluster.name, hostname),

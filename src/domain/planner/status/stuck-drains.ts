@@ -4,16 +4,14 @@ import { awaitRemovalChecks } from '../disruption/await-turn';
 import { awaitsApiServer, isDrainFailing, isHeldByBudget } from '../disruption/plan-removal-drain';
 import type { StuckObject } from '../model/cluster-plan';
 import { unnamedWorkers, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { DISRUPTION_BUDGET } from '../observe/changes/platform-work';
 import { currentDeparture } from '../observe/supply/observe-data-disks';
 import { poolRequests } from '../observe/supply/observe-turnover';
-import type { Wait } from '../model/wait';
+import type { Wait, WaitCause } from '../model/wait';
 
 export const STRANDED_DATA = 'DataDisk';
-export const WORKER_REMOVAL = 'WorkerRemoval';
 
 /** The waits of a removal that only the tenant can end. */
-export const TENANT_WAITS: readonly string[] = [DISRUPTION_BUDGET, 'HealthCheck', WORKER_REMOVAL];
+export const TENANT_WAITS: readonly WaitCause[] = ['DisruptionBudget', 'HealthCheck', 'WorkerRemoval'];
 
 /** Whether forcing the stuck machine's removal skips only its drain, and what comes before that. */
 export const isForcedBySkippingDrain = (stuck: Pick<StuckObject, 'waitsFor' | 'forceable'>): boolean =>

@@ -1,19 +1,10 @@
-/** Finds the halted upgrades and config rollouts. One on a managed control plane is the platform's to resolve. */
-import type { ConditionDraft } from '../../shared/condition';
+/** Finds the halted upgrades and config rollouts. */
 import type { StuckObject } from '../model/cluster-plan';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import type { Remedy } from '../model/remedy';
-import { describeRejection, finalRejection, finalReverts } from '../observe/changes/config-status';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { finalRejection, finalReverts } from '../observe/changes/config-status';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
-import { upgradeHoldOf } from '../observe/changes/upgrade-hold';
-import { isManaged } from '../observe/supply/is-run-by-platform';
 import { describeComponentFailure } from '../upgrades/kubernetes-condition';
-import { whyDropped } from '../upgrades/prepare-component';
-import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
-import { refuseOperatorRetry } from './operator-retry';
-import { tellOperators, tellTenant, tenantActs } from './remedies';
-import { adviseOnOlderTalos } from './stuck-advice';
 import type { Failure } from '../model/failed-changes';
 import {
   haltedRelease,
@@ -21,57 +12,15 @@ import {
   haltReasonOf,
   RESIZE_HALTED,
 } from '../observe/changes/standing-failures';
-import { remedyForOverload } from './advise-on-overload';
+import type { Wait } from '../model/wait';
+import { adviseOnUpgrade, adviseOnFailure } from './halt-advice';
 
 type Halt = Omit<StuckObject, 'forceable'>;
 
-export function stuckRollouts(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): Halt[] {
-  const halts = [
-    ...haltedUpgrades(snapshot),
-    ...haltedChanges(snapshot),
-    ...rejectedConfigs(snapshot),
-    ...revertedSets(snapshot),
-  ];
-  if (halts.every(({ actor }) => actor !== 'platform')) {
-    return halts;
-  }
-  const { name, pause, restore } = snapshot.cluster;
-  const no = refuseOperatorRetry({ name, pause, restore, hold: upgradeHoldOf(snapshot), halts, conditions });
-  const inspect = OPERATOR_COMMANDS.timeline(name);
-  return halts.map((halt) =>
-    no !== undefined && halt.operatorCommand === OPERATOR_COMMANDS.retry(name)
-      ? tellOperators(halt, `An operator cannot retry now: ${no.reason}. To find the cause:`, inspect)
-      : halt,
-  );
-}
-
-/** The condition names these APIs only while nothing else holds the Kubernetes upgrade, such as a closed window. */
-function findDroppedApis(snapshot: ClusterSnapshot): string | undefined {
-  const { kubernetesVersion } = snapshot.cluster.spec;
-  return activeMachines(snapshot)
-    .filter(({ kubernetes }) => kubernetes.images?.version === kubernetesVersion)
-    .flatMap((machine) => whyDropped(snapshot, machine) ?? [])[0];
-}
-
-function adviseOnPlatformHalt(snapshot: ClusterSnapshot, advice: string): Remedy {
-  const { name: cluster } = snapshot.cluster;
-  const dropped = findDroppedApis(snapshot);
-  if (dropped !== undefined) {
-    const consent = `A retry also upgrades Kubernetes although ${dropped}, so the platform cannot retry for you. Update those clients, then run:`;
-    return tenantActs(consent, TENANT_COMMANDS.retry(cluster));
-  }
-  const told =
-    'The platform runs this control plane, so its operators will find the cause and retry. You can also retry it yourself:';
-  const remedy = tellTenant('platform', told, TENANT_COMMANDS.retry(cluster));
-  return tellOperators(remedy, `${advice} Then retry:`, OPERATOR_COMMANDS.retry(cluster));
-}
-
-function adviseOnUpgrade(snapshot: ClusterSnapshot, machine: MachineView, log: string): Remedy {
-  const { name } = snapshot.cluster;
-  return isManaged(snapshot, machine)
-    ? adviseOnPlatformHalt(snapshot, `Find the cause in the cluster's timeline and ${log}, and fix it.`)
-    : tenantActs('Check the machine, then run:', TENANT_COMMANDS.retry(name));
-}
+export const stuckRollouts = (snapshot: ClusterSnapshot): Halt[] => [
+  ...haltedUpgrades(snapshot),
+  ...haltedChanges(snapshot),
+];
 
 function haltedUpgrades(snapshot: ClusterSnapshot): Halt[] {
   const ofTalos = observeRollout(snapshot).failed.flatMap((machine): Halt | [] => {
@@ -125,63 +74,26 @@ function haltedChanges(snapshot: ClusterSnapshot): Halt[] {
   ];
 }
 
-function adviseOnFailure(snapshot: ClusterSnapshot, { symptom, cause }: Failure): Remedy {
-  const retry = TENANT_COMMANDS.retry(snapshot.cluster.name);
-  if (symptom === 'Overloaded') {
-    return remedyForOverload(snapshot);
-  }
-  return cause === 'tenant'
-    ? tenantActs(
-        `Correct the template and run ${TENANT_COMMANDS.sync()}, or try the same change again:`,
-        retry,
-      )
-    : adviseOnPlatformHalt(
-        snapshot,
-        "Find the cause in the cluster's timeline and the kernel logs, and fix it.",
-      );
-}
+export const haltedConfigs = (snapshot: ClusterSnapshot): Wait[] => [
+  ...rejectedConfigs(snapshot),
+  ...revertedSets(snapshot),
+];
 
-/** The tenant's patches cannot be the cause if there are none, or if they are those that last worked. */
-function adviseOnConfig(snapshot: ClusterSnapshot, setId: string): Remedy {
-  const { name, spec } = snapshot.cluster;
-  const hasPatches = spec.patches.length + spec.controlPlane.patches.length > 0;
-  const isProven = snapshot.sets.some(({ id, hasProvenPatches }) => id === setId && hasProvenPatches);
-  return isManaged(snapshot, { setId }) && (isProven || !hasPatches)
-    ? adviseOnPlatformHalt(
-        snapshot,
-        "No new patch of the tenant is the cause. Check the operator's and the provider's patches.",
-      )
-    : tenantActs(
-        `Fix the patch and run ${TENANT_COMMANDS.sync()}, or try the same config again:`,
-        TENANT_COMMANDS.retry(name),
-      );
-}
-
-function rejectedConfigs(snapshot: ClusterSnapshot): Halt[] {
-  return snapshot.machines.flatMap((machine): Halt | [] => {
-    const { hostname, setId, installFailure } = machine;
+const rejectedConfigs = (snapshot: ClusterSnapshot): Wait[] =>
+  snapshot.machines.flatMap((machine) => {
     const rejection = finalRejection(snapshot, machine);
-    const isExplained = rejection?.failedInstalls !== undefined && installFailure !== undefined;
+    const isExplained = rejection?.failedInstalls !== undefined && machine.installFailure !== undefined;
     return rejection === undefined || isExplained
       ? []
-      : {
-          kind: 'Machine',
-          name: hostname,
-          waitsFor: 'ConfigRejected',
-          since: rejection.at,
-          message: `the machine ${describeRejection(rejection)}`,
-          ...(adviseOnOlderTalos(snapshot, machine) ?? adviseOnConfig(snapshot, setId)),
-        };
+      : { on: machine.hostname, cause: 'ConfigRejected', since: rejection.at, machine, rejection };
   });
-}
 
-function revertedSets(snapshot: ClusterSnapshot): Halt[] {
-  return finalReverts(snapshot).map((revert) => ({
-    kind: 'Cluster',
-    name: snapshot.cluster.name,
-    waitsFor: revert.rejectedAtOnce ? 'ConfigRejected' : 'ConfigRolledBack',
+const revertedSets = (snapshot: ClusterSnapshot): Wait[] =>
+  finalReverts(snapshot).map((revert) => ({
+    on: snapshot.cluster.name,
+    cause: 'PatchesReverted',
     since: revert.at,
-    message: revert.message,
-    ...adviseOnConfig(snapshot, snapshot.sets.find((set) => set.revert === revert)?.id ?? ''),
+    setId: snapshot.sets.find((set) => set.revert === revert)?.id ?? '',
+    why: revert.message,
+    wasRejected: revert.rejectedAtOnce === true,
   }));
-}

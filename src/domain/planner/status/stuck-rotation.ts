@@ -1,6 +1,5 @@
-/** Finds the workers that hold up a CA rotation until they are gone. A leak cannot wait, so each is forceable at once. */
+/** Finds the workers that hold up a CA rotation until they are gone. */
 import { isLeaving } from '../../machines/departure';
-import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import {
   describeRejection,
@@ -12,25 +11,19 @@ import { mayLackPatches } from '../observe/changes/leaving-configs';
 import { mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
 import { behind } from '../observe/changes/observe-rotation';
 import { isToLeave } from '../observe/supply/observe-turnover';
-import { WORKER_REMOVAL } from './stuck-drains';
-import { offerForce } from './stuck-advice';
+import type { Wait } from '../model/wait';
 
-export function stuckRotation(snapshot: ClusterSnapshot): StuckObject[] {
+export function heldRotation(snapshot: ClusterSnapshot): Wait[] {
   const { caRotation, deleteRequestedAt } = snapshot.cluster;
   if (caRotation === undefined || deleteRequestedAt !== undefined) {
     return [];
   }
   return behind(snapshot).flatMap((machine) => {
-    const { hostname: name, departure, drainSkipAsked } = machine;
+    const { hostname: on, departure, drainSkipAsked } = machine;
     const isForceable =
       isToLeave(snapshot, machine) && departure.state !== 'Wiping' && drainSkipAsked === undefined;
     const why = isForceable ? whyLeftOut(snapshot, machine) : undefined;
-    if (why === undefined) {
-      return [];
-    }
-    const message = `the CA rotation waits for its removal, because ${why}`;
-    const advice = offerForce(snapshot, machine, 'The rotation goes on when the worker is gone.');
-    return { kind: 'Machine', name, waitsFor: WORKER_REMOVAL, since: caRotation.at, message, ...advice };
+    return why === undefined ? [] : { on, cause: 'WorkerRemoval', since: caRotation.at, machine, why };
   });
 }
 

@@ -5,12 +5,18 @@ import { SUPPLY_CAUSES } from './supply-causes';
 import { REMOVAL_CAUSES } from './removal-causes';
 import { ETCD_CAUSES } from './etcd-causes';
 import { RESTORE_CAUSES } from './restore-causes';
+import { ADDON_CAUSES } from './addon-causes';
+import { CONFIG_CAUSES } from './config-causes';
+import { ROTATION_CAUSES } from './rotation-causes';
 
 export const WAIT_CAUSES: CauseRules<Wait> = {
   ...SUPPLY_CAUSES,
   ...REMOVAL_CAUSES,
   ...ETCD_CAUSES,
   ...RESTORE_CAUSES,
+  ...CONFIG_CAUSES,
+  ...ROTATION_CAUSES,
+  ...ADDON_CAUSES,
 };
 
 /** The compiler cannot tell that a row is only ever given waits of its own cause. */

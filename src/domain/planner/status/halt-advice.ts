@@ -1,0 +1,71 @@
+/** Advises on a halted upgrade or config rollout. One on a managed control plane is the platform's to resolve. */
+import type { ConditionDraft } from '../../shared/condition';
+import type { StuckObject } from '../model/cluster-plan';
+import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import type { Failure } from '../model/failed-changes';
+import type { Remedy } from '../model/remedy';
+import { upgradeHoldOf } from '../observe/changes/upgrade-hold';
+import { isManaged } from '../observe/supply/is-run-by-platform';
+import { whyDropped } from '../upgrades/prepare-component';
+import { remedyForOverload } from './advise-on-overload';
+import { TENANT_COMMANDS, OPERATOR_COMMANDS } from './advised-commands';
+import { refuseOperatorRetry } from './operator-retry';
+import { tenantActs, tellTenant, tellOperators } from './remedies';
+
+/** The condition names these APIs only while nothing else holds the Kubernetes upgrade, such as a closed window. */
+function findDroppedApis(snapshot: ClusterSnapshot): string | undefined {
+  const { kubernetesVersion } = snapshot.cluster.spec;
+  return activeMachines(snapshot)
+    .filter(({ kubernetes }) => kubernetes.images?.version === kubernetesVersion)
+    .flatMap((machine) => whyDropped(snapshot, machine) ?? [])[0];
+}
+
+export function adviseOnPlatformHalt(snapshot: ClusterSnapshot, advice: string): Remedy {
+  const { name: cluster } = snapshot.cluster;
+  const dropped = findDroppedApis(snapshot);
+  if (dropped !== undefined) {
+    const consent = `A retry also upgrades Kubernetes although ${dropped}, so the platform cannot retry for you. Update those clients, then run:`;
+    return tenantActs(consent, TENANT_COMMANDS.retry(cluster));
+  }
+  const told =
+    'The platform runs this control plane, so its operators will find the cause and retry. You can also retry it yourself:';
+  const remedy = tellTenant('platform', told, TENANT_COMMANDS.retry(cluster));
+  return tellOperators(remedy, `${advice} Then retry:`, OPERATOR_COMMANDS.retry(cluster));
+}
+
+export const adviseOnUpgrade = (snapshot: ClusterSnapshot, machine: MachineView, log: string): Remedy =>
+  isManaged(snapshot, machine)
+    ? adviseOnPlatformHalt(snapshot, `Find the cause in the cluster's timeline and ${log}, and fix it.`)
+    : tenantActs('Check the machine, then run:', TENANT_COMMANDS.retry(snapshot.cluster.name));
+
+export function adviseOnFailure(snapshot: ClusterSnapshot, { symptom, cause }: Failure): Remedy {
+  const retry = TENANT_COMMANDS.retry(snapshot.cluster.name);
+  if (symptom === 'Overloaded') {
+    return remedyForOverload(snapshot);
+  }
+  return cause === 'tenant'
+    ? tenantActs(
+        `Correct the template and run ${TENANT_COMMANDS.sync()}, or try the same change again:`,
+        retry,
+      )
+    : adviseOnPlatformHalt(
+        snapshot,
+        "Find the cause in the cluster's timeline and the kernel logs, and fix it.",
+      );
+}
+
+/** Whether an operator may retry depends on all of the cluster's halts together. */
+export function withoutRefusedRetries(
+  snapshot: ClusterSnapshot,
+  conditions: readonly ConditionDraft[],
+  halts: readonly StuckObject[],
+): readonly StuckObject[] {
+  const { name, pause, restore } = snapshot.cluster;
+  const no = refuseOperatorRetry({ name, pause, restore, hold: upgradeHoldOf(snapshot), halts, conditions });
+  const inspect = OPERATOR_COMMANDS.timeline(name);
+  return halts.map((halt) =>
+    no !== undefined && halt.operatorCommand === OPERATOR_COMMANDS.retry(name)
+      ? tellOperators(halt, `An operator cannot retry now: ${no.reason}. To find the cause:`, inspect)
+      : halt,
+  );
+}
