@@ -22,11 +22,6 @@ import { memberMachines, rolloutMachines } from '../observe/supply/member-machin
 import { leavingToConfigure } from '../observe/changes/leaving-configs';
 import { isDeniedSecrets, mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
 
-const waitingFor = ({ hostname }: MachineView, message: string): Contribution => ({
-  steps: [],
-  waiting: [{ on: hostname, message }],
-});
-
 export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
   const open = rolloutMachines(snapshot).filter(
     (m) =>
@@ -76,10 +71,12 @@ function ofWorkers(
       .map((machine, index) =>
         index < free
           ? rebootOf(snapshot, machine)
-          : waitingFor(
-              machine,
-              `the reboot for a config change is waiting for other machines in pool ${set.name}`,
-            ),
+          : waitFor({
+              on: machine.hostname,
+              cause: 'PoolQueue',
+              work: 'the reboot for a config change',
+              pool: set.name,
+            }),
       ),
   );
 }

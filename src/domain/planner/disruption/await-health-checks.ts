@@ -28,7 +28,11 @@ export function awaitHealthChecks(
       via === undefined || names.length === 0
         ? []
         : [step('RunHealthChecks', next.target, because, { round, names, viaMachineId: via.id })],
-    waiting: open.map(({ name, message }) => ({ on: `health check ${name}`, message })),
+    waiting: open.map(({ name, message }) => ({
+      on: `health check ${name}`,
+      cause: 'HealthCheckNotPassed',
+      result: message,
+    })),
   };
 }
 

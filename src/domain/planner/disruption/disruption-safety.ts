@@ -1,7 +1,7 @@
 /** Checks whether a control-plane machine may go down: the others must be healthy, and etcd must keep quorum. */
 import { headcount, learnersOf } from '../../quorum/etcd-membership';
-import { mayDisrupt, type Refusal as QuorumRefusal } from '../../quorum/check-membership-change';
-import type { Contribution } from '../model/cluster-plan';
+import { mayDisrupt } from '../../quorum/check-membership-change';
+import { waitFor, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   activeMachines,
@@ -16,6 +16,7 @@ import { hasFreshBackup } from '../observe/etcd/observe-backups';
 import { runsUnprovenRelease } from '../observe/changes/observe-release';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';
+import { refusalOf } from './membership-change';
 
 /**
  * Explains why a control-plane machine must not go down now; undefined if it may. `action` is a step name such as
@@ -27,10 +28,8 @@ export function whyNotInterrupt(
   { action, what }: { readonly action: string; readonly what: string },
 ): Contribution | undefined {
   const { hostname, facts } = machine;
-  const waiting = (why: string): Contribution => ({
-    steps: [],
-    waiting: [{ on: hostname, message: `${what} is blocked: ${why}` }],
-  });
+  const waiting = (why: string): Contribution =>
+    waitFor({ on: hostname, cause: 'ControlPlaneUnhealthy', work: what, why });
   // It would not come back healthy, and the resize would wait until the reboot times out.
   if (awaitsResize(snapshot, machine)) {
     return waiting('the machine is overloaded, so its replacement goes first');
@@ -47,19 +46,12 @@ export function whyNotInterrupt(
   if (verdict.allowed) {
     return undefined;
   }
-  const { reason, arithmetic } = verdict;
-  const refusal = { action, target: hostname, reason };
+  const cause = verdict.reason === 'BackupRequired' ? verdict.reason : 'InterruptionUnsafe';
   return {
-    ...waiting(WORDS[reason] ?? reason),
-    refused: [arithmetic === undefined ? refusal : { ...refusal, arithmetic: { ...arithmetic } }],
+    ...waitFor({ on: hostname, cause, work: what, refusal: verdict.reason }),
+    refused: [refusalOf(action, hostname, verdict)],
   };
 }
-
-const WORDS: Readonly<Partial<Record<QuorumRefusal, string>>> = {
-  BackupRequired: 'the only etcd member has no verified backup; sync with allowUnprotected to proceed anyway',
-  TwoMembers: 'a two-member etcd needs both members for quorum',
-  QuorumAtRisk: 'etcd would lose quorum',
-};
 
 /** Describes the unhealthy etcd members and API servers, ignoring the machine `but`. Undefined if there are none. */
 export function whyNotHealthy(snapshot: ClusterSnapshot, but?: MachineView): string | undefined {

@@ -2,15 +2,28 @@
 import type { Refusal as QuorumRefusal } from '../../quorum/check-membership-change';
 import type { MachineQuota } from '../../quota/machine-quotas';
 import type { MachineRequestView, MachineView } from './cluster-snapshot';
-import type { NodeDrain, ConfigRejection } from './machine-view';
+import type { NodeDrain, ConfigRejection, SentUpgrade, ComponentFailure } from './machine-view';
 import type { ConditionDraft } from '../../shared/condition';
+import type { Hold } from '../../shared/hold';
+import type { UpgradeHold, BlockedDrain } from './cluster-view';
+import type { FailedRelease, Failure } from './failed-changes';
 
 export type Wait = {
   /** The cluster, a machine, or another subject. It must be safe to show to the tenant. */
   readonly on: string;
   /** When the wait began. Without it, the wait never counts as stuck. */
   readonly since?: Date | undefined;
-} & (SupplyWait | RemovalWait | EtcdWait | RestoreWait | ConfigWait | RotationWait | AddonWait);
+} & (
+  | SupplyWait
+  | RemovalWait
+  | EtcdWait
+  | RestoreWait
+  | ConfigWait
+  | RotationWait
+  | AddonWait
+  | UpgradeWait
+  | HaltWait
+);
 
 export type WaitCause = Wait['cause'];
 
@@ -134,4 +147,45 @@ export type AddonWait = Readonly<
   | { cause: 'AutoscalerNotRunning' | 'ProviderId' }
   | { cause: 'ServingCertificate'; why: string }
   | { cause: 'Konnectivity' | 'WorkloadNetwork' | 'AgentRestart'; condition: ConditionDraft }
+>;
+
+export type UpgradeWait = Readonly<
+  | { cause: 'UpgradeAwaitsRestore' | 'UpgradeAwaitsResize' | 'VersionUnknown' | 'UpgradeAwaitsImage' }
+  | { cause: 'UpgradingTalos'; machine: MachineView; upgrade: SentUpgrade }
+  | { cause: 'UpgradingComponents'; machine: MachineView; why: string }
+  | { cause: 'UpgradeByReplacement'; target: string; hasRoom: boolean }
+  | { cause: 'PoolQueue'; work: string; pool: string }
+  | { cause: 'InterruptionUnsafe'; work: string; refusal: QuorumRefusal }
+  | { cause: 'BackupRequired'; work: string }
+  | { cause: 'TalosFirst'; isHalted: boolean }
+  | { cause: 'ComponentBlocked'; work: string; why: string }
+  | { cause: 'OlderApiServer'; other: string }
+  | { cause: 'ImagesMissing'; error: string }
+  | { cause: 'MinorSkipped'; product: string; from: string; to: string }
+  | { cause: 'NewerImageInstalled'; version: string }
+  | { cause: 'HealthCheckNotPassed'; result: string }
+  | { cause: 'UpgradesHeld'; hold: UpgradeHold }
+  | {
+      cause: 'UpgradesDeferred' | 'MaintenanceBlocked';
+      block: BlockedDrain;
+      machine: MachineView;
+      retryAt: Date;
+    }
+>;
+
+export type HaltWait = Readonly<
+  | { cause: 'Resume'; pause: Hold }
+  | { cause: 'ResumeUpgrade'; condition: ConditionDraft }
+  | {
+      cause: 'TalosUpgradeFailed';
+      machine: MachineView;
+      upgrade: SentUpgrade;
+      failure: NonNullable<SentUpgrade['failure']>;
+    }
+  | { cause: 'ComponentFailed'; machine: MachineView; failure: ComponentFailure }
+  | { cause: 'ReleaseFailed'; failure: FailedRelease }
+  | { cause: 'ResizeHalted'; failure: Failure }
+  | { cause: 'SuccessorFailed'; why: string }
+  | { cause: 'Kept' }
+  | { cause: 'NewMachine'; machine: MachineView; target: string; obstacle: string }
 >;

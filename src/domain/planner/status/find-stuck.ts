@@ -1,12 +1,11 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
-import { isOperatorPause } from '../../access/pause-owner';
 import type { ConditionDraft } from '../../shared/condition';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { detectQuorumLoss } from '../observe/etcd/quorum-loss';
 import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-machines';
 import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/health/observe-discovery';
 import { observeMembership } from '../observe/etcd/observe-membership';
-import { blockedWork, describeBudgetHold, DISRUPTION_BUDGET } from '../observe/changes/platform-work';
+import { blockedWork } from '../observe/changes/platform-work';
 import { planRemediation } from '../remediation/plan-remediation';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { healthProblems } from '../observe/health/unhealthy-machines';
@@ -17,11 +16,10 @@ import { heldRemovals } from './stuck-drains';
 import { stuckInstallations } from './stuck-installations';
 import { isOverloaded } from '../observe/health/observe-overload';
 import { stuckOverload } from './advise-on-overload';
-import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
-import { tellOperators, tellTenant, tenantActs } from './remedies';
-import { stuckRollouts, haltedConfigs } from './stuck-rollouts';
+import { tellTenant } from './remedies';
+import { failedRollouts } from './stuck-rollouts';
 import { heldRotation } from './stuck-rotation';
-import { stuckSuccessors } from './stuck-successors';
+import { failedSuccessors } from './stuck-successors';
 import type { Wait } from '../model/wait';
 import { asStuck } from './causes/read-wait';
 import { withoutRefusedRetries } from './halt-advice';
@@ -36,11 +34,6 @@ export function findStuck(
   const loss = lost(snapshot);
   const blockedMachines = unreplaced(snapshot);
   const drafts = [
-    ...held(snapshot, conditions),
-
-    ...stuckRollouts(snapshot),
-    ...stuckSuccessors(snapshot),
-    ...blocked(snapshot),
     ...halfInstalled(snapshot),
     ...undiscovered(snapshot),
 
@@ -61,7 +54,10 @@ export function findStuck(
       ...unwiped(snapshot),
       ...(loss.length > 0 ? loss : unsparable(snapshot)),
       ...restoring(snapshot),
-      ...haltedConfigs(snapshot),
+      ...held(snapshot, conditions),
+      ...failedRollouts(snapshot),
+      ...failedSuccessors(snapshot),
+      ...blocked(snapshot),
       ...heldRotation(snapshot),
       ...outdatedAgents(snapshot, conditions),
     ].flatMap((wait) => asStuck(snapshot, wait) ?? []),
@@ -69,41 +65,17 @@ export function findStuck(
   return withoutRefusedRetries(snapshot, conditions, stuck);
 }
 
-function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[]): Draft[] {
-  const { name, pause, upgradeHold } = cluster;
-  const paused = conditions.find(({ reason }) => reason === 'Paused');
-  return [
-    ...(pause === undefined
-      ? []
-      : [
-          {
-            kind: 'Cluster',
-            name,
-            waitsFor: 'Resume',
-            since: pause.at,
-            message: `paused by ${pause.by}: ${pause.reason}`,
-            ...(isOperatorPause(pause)
-              ? tellOperators(
-                  tellTenant('platform', 'Only a platform operator can resume it.'),
-                  '',
-                  OPERATOR_COMMANDS.resume(name),
-                )
-              : tenantActs('', TENANT_COMMANDS.resume(name))),
-          } as const,
-        ]),
-    ...(paused === undefined || upgradeHold === undefined
-      ? []
-      : [
-          {
-            kind: 'Cluster',
-            name,
-            waitsFor: 'ResumeUpgrade',
-            since: upgradeHold.at,
-            message: paused.message,
-            ...tenantActs('', TENANT_COMMANDS.resumeRollout(name)),
-          } as const,
-        ]),
-  ];
+function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[]): Wait[] {
+  const { name: on, pause, upgradeHold } = cluster;
+  const condition = conditions.find(({ reason }) => reason === 'Paused');
+  const holds: Wait[] = [];
+  if (pause !== undefined) {
+    holds.push({ on, cause: 'Resume', since: pause.at, pause });
+  }
+  if (condition !== undefined) {
+    holds.push({ on, cause: 'ResumeUpgrade', since: upgradeHold?.at, condition });
+  }
+  return holds;
 }
 
 function lost(snapshot: ClusterSnapshot): Wait[] {
@@ -118,26 +90,11 @@ const restoring = ({ cluster: { name, restore, deleteRequestedAt } }: ClusterSna
     ? []
     : [{ on: name, cause: 'RestoreRunning', since: restore.at }];
 
-function blocked(snapshot: ClusterSnapshot): Draft[] {
-  const { name, managed, deleteRequestedAt } = snapshot.cluster;
-  const hold = deleteRequestedAt === undefined ? blockedWork(snapshot) : undefined;
-  const remedy = tenantActs(
-    'Let the budget allow an eviction, then wait or run:',
-    TENANT_COMMANDS.startWindow(name),
-  );
-  const ask = 'Ask the tenant to let the budget allow an eviction, or override it:';
+function blocked(snapshot: ClusterSnapshot): Wait[] {
+  const hold = snapshot.cluster.deleteRequestedAt === undefined ? blockedWork(snapshot) : undefined;
   return hold === undefined
     ? []
-    : [
-        {
-          kind: 'Machine',
-          name: hold.machine.hostname,
-          waitsFor: DISRUPTION_BUDGET,
-          since: hold.block.since,
-          message: `the platform's maintenance is ${describeBudgetHold(hold)}`,
-          ...(managed ? tellOperators(remedy, ask, OPERATOR_COMMANDS.overrideWindow(name)) : remedy),
-        },
-      ];
+    : [{ on: hold.machine.hostname, cause: 'MaintenanceBlocked', since: hold.block.since, ...hold }];
 }
 
 /** Only reports the machine: it works for now, and may hold the only copy of etcd. */

@@ -18,7 +18,7 @@ import type { ConditionReason } from '../../shared/condition-names';
 import { describeServices, describeVolumes, withWaits } from '../observe/health/describe-waits';
 import { volumesCondition } from './volume-status';
 import { describeInstalledImage } from './describe-installed-image';
-import { SET_ASIDE } from './stuck-successors';
+import { HALT_CAUSES } from './causes/halt-causes';
 
 export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {
   return snapshot.sets.flatMap((set) => {
@@ -187,7 +187,7 @@ const fromSetAside = (set: MachineSetView, { requestId, hostname }: SetAsideMach
   managed: set.sourceKind === 'managed',
   state: 'Deleting',
   ready: false,
-  message: SET_ASIDE,
+  message: HALT_CAUSES.Kept.summary,
   conditions: [exists('True', 'Exists', 'the machine exists at the provider')],
 });
 

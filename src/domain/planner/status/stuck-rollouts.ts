@@ -1,83 +1,58 @@
 /** Finds the halted upgrades and config rollouts. */
-import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { finalRejection, finalReverts } from '../observe/changes/config-status';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
-import { describeComponentFailure } from '../upgrades/kubernetes-condition';
-import type { Failure } from '../model/failed-changes';
-import {
-  haltedRelease,
-  haltedResize,
-  haltReasonOf,
-  RESIZE_HALTED,
-} from '../observe/changes/standing-failures';
+import { haltedRelease, haltedResize } from '../observe/changes/standing-failures';
 import type { Wait } from '../model/wait';
-import { adviseOnUpgrade, adviseOnFailure } from './halt-advice';
 
-type Halt = Omit<StuckObject, 'forceable'>;
-
-export const stuckRollouts = (snapshot: ClusterSnapshot): Halt[] => [
-  ...haltedUpgrades(snapshot),
+export const failedRollouts = (snapshot: ClusterSnapshot): Wait[] => [
+  ...failedTalos(snapshot),
+  ...failedComponents(snapshot),
   ...haltedChanges(snapshot),
+  ...rejectedConfigs(snapshot),
+  ...revertedSets(snapshot),
 ];
 
-function haltedUpgrades(snapshot: ClusterSnapshot): Halt[] {
-  const ofTalos = observeRollout(snapshot).failed.flatMap((machine): Halt | [] => {
-    const { hostname, upgrade } = machine;
+const failedTalos = (snapshot: ClusterSnapshot): Wait[] =>
+  observeRollout(snapshot).failed.flatMap((machine) => {
+    const { hostname: on, upgrade } = machine;
     return upgrade?.failure === undefined
       ? []
       : {
-          kind: 'Machine',
-          name: hostname,
-          waitsFor: upgrade.failure,
+          on,
+          cause: 'TalosUpgradeFailed',
           since: upgrade.sentAt,
-          message: `${upgrade.successorFault ?? `the upgrade to ${upgrade.target} failed`}; the rollout is halted`,
-          ...adviseOnUpgrade(snapshot, machine, 'the kernel logs'),
+          machine,
+          upgrade,
+          failure: upgrade.failure,
         };
   });
-  const ofKubernetes = observeKubernetes(snapshot).failed.flatMap((machine): Halt | [] => {
-    const { sent } = machine.kubernetes;
-    return sent?.failure === undefined
+
+const failedComponents = (snapshot: ClusterSnapshot): Wait[] =>
+  observeKubernetes(snapshot).failed.flatMap((machine) => {
+    const { sentAt: since, failure } = machine.kubernetes.sent ?? {};
+    return failure === undefined
       ? []
-      : {
-          kind: 'Machine',
-          name: machine.hostname,
-          waitsFor: sent.failure,
-          since: sent.sentAt,
-          message: `${describeComponentFailure(machine)}; the upgrade is halted`,
-          ...adviseOnUpgrade(snapshot, machine, "the component's log"),
-        };
+      : { on: machine.hostname, cause: 'ComponentFailed', since, machine, failure };
   });
-  return [...ofTalos, ...ofKubernetes];
-}
 
 /** Lists the halts whose machines may be gone. */
-function haltedChanges(snapshot: ClusterSnapshot): Halt[] {
+function haltedChanges(snapshot: ClusterSnapshot): Wait[] {
   const { cluster } = snapshot;
   const { failed, behind } = observeRollout(snapshot);
   const release = failed.length === 0 ? haltedRelease(cluster) : undefined;
   const resize = haltedResize(cluster);
-  const kept = behind.find(({ role }) => role === 'control-plane');
-  const halt = (failure: Failure, waitsFor: string, what: string): Halt => ({
-    kind: 'Cluster',
-    name: cluster.name,
-    waitsFor,
-    since: failure.at,
-    message: `${failure.message}; the ${what} is halted`,
-    ...adviseOnFailure(snapshot, failure),
-  });
-  const upgrade = release && halt(release, haltReasonOf(release), 'rollout');
-  return [
-    ...(upgrade ? [kept ? { ...upgrade, kind: 'Machine' as const, name: kept.hostname } : upgrade] : []),
-    ...(resize ? [halt(resize, RESIZE_HALTED, 'resize')] : []),
-  ];
+  const halts: Wait[] = [];
+  if (release !== undefined) {
+    const on = behind.find(({ role }) => role === 'control-plane')?.hostname ?? cluster.name;
+    halts.push({ on, cause: 'ReleaseFailed', since: release.at, failure: release });
+  }
+  if (resize !== undefined) {
+    halts.push({ on: cluster.name, cause: 'ResizeHalted', since: resize.at, failure: resize });
+  }
+  return halts;
 }
-
-export const haltedConfigs = (snapshot: ClusterSnapshot): Wait[] => [
-  ...rejectedConfigs(snapshot),
-  ...revertedSets(snapshot),
-];
 
 const rejectedConfigs = (snapshot: ClusterSnapshot): Wait[] =>
   snapshot.machines.flatMap((machine) => {

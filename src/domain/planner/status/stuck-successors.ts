@@ -1,7 +1,5 @@
 /** Finds the new control-plane machines that have failed and stay, and the upgrade that waits for another one. */
-import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import type { Remedy } from '../model/remedy';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { failedRelease } from '../observe/changes/standing-failures';
@@ -13,54 +11,27 @@ import {
   mustNotReboot,
   whyNotBegin,
 } from '../upgrades/plan-upgrade-replacement';
-import { OPERATOR_COMMANDS, TENANT_COMMANDS } from './advised-commands';
-import { platformActs, tenantActs } from './remedies';
+import type { Wait } from '../model/wait';
 
-type Draft = Omit<StuckObject, 'forceable'>;
-
-export const SET_ASIDE =
-  'the machine failed before it took over, and is kept with its disk because it is protected';
-
-export const stuckSuccessors = (snapshot: ClusterSnapshot): Draft[] =>
+export const failedSuccessors = (snapshot: ClusterSnapshot): Wait[] =>
   snapshot.cluster.deleteRequestedAt === undefined
     ? [...failedListedMachine(snapshot), ...keptMachines(snapshot), ...awaitedMachine(snapshot)]
     : [];
 
-function failedListedMachine(snapshot: ClusterSnapshot): Draft[] {
+function failedListedMachine(snapshot: ClusterSnapshot): Wait[] {
   const { failed, message = '' } = findSuccessorFailure(snapshot) ?? {};
   if (failed?.machine === undefined || failed.request !== undefined) {
     return [];
   }
   const { configAppliedAt, firstSeenAt } = failed.machine;
-  const advice = 'Fix the machine, or remove it from the template, which wipes it:';
-  return [
-    {
-      kind: 'Machine',
-      name: failed.name,
-      waitsFor: 'SuccessorFailed',
-      since: configAppliedAt ?? firstSeenAt,
-      message,
-      ...tenantActs(advice, TENANT_COMMANDS.sync()),
-    },
-  ];
+  return [{ on: failed.name, cause: 'SuccessorFailed', since: configAppliedAt ?? firstSeenAt, why: message }];
 }
 
-function keptMachines({ cluster, setAside = [] }: ClusterSnapshot): Draft[] {
-  const advice = 'When you have examined it, let Quorate wipe and destroy it:';
-  return setAside.map(({ hostname, since }) => ({
-    kind: 'Machine',
-    name: hostname,
-    waitsFor: 'Kept',
-    since,
-    message: SET_ASIDE,
-    ...(cluster.managed
-      ? platformActs(advice, OPERATOR_COMMANDS.unprotect(cluster.name, hostname))
-      : tenantActs(advice, TENANT_COMMANDS.unprotect(cluster.name, hostname))),
-  }));
-}
+const keptMachines = ({ setAside = [] }: ClusterSnapshot): Wait[] =>
+  setAside.map(({ hostname: on, since }) => ({ on, cause: 'Kept', since }));
 
 /** A retried upgrade that may not reboot the only machine waits without a limit. */
-function awaitedMachine(snapshot: ClusterSnapshot): Draft[] {
+function awaitedMachine(snapshot: ClusterSnapshot): Wait[] {
   const { cluster } = snapshot;
   const { isHalted, behind } = observeRollout(snapshot);
   const machine = behind.find(({ role }) => role === 'control-plane');
@@ -72,15 +43,9 @@ function awaitedMachine(snapshot: ClusterSnapshot): Draft[] {
   if (obstacle === undefined) {
     return [];
   }
+  const since = cluster.upgradeRetriedAt ?? failure.at;
   return [
-    {
-      kind: 'Machine',
-      name: machine.hostname,
-      waitsFor: 'NewMachine',
-      since: cluster.upgradeRetriedAt ?? failure.at,
-      message: `Talos ${failure.talosVersion} has failed on a new machine, so only another one may bring it, but ${obstacle}`,
-      ...adviseOnObstacle(snapshot, machine),
-    },
+    { on: machine.hostname, cause: 'NewMachine', since, machine, target: failure.talosVersion, obstacle },
   ];
 }
 
@@ -93,19 +58,4 @@ function findObstacle(snapshot: ClusterSnapshot, machine: MachineView): string |
     return undefined;
   }
   return whyNotBegin(snapshot, machine) ?? (mayHoldVolume(snapshot, machine) ? MAY_HOLD_VOLUME : undefined);
-}
-
-function adviseOnObstacle(snapshot: ClusterSnapshot, machine: MachineView): Remedy {
-  const { managed, spec, name } = snapshot.cluster;
-  const askTenant = (action: string): Remedy =>
-    tenantActs(`${action}, or choose another release:`, TENANT_COMMANDS.sync());
-  if (!managed) {
-    return askTenant('Replace the machine');
-  }
-  if (spec.features.backupIntervalSeconds === 0) {
-    return askTenant('Turn backups on');
-  }
-  return mayHoldVolume(snapshot, machine)
-    ? askTenant("Move the local volumes off the control plane's Node")
-    : platformActs('Remove that obstacle. To find it:', OPERATOR_COMMANDS.inspect(name));
 }

@@ -5,8 +5,9 @@
  */
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { heldReason, describeHold, type RolloutHold } from '../observe/changes/upgrade-hold';
+import { heldReason, type RolloutHold } from '../observe/changes/upgrade-hold';
 import type { Refusal } from '../model/refusal';
+import type { Wait } from '../model/wait';
 
 /** Wraps an upgrade planner so that it starts nothing while it is held. Work in progress is still tracked. */
 export function unlessHeld(
@@ -27,6 +28,15 @@ function detailsOf(hold: RolloutHold): Record<string, unknown> {
   return hold.kind === 'window'
     ? { opensAt: hold.opensAt.toISOString() }
     : { by: hold.by, at: hold.at.toISOString(), why: hold.reason };
+}
+
+function waitOf(on: string, hold: RolloutHold): Wait {
+  if (hold.kind === 'budget') {
+    return { on, cause: 'UpgradesDeferred', ...hold };
+  }
+  return hold.kind === 'window'
+    ? { on, cause: 'MaintenanceWindow', work: 'upgrade', opensAt: hold.opensAt }
+    : { on, cause: 'UpgradesHeld', hold };
 }
 
 function withoutBeginning(
@@ -51,10 +61,7 @@ function withoutBeginning(
   return {
     ...decision,
     steps: [],
-    waiting: [
-      ...decision.waiting.filter(staysTrue),
-      ...[...names].map((on) => ({ on, message: `upgrades are ${describeHold(hold)}` })),
-    ],
+    waiting: [...decision.waiting.filter(staysTrue), ...[...names].map((on) => waitOf(on, hold))],
     refused: [...(decision.refused ?? []), ...refused],
   };
 }

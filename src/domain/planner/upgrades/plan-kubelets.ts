@@ -1,5 +1,5 @@
 /** Upgrades worker kubelets set by set, within each set's parallelism, and never past an API server's version. */
-import { joinContributions, NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import type { KubernetesRollout, OpenComponent } from '../observe/changes/observe-kubernetes';
@@ -20,7 +20,12 @@ export function planKubelets(
     .filter(({ id }) => [...able.map(({ machine }) => machine), ...inFlight].some((m) => m.setId === id))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
   const waits = unable.map(({ machine }) =>
-    waitingFor(machine.hostname, `the kubelet upgrade is blocked: ${whyNot(machine)}`),
+    waitFor({
+      on: machine.hostname,
+      cause: 'ComponentBlocked',
+      work: 'the kubelet upgrade',
+      why: whyNot(machine) ?? '',
+    }),
   );
   if (set === undefined || older === undefined) {
     return joinContributions([
@@ -28,8 +33,8 @@ export function planKubelets(
       set === undefined ? NOTHING : ofSet(snapshot, set, able, { inFlight, target }),
     ]);
   }
-  const message = `kubelet upgrades are blocked: the API server of ${older} is older than ${target}`;
-  return joinContributions([...waits, waitingFor(set.name, message)]);
+
+  return joinContributions([...waits, waitFor({ on: set.name, cause: 'OlderApiServer', other: older })]);
 }
 
 const whyNot = (machine: MachineView): string | undefined =>
@@ -52,7 +57,12 @@ function ofSet(
       .map((next, index) =>
         index < free
           ? (pullImages(snapshot, next.machine, target) ?? changeComponent(next, target, because))
-          : waitingFor(next.machine.hostname, `kubelet upgrade queued in pool ${name}`),
+          : waitFor({
+              on: next.machine.hostname,
+              cause: 'PoolQueue',
+              work: 'the kubelet upgrade',
+              pool: name,
+            }),
       ),
   );
 }

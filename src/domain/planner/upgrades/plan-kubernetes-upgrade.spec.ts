@@ -192,7 +192,7 @@ describe('preconditions', () => {
         })
         .machine('b', 'ready', runs(done(1)))
         .machine('c', 'ready', runs(done(1))),
-      'a: locked; Kubernetes upgrade skipped',
+      'a: Kubernetes upgrade skipped: the machine is locked',
     ],
   ])('%s', (_, given, words) => {
     expect(stepsOf(given).filter((one) => one.startsWith('UpgradeComponent apiServer'))).toEqual([]);

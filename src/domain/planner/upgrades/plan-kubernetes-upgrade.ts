@@ -4,13 +4,7 @@
  * first failure halts the upgrade.
  */
 import { COMPONENT_NAMES } from '../../kubernetes/components';
-import {
-  type Decision,
-  joinContributions,
-  NOTHING,
-  type Contribution,
-  waitingFor,
-} from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { whyNotHealthy } from '../disruption/disruption-safety';
@@ -40,11 +34,11 @@ export function planKubernetesUpgrade(snapshot: ClusterSnapshot): Decision {
     ...next,
     followUps: sent.steps,
     waiting: [...sent.waiting, ...next.waiting],
-    ...(upgrading && { inFlight: `${upgrading.hostname}: ${doing(upgrading)}` }),
+    ...(upgrading && { inFlight: `${upgrading.hostname}: ${describeSent(upgrading)}` }),
   };
 }
 
-const doing = ({ kubernetes: { sent } }: MachineView): string =>
+export const describeSent = ({ kubernetes: { sent } }: MachineView): string =>
   sent === undefined ? '' : `upgrading ${sentNames(sent)} to ${sent.target}`;
 
 /** Records the outcome of a Kubernetes component's upgrade. A failed component may still recover later. */
@@ -69,7 +63,7 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
   const minutes = COMPONENT_LIMIT_MS / 60_000;
   return hasTimedOut(snapshot, sent.sentAt, COMPONENT_LIMIT_MS)
     ? end(`${name} ${sent.target} is not ready after ${minutes} minutes: ${problem}`, 'ComponentTimedOut')
-    : waitingFor(hostname, `${doing(machine)}: ${problem}`);
+    : waitFor({ on: hostname, cause: 'UpgradingComponents', machine, why: problem });
 }
 
 function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contribution {
@@ -77,12 +71,14 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
   if (rollout.open.length === 0 || cluster.bootstrappedAt === undefined) {
     return NOTHING;
   }
-  const talos = whyTalosFirst(snapshot);
-  if (talos !== undefined) {
-    return waitingFor(cluster.name, `the upgrade to Kubernetes ${rollout.target} is blocked: ${talos}`);
+  const { isHalted } = observeRollout(snapshot);
+  if (isHalted || isTalosFirst(snapshot)) {
+    return waitFor({ on: cluster.name, cause: 'TalosFirst', isHalted });
   }
   const locked = new Set(rollout.open.map(({ machine }) => machine).filter((m) => m.locked));
-  const kept = [...locked].map((m) => waitingFor(m.hostname, 'locked; Kubernetes upgrade skipped'));
+  const kept = [...locked].map((m) =>
+    waitFor({ on: m.hostname, cause: 'MachineLocked', skipped: 'Kubernetes' }),
+  );
   const open = rollout.open.filter(({ machine }) => !machine.locked);
   const ofControlPlane = open.filter(({ machine }) => machine.role === 'control-plane');
   if (ofControlPlane.length === 0) {
@@ -94,14 +90,11 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
 }
 
 /** Talos is upgraded first: a new Talos supports the old Kubernetes, but not always the reverse. */
-function whyTalosFirst(snapshot: ClusterSnapshot): string | undefined {
-  const { behind, inFlight, isHalted, target } = observeRollout(snapshot);
-  if (isHalted) {
-    return `the upgrade to Talos ${target} has halted`;
-  }
+function isTalosFirst(snapshot: ClusterSnapshot): boolean {
+  const { behind, inFlight } = observeRollout(snapshot);
   // While a disruption budget holds the Talos upgrade, `kubernetesHoldOf` decides.
   const isNext = behind.some((m) => !m.locked) && budgetHoldOf(snapshot, 'upgrade') === undefined;
-  return inFlight.length > 0 || isNext ? `needs Talos ${target} first` : undefined;
+  return inFlight.length > 0 || isNext;
 }
 
 function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], target: string): Contribution {
@@ -118,7 +111,12 @@ function nextPart(snapshot: ClusterSnapshot, open: readonly OpenComponent[], tar
   const { id: machineId, hostname } = machine;
   const unfit = whyNotNow(snapshot, next, target);
   if (unfit !== undefined) {
-    return waitingFor(hostname, `${COMPONENT_NAMES[component]} ${target} is blocked: ${unfit}`);
+    return waitFor({
+      on: hostname,
+      cause: 'ComponentBlocked',
+      work: `${COMPONENT_NAMES[component]} ${target}`,
+      why: unfit,
+    });
   }
   if (component === 'proxy') {
     const because = 'all control plane components run the new version';

@@ -8,7 +8,7 @@ import { isLeaving } from '../../machines/departure';
 import { describeTimeWait } from '../../machines/describe-unready';
 import { deservesAnotherRun, mayStillRun } from '../../machines/installer-run';
 import { compareVersions, minorsUp } from '../../version/parse-version';
-import { type Decision, joinContributions, NOTHING, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   type ClusterSnapshot,
@@ -37,13 +37,12 @@ import { memberMachines, rolloutMachines } from '../observe/supply/member-machin
 import { awaitSuccessor, beginReplacement } from './plan-upgrade-replacement';
 import { waitsForReboot } from '../observe/changes/config-status';
 import { withWaits } from '../observe/health/describe-waits';
+import type { Wait } from '../model/wait';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
 /** An upgrade call is considered lost if the machine has not gone down within this time. */
 export const UPGRADE_LOST_MS = 2 * 60_000;
-
-const waitingFor = (on: string, message: string): Contribution => ({ steps: [], waiting: [{ on, message }] });
 
 export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeRollout(snapshot);
@@ -58,11 +57,11 @@ export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
     ...next,
     followUps: sent.steps,
     waiting: [...sent.waiting, ...next.waiting],
-    ...(upgrading?.upgrade && { inFlight: `${upgrading.hostname}: ${doing(upgrading.upgrade)}` }),
+    ...(upgrading?.upgrade && { inFlight: `${upgrading.hostname}: ${describeReboot(upgrading.upgrade)}` }),
   };
 }
 
-const doing = ({ kind, target }: SentUpgrade): string =>
+export const describeReboot = ({ kind, target }: SentUpgrade): string =>
   kind === 'upgrade' ? `upgrading to Talos ${target}` : 'rebooting to apply the config';
 
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
@@ -93,13 +92,13 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
       ? end(`${describeRollback(machine, upgrade)}; its installer may not have finished`, null)
       : end(describeRollback(machine, upgrade), 'RolledBack');
   }
-  const cause = causeOf(snapshot, machine);
+  const cause = describeBootWait(snapshot, machine);
   return hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
     ? end(
         `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${cause}`,
         'UpgradeTimedOut',
       )
-    : waitingFor(hostname, doing(upgrade) + cause);
+    : waitFor({ on: hostname, cause: 'UpgradingTalos', machine, upgrade });
 }
 
 function isLost({ now }: ClusterSnapshot, machine: MachineView, { bootId, sentAt }: SentUpgrade): boolean {
@@ -130,7 +129,8 @@ function isSuperseded(machine: MachineView, { kind, schematicId }: SentUpgrade):
   );
 }
 
-const causeOf = (snapshot: ClusterSnapshot, machine: MachineView): string =>
+/** Continues a message about a machine that has not come back. */
+export const describeBootWait = (snapshot: ClusterSnapshot, machine: MachineView): string =>
   machine.facts?.unmetConditions?.includes('time') === true
     ? `; it is ${describeTimeWait(machine.facts)}`
     : withWaits('', snapshot, machine);
@@ -153,7 +153,7 @@ function nextMachines(snapshot: ClusterSnapshot, rollout: Rollout): Decision {
   // A Talos upgrade skips locked machines and reports them. They do not block the other machines.
   const locked = rollout.behind
     .filter((m) => m.locked)
-    .map((m) => waitingFor(m.hostname, 'Talos upgrade skipped: the machine is locked'));
+    .map((m) => waitFor({ on: m.hostname, cause: 'MachineLocked', skipped: 'Talos' }));
   const behind = rollout.behind.filter((m) => !m.locked);
   const controlPlane = behind
     .filter((m) => m.role === 'control-plane')
@@ -188,7 +188,7 @@ function ofControlPlane(snapshot: ClusterSnapshot, next: MachineView, { target }
 const awaitRestore = (snapshot: ClusterSnapshot, machine: MachineView): Decision | undefined =>
   snapshot.cluster.restore === undefined || isRemediable(snapshot, machine)
     ? undefined
-    : waitingFor(machine.hostname, 'the upgrade follows once etcd is restored');
+    : waitFor({ on: machine.hostname, cause: 'UpgradeAwaitsRestore' });
 
 function planReplacement(
   snapshot: ClusterSnapshot,
@@ -216,7 +216,7 @@ function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Roll
       .map((machine, index) =>
         index < free
           ? upgradeOf(snapshot, machine, rollout.target, because)
-          : waitingFor(machine.hostname, `the upgrade is waiting for other machines in pool ${set.name}`),
+          : waitFor({ on: machine.hostname, cause: 'PoolQueue', work: 'the upgrade', pool: set.name }),
       ),
   );
 }
@@ -234,11 +234,11 @@ function upgradeOf(
   const from = facts?.talosVersion;
   const bootId = facts?.bootId;
   if (from === undefined || bootId === undefined) {
-    return waitingFor(hostname, 'the upgrade is blocked: the Talos version or boot ID is unknown');
+    return waitFor({ on: hostname, cause: 'VersionUnknown' });
   }
   const obstacle = findImageObstacle(machine, to, target);
   if (obstacle !== undefined) {
-    return waitingFor(hostname, `the upgrade is blocked: ${obstacle}`);
+    return waitFor(obstacle);
   }
   const waits = refuseSkippedMinor(machine, to) ?? drainFirst(snapshot, machine, snapshot.now, 'upgrade');
   if (waits !== undefined) {
@@ -263,15 +263,19 @@ function refuseSkippedMinor({ hostname, facts }: MachineView, to: string): Decis
   const from = facts?.talosVersion ?? to;
   return (minorsUp(from, to) ?? Infinity) > 1
     ? {
-        ...waitingFor(hostname, `upgrading Talos ${from} to ${to} would skip a minor version`),
+        ...waitFor({ on: hostname, cause: 'MinorSkipped', product: 'Talos', from, to }),
         refused: [{ action: 'UpgradeTalos', target: hostname, reason: 'MinorSkipped' }],
       }
     : undefined;
 }
 
-function findImageObstacle({ awaitsImage }: MachineView, to: string, target: string): string | undefined {
+function findImageObstacle(
+  { hostname: on, awaitsImage }: MachineView,
+  to: string,
+  target: string,
+): Wait | undefined {
   if (compareVersions(to, target) > 0) {
-    return `a reboot may start Talos ${to}, which would not be downgraded; upgrade to that version, or replace the machine`;
+    return { on, cause: 'NewerImageInstalled', version: to };
   }
-  return awaitsImage === true ? 'the installer image is not available yet' : undefined;
+  return awaitsImage === true ? { on, cause: 'UpgradeAwaitsImage' } : undefined;
 }

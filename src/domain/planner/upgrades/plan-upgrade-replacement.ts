@@ -6,7 +6,7 @@ import { MINUTE_MS } from '../../shared/units';
 import { isPatchUpgrade } from '../../clusters/upgrade-by-replacement';
 import { awaitWaivedBackup } from '../disruption/await-backup';
 import { whyNotInstall } from '../disruption/plan-install';
-import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import {
   controlPlaneSet,
   isProtected,
@@ -27,6 +27,7 @@ import { hasFreshBackup } from '../observe/etcd/observe-backups';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { hasConfig, isMachineReady } from '../observe/health/machine-health';
 import { controlPlaneRequests } from '../observe/supply/observe-move';
+import type { WaitOf } from '../model/wait';
 
 /** How long a listing of the Node's volumes counts. */
 const CLAIMS_FRESH_MS = MINUTE_MS;
@@ -36,13 +37,21 @@ export function awaitSuccessor(snapshot: ClusterSnapshot, machine: MachineView):
   const running = runningReplacement(snapshot);
   if (running === undefined) {
     return isResizing(snapshot, machine)
-      ? waitingFor(machine.hostname, 'the upgrade follows once the new machines have taken over')
+      ? waitFor({ on: machine.hostname, cause: 'UpgradeAwaitsResize' })
       : undefined;
   }
-  const awaited = running.request === undefined ? 'waiting for room for' : 'being replaced by';
-  const holds = `${awaited} a new machine with Talos ${running.target}`;
-  return { ...waitingFor(running.old.hostname, holds), holds: `${running.old.hostname} is ${holds}` };
+  const { old, target, request } = running;
+  const wait: WaitOf<'UpgradeByReplacement'> = {
+    on: old.hostname,
+    cause: 'UpgradeByReplacement',
+    target,
+    hasRoom: request !== undefined,
+  };
+  return { ...waitFor(wait), holds: `${old.hostname} is ${describeReplacement(wait)}` };
 }
+
+export const describeReplacement = ({ target, hasRoom }: WaitOf<'UpgradeByReplacement'>): string =>
+  `${hasRoom ? 'being replaced by' : 'waiting for room for'} a new machine with Talos ${target}`;
 
 /** Whether a resize or a move is under way, and has not been waiting too long for its provider. */
 function isResizing(snapshot: ClusterSnapshot, machine: MachineView): boolean {
@@ -66,10 +75,10 @@ export function beginReplacement(
   const from = facts?.talosVersion ?? target;
   if (mustNotReboot(snapshot)) {
     const obstacle = whyNotReplaceable(snapshot, machine) ?? whyUnprotected(snapshot);
-    const wait = `Talos ${target} has failed on a new machine, so only another one may bring it, but`;
+
     return (
       (obstacle === undefined ? begin(snapshot, machine, from, target) : undefined) ??
-      waitingFor(hostname, `${wait} ${obstacle ?? MAY_HOLD_VOLUME}`)
+      waitFor({ on: hostname, cause: 'NewMachine', machine, target, obstacle: obstacle ?? MAY_HOLD_VOLUME })
     );
   }
   const isPatch = isPatchUpgrade(from, target);

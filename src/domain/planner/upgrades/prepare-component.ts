@@ -1,7 +1,7 @@
 /** Preconditions for upgrading a Kubernetes component: its images, and a config that the machine accepts. */
 import { COMPONENT_NAMES, type KubernetesComponent } from '../../kubernetes/components';
 import { minorsUp } from '../../version/parse-version';
-import { NOTHING, type Contribution, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import type { OpenComponent } from '../observe/changes/observe-kubernetes';
@@ -44,16 +44,16 @@ export function pullImages(
   if (isLast && images.failure === undefined && dropped === undefined) {
     return undefined;
   }
+  const blocked = (why: string): Contribution =>
+    waitFor({ on: hostname, cause: 'ComponentBlocked', work: `the upgrade to Kubernetes ${version}`, why });
   if (facts?.contact !== 'configured' || facts.stage !== 'running') {
-    return waitingFor(hostname, `the upgrade to Kubernetes ${version} is blocked: the machine is not ready`);
+    return blocked('the machine is not ready');
   }
   const again = images?.failure === undefined ? RECHECK_MS : PULL_RETRY_MS;
   if (isLast && now.getTime() - images.at.getTime() < again) {
-    const message =
-      images.failure === undefined && dropped !== undefined
-        ? `the upgrade to Kubernetes ${version} is blocked: ${dropped}`
-        : `cannot pull the images for Kubernetes ${version}: ${images.failure ?? ''}`;
-    return waitingFor(hostname, message);
+    return images.failure === undefined
+      ? blocked(dropped ?? '')
+      : waitFor({ on: hostname, cause: 'ImagesMissing', error: images.failure });
   }
   const because = `pre-pulling the images for Kubernetes ${version}`;
   return { ...NOTHING, steps: [step('PullImages', hostname, because, { machineId, version })] };
@@ -80,9 +80,8 @@ export function changeComponent(
   const { id: machineId, hostname, role, facts } = machine;
   const minors = minorsUp(from, to);
   if (minors === undefined || minors > 1) {
-    const message = `upgrading ${COMPONENT_NAMES[component]} ${from} to ${to} would skip a minor version`;
     return {
-      ...waitingFor(hostname, message),
+      ...waitFor({ on: hostname, cause: 'MinorSkipped', product: COMPONENT_NAMES[component], from, to }),
       refused: [{ action: 'UpgradeComponent', target: hostname, reason: 'MinorSkipped' }],
     };
   }
@@ -90,7 +89,12 @@ export function changeComponent(
   const isRestarted = [component, ...others].includes('kubelet') && facts?.kubernetesVersions?.kubelet !== to;
   const replaces = isRestarted ? facts?.services?.['kubelet']?.since : undefined;
   if (facts?.kubernetesVersions?.kubelet !== undefined && isRestarted && replaces === undefined) {
-    return waitingFor(hostname, "the kubelet upgrade is blocked: the kubelet's state is unknown");
+    return waitFor({
+      on: hostname,
+      cause: 'ComponentBlocked',
+      work: 'the kubelet upgrade',
+      why: "the kubelet's state is unknown",
+    });
   }
   const fields = {
     machineId,

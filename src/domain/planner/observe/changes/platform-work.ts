@@ -131,5 +131,5 @@ export function budgetHoldOf(snapshot: ClusterSnapshot, kind?: Kind): BudgetHold
 export const describeBudgets = (budgets: readonly string[]): string =>
   `PodDisruptionBudget ${firstFew(budgets)}`;
 
-export const describeBudgetHold = ({ block, machine, retryAt }: BudgetHold): string =>
+export const describeBudgetHold = ({ block, machine, retryAt }: Omit<BudgetHold, 'kind'>): string =>
   `blocked by ${describeBudgets(block.budgets)} on ${machine.hostname}; the next attempt is at ${formatTime(retryAt)}`;

@@ -8,6 +8,8 @@ import { RESTORE_CAUSES } from './restore-causes';
 import { ADDON_CAUSES } from './addon-causes';
 import { CONFIG_CAUSES } from './config-causes';
 import { ROTATION_CAUSES } from './rotation-causes';
+import { HALT_CAUSES } from './halt-causes';
+import { UPGRADE_CAUSES } from './upgrade-causes';
 
 export const WAIT_CAUSES: CauseRules<Wait> = {
   ...SUPPLY_CAUSES,
@@ -17,6 +19,8 @@ export const WAIT_CAUSES: CauseRules<Wait> = {
   ...CONFIG_CAUSES,
   ...ROTATION_CAUSES,
   ...ADDON_CAUSES,
+  ...UPGRADE_CAUSES,
+  ...HALT_CAUSES,
 };
 
 /** The compiler cannot tell that a row is only ever given waits of its own cause. */
