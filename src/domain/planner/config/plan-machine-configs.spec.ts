@@ -12,7 +12,7 @@ test.each([
     configAppliedAt: T0,
     facts: { contact: 'unreachable' },
   });
-  expect(planMachineConfigs(cluster.at(later(minutes * 60_000)).build()).waiting).toEqual([
+  expect(planWithTexts(planMachineConfigs, cluster.at(later(minutes * 60_000)).build()).waiting).toEqual([
     { on: 'a', message },
   ]);
 });

@@ -2,8 +2,6 @@
  * Sends the configs that disrupt nothing: first configs, and changes to machines that do not serve yet. Changes to a serving
  * cluster go through `plan-config-rollout.ts` and `plan-config-reboots.ts`.
  */
-import { describeCertificateFault, describeUnknownCa } from '../../machines/describe-certificate';
-import { hasConfig } from '../observe/health/machine-health';
 import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import {
   isInService,
@@ -12,8 +10,6 @@ import {
   type ClusterSnapshot,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { waitsForExtension } from '../../machines/boot-waits';
-import { describeUnready } from '../../machines/describe-unready';
 import { step } from '../model/cluster-step';
 import {
   configAwaitsWindow,
@@ -32,12 +28,9 @@ import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { mayOldEtcdRun } from '../observe/etcd/observe-restore';
-import { adviseOnCni, withWaits } from '../observe/health/describe-waits';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;
-/** The longest time that a Talos installation or a reboot is expected to take. */
-const RESTART_MS = 15 * 60_000;
 
 export function planMachineConfigs(snapshot: ClusterSnapshot): Contribution {
   if (!snapshot.cluster.hasSecrets) {
@@ -120,7 +113,7 @@ function planChange(snapshot: ClusterSnapshot, machine: MachineView): Contributi
     needsLiveConfig(snapshot, machine) &&
     !configAwaitsWindow(snapshot, machine)
     ? apply('live', 'the config changed')
-    : { steps: [], waiting: waitingFor(snapshot, machine) };
+    : awaitMachine(snapshot, machine);
 }
 
 /** Whether the machine is stuck booting without etcd (on a worker, the kubelet), so that a reboot disrupts nothing. */
@@ -134,56 +127,23 @@ export function isStuckBooting({ now }: ClusterSnapshot, { facts, history, role 
   );
 }
 
-function waitingFor(snapshot: ClusterSnapshot, machine: MachineView): Contribution['waiting'] {
-  const on = machine.hostname;
-  if (machine.facts?.contact !== 'maintenance' && describeInstallTrouble(snapshot, machine) !== undefined) {
-    return [];
-  }
-  switch (machine.facts?.contact) {
-    case undefined:
-      return [{ on, message: 'not probed yet' }];
-    case 'foreign':
-      return [{ on, message: describeUnknownCa(hasConfig(machine)) }];
-    case 'unreachable':
-      return [
-        {
-          on,
-          message: describeSilence(snapshot, machine),
-        },
-      ];
-    case 'maintenance':
-      return [{ on, message: 'config applied; installing Talos' }];
-    case 'configured':
-      return machine.facts.ready === true && machine.facts.stage === 'running'
-        ? []
-        : [
-            {
-              on,
-              message: withWaits(describeStage(machine), snapshot, machine) + adviseOnCni(snapshot, machine),
-            },
-          ];
-  }
-}
+const CONTACT_CAUSES = {
+  foreign: 'UnknownCa',
+  unreachable: 'MachineUnreachable',
+  maintenance: 'Installing',
+  configured: 'MachineNotReady',
+} as const;
 
-function describeSilence(
-  { now }: ClusterSnapshot,
-  { facts, configAppliedAt, history, upgrade, imageReplacement }: MachineView,
-): string {
-  if (facts?.certificateFault !== undefined) {
-    return describeCertificateFault(facts.certificateFault);
+function awaitMachine(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const { contact, ready, stage } = machine.facts ?? {};
+  const isReady = contact === 'configured' && ready === true && stage === 'running';
+  // `planRejoins` states the wait of a failed installation.
+  if (isReady || (contact !== 'maintenance' && describeInstallTrouble(snapshot, machine) !== undefined)) {
+    return NOTHING;
   }
-  if (facts?.answeredBy !== undefined) {
-    return 'a different machine responds at this address';
-  }
-  const installedAt = history.healthyAt === undefined ? (configAppliedAt ?? imageReplacement?.at) : undefined;
-  const restartedAt = upgrade?.sentAt ?? installedAt;
-  return restartedAt !== undefined && now.getTime() - restartedAt.getTime() < RESTART_MS
-    ? 'installing or rebooting'
-    : 'the machine is unreachable';
-}
-
-function describeStage({ facts }: MachineView): string {
-  // The waiting extension is the whole cause, and is named next.
-  const cause = facts === undefined || waitsForExtension(facts) ? undefined : describeUnready(facts);
-  return `the machine is ${facts?.stage ?? 'unknown'}${cause === undefined ? '' : `, ${cause}`}`;
+  return waitFor({
+    on: machine.hostname,
+    cause: contact === undefined ? 'NotProbed' : CONTACT_CAUSES[contact],
+    machine,
+  });
 }

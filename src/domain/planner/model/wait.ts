@@ -7,6 +7,10 @@ import type { ConditionDraft } from '../../shared/condition';
 import type { Hold } from '../../shared/hold';
 import type { UpgradeHold, BlockedDrain } from './cluster-view';
 import type { FailedRelease, Failure } from './failed-changes';
+import type { InstallFailure } from '../../link/install-failure';
+import type { RepairAction } from '../../machines/repair';
+import type { ConditionReason } from '../../shared/condition-names';
+import type { ReplacementRefusal } from './refusal';
 
 export type Wait = {
   /** The cluster, a machine, or another subject. It must be safe to show to the tenant. */
@@ -23,6 +27,8 @@ export type Wait = {
   | AddonWait
   | UpgradeWait
   | HaltWait
+  | MachineWait
+  | RepairWait
 );
 
 export type WaitCause = Wait['cause'];
@@ -155,8 +161,7 @@ export type UpgradeWait = Readonly<
   | { cause: 'UpgradingComponents'; machine: MachineView; why: string }
   | { cause: 'UpgradeByReplacement'; target: string; hasRoom: boolean }
   | { cause: 'PoolQueue'; work: string; pool: string }
-  | { cause: 'InterruptionUnsafe'; work: string; refusal: QuorumRefusal }
-  | { cause: 'BackupRequired'; work: string }
+  | { cause: 'InterruptionUnsafe' | 'BackupRequired'; work: string; refusal: QuorumRefusal }
   | { cause: 'TalosFirst'; isHalted: boolean }
   | { cause: 'ComponentBlocked'; work: string; why: string }
   | { cause: 'OlderApiServer'; other: string }
@@ -188,4 +193,44 @@ export type HaltWait = Readonly<
   | { cause: 'SuccessorFailed'; why: string }
   | { cause: 'Kept' }
   | { cause: 'NewMachine'; machine: MachineView; target: string; obstacle: string }
+>;
+
+export type NetworkFault =
+  | 'LinkServiceDown'
+  | 'TunnelDown'
+  | 'TunnelJoining'
+  | 'TalosApiUnreachable'
+  | 'KubeletNotRegistered';
+
+export type MachineWait = Readonly<
+  | {
+      cause:
+        | 'NotProbed'
+        | 'UnknownCa'
+        | 'MachineUnreachable'
+        | 'Installing'
+        | 'MachineNotReady'
+        | 'InstallInterrupted'
+        | 'BootLoaderMissing'
+        | NetworkFault;
+      machine: MachineView;
+    }
+  | { cause: 'InstallFailed'; machine: MachineView; failure: InstallFailure }
+  | { cause: 'NodeMissing' | 'DiscoveryUnreachable' | 'Overloaded' }
+>;
+
+/** What is wrong with an unhealthy machine. */
+export interface Problem {
+  readonly machine: MachineView;
+  readonly reason: ConditionReason;
+  readonly message: string;
+}
+
+export type RepairWait = Readonly<
+  | { cause: 'MachineUnhealthy'; problem: Problem; willBeReplaced: boolean }
+  | { cause: 'Repairing'; problem: Problem; action: RepairAction }
+  | { cause: 'TalosApiHung' | 'ReplacementQueued'; problem: Problem }
+  | { cause: 'ReplacementRefused'; problem: Problem; refusal: ReplacementRefusal; why: string }
+  | { cause: 'RequestedRepair'; action: RepairAction }
+  | { cause: 'RequestAwaitsProbes'; work: string; why: string }
 >;

@@ -3,7 +3,7 @@
  * next config has the cluster's keys. So its provider stops it, and boots it with a fresh secret.
  */
 import { MINUTE_MS } from '../../shared/units';
-import { joinContributions, NOTHING, waitingFor, type Contribution } from '../model/cluster-plan';
+import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
@@ -22,11 +22,9 @@ function planOne(snapshot: ClusterSnapshot, machine: MachineView): Contribution 
   if (trouble === undefined || facts?.contact === 'maintenance') {
     return NOTHING;
   }
-  if (rejoin?.isPending === true) {
-    return waitingFor(hostname, `${trouble}; the machine is being restarted for another attempt`);
-  }
+
   const isDue = snapshot.now.getTime() - (rejoin?.askedAt?.getTime() ?? 0) >= REJOIN_PERIOD_MS;
-  return isDue && needsRejoin(snapshot, machine)
+  return isDue && rejoin?.isPending !== true && needsRejoin(snapshot, machine)
     ? { steps: [step('RejoinMachine', hostname, trouble, { requestId })], waiting: [] }
-    : waitingFor(hostname, trouble);
+    : waitFor({ on: hostname, cause: 'InstallInterrupted', machine });
 }

@@ -32,7 +32,7 @@ export function planNodeReturn(snapshot: ClusterSnapshot): Contribution {
         ? []
         : [step('RestartKubelet', hostname, because, { machineId, viaMachineId: peer.id })];
     });
-  return { steps, waiting: lost.map(({ hostname }) => ({ on: hostname, message: 'the Node is missing' })) };
+  return { steps, waiting: lost.map(({ hostname }) => ({ on: hostname, cause: 'NodeMissing' })) };
 }
 
 const lacksOnlyNode = ({ facts }: MachineView): boolean =>

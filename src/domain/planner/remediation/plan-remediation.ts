@@ -23,7 +23,7 @@ import {
 import { step, type ClusterStep } from '../model/cluster-step';
 import { isVoter, memberOf } from '../observe/etcd/leaving-machines';
 import { lacksDiscovery } from '../observe/health/observe-discovery';
-import { OUT_OF_MEMORY, overloadedMachines } from '../observe/health/observe-overload';
+import { overloadedMachines } from '../observe/health/observe-overload';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planRequestedRepair, refuseRequest } from './plan-requested-repair';
@@ -40,6 +40,8 @@ import { rebuildSource } from '../observe/etcd/observe-backups';
 import { findBrokenPair } from '../observe/etcd/broken-pair';
 import { runsUnprovenRelease } from '../observe/changes/observe-release';
 import type { ReplacementRefusal } from '../model/refusal';
+import type { Wait } from '../model/wait';
+import { awaitReplacement } from './await-replacement';
 
 export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => {
   const membership = observeMembership(snapshot);
@@ -67,7 +69,7 @@ export const planRemediation = oncePer((snapshot: ClusterSnapshot): Decision => 
 const watchOverloads = (snapshot: ClusterSnapshot): Decision['waiting'] =>
   overloadedMachines(snapshot)
     .filter(({ history }) => history.unhealthySince === undefined)
-    .map(({ hostname }) => ({ on: hostname, message: OUT_OF_MEMORY }));
+    .map(({ hostname }) => ({ on: hostname, cause: 'Overloaded' }));
 
 function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
   const toRepair = healthProblems(snapshot, set).filter(({ machine }) => !awaitsSuccessor(snapshot, machine));
@@ -86,11 +88,11 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
     refuseReplacement(snapshot, set, membership, a, unhealthy) === undefined;
   const notOverdue = problems
     .filter((a) => !a.overdue && a.machine.history.healthyAt !== undefined)
-    .map((a) => ({
-      on: a.machine.hostname,
-      message: willBeReplaced(a)
-        ? `${a.message}; the machine will be replaced unless it recovers`
-        : a.message,
+    .map((problem): Wait => ({
+      on: problem.machine.hostname,
+      cause: 'MachineUnhealthy',
+      problem,
+      willBeReplaced: willBeReplaced(problem),
     }));
   const checked = overdue.map((a) => {
     const no = refuseReplacement(snapshot, set, membership, a, unhealthy);
@@ -99,10 +101,7 @@ function ofSet(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membe
   const repairs = checked.flatMap(({ repair }) => repair ?? []);
   const next = checked.find((a) => a.no === undefined && a.repair === undefined);
   const others = checked.filter((a) => a !== next && a.repair === undefined);
-  const queue = others.map(({ machine, message, no }) => ({
-    on: machine.hostname,
-    message: `${message}; ${no === undefined ? 'one machine at a time' : `replacement is blocked: ${no.words}`}`,
-  }));
+  const queue = others.map((problem) => awaitReplacement(snapshot, problem, problem.no));
   return {
     followUps: others.flatMap(({ machine, no }) => answerReplacementRequest(snapshot, machine, no)),
     steps:

@@ -4,14 +4,14 @@ import { confirmedPower } from '../../machines/machine-presence';
 import { REPAIR_ACTIONS, type Repair, type RepairAction } from '../../machines/repair';
 import { mayDisrupt } from '../../quorum/check-membership-change';
 import { MINUTE_MS } from '../../shared/units';
-import { type Contribution, waitingFor } from '../model/cluster-plan';
+import { waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { holdsLastCopy } from '../observe/etcd/last-copy';
 import { memberOf } from '../observe/etcd/leaving-machines';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { awaitRunningBackup, tryBackup } from '../disruption/await-backup';
-import { hasHungTooLong, HUNG_LIMIT_MS, maySpareHungMachine, NODE_STILL_READY } from './hung-talos-api';
+import { hasHungTooLong, maySpareHungMachine, NODE_STILL_READY } from './hung-talos-api';
 import { needsOverloadReboot } from './lone-overload';
 import { NOT_MACHINE_FAULT } from './replacement-rules';
 import { isOverloaded, OVERLOADED } from '../observe/health/observe-overload';
@@ -56,7 +56,7 @@ export function planRepair(
   problem: HealthProblem,
   refusal: ReplacementRefusal | undefined,
 ): Contribution | undefined {
-  const { machine, message } = problem;
+  const { machine } = problem;
   if (refusal === OVERLOADED) {
     return planOverloadReboot(snapshot, problem);
   }
@@ -65,7 +65,7 @@ export function planRepair(
   }
   const last = lastRepair(snapshot, problem);
   if (last !== undefined && isUnderWay(snapshot, last)) {
-    return waitingFor(machine.hostname, `${message}; ${REPAIR_WORDS[last.action]}`);
+    return waitFor({ on: machine.hostname, cause: 'Repairing', problem, action: last.action });
   }
   if (refusal === NODE_STILL_READY) {
     return planHungRepair(snapshot, problem);
@@ -77,10 +77,10 @@ export function planRepair(
 
 /** A member that alone is overloaded gets one reboot, and no other repair. */
 function planOverloadReboot(snapshot: ClusterSnapshot, problem: HealthProblem): Contribution | undefined {
-  const { machine, message } = problem;
+  const { machine } = problem;
   const last = lastRepair(snapshot, problem);
   if (last?.action === 'Reboot' && isUnderWay(snapshot, last)) {
-    return waitingFor(machine.hostname, `${message}; ${REPAIR_WORDS.Reboot}`);
+    return waitFor({ on: machine.hostname, cause: 'Repairing', problem, action: last.action });
   }
   const isDue =
     needsOverloadReboot(snapshot, machine) &&
@@ -91,7 +91,7 @@ function planOverloadReboot(snapshot: ClusterSnapshot, problem: HealthProblem): 
 }
 
 function planHungRepair(snapshot: ClusterSnapshot, problem: HealthProblem): Contribution | undefined {
-  const { machine, message } = problem;
+  const { machine } = problem;
   if (
     !applies('PowerCycle', machine) ||
     wasPowerCycled(snapshot, machine) ||
@@ -99,10 +99,10 @@ function planHungRepair(snapshot: ClusterSnapshot, problem: HealthProblem): Cont
   ) {
     return undefined;
   }
-  const wait = `${message}; the machine will be power-cycled unless it recovers within ${HUNG_LIMIT_MS / MINUTE_MS} minutes of the failure`;
+
   return hasHungTooLong(snapshot, machine)
     ? sendRepair(snapshot, machine, { action: 'PowerCycle' }, problem)
-    : waitingFor(machine.hostname, wait);
+    : waitFor({ on: machine.hostname, cause: 'TalosApiHung', problem });
 }
 
 /** Whether its last power cycle was recent, or its Talos API has not answered since. */

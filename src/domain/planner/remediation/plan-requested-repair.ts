@@ -16,7 +16,7 @@ import {
   refuseOutOfService,
 } from '../disruption/operator-requests';
 import { isProviderOffline } from '../observe/supply/observe-requests';
-import { type Decision, NOTHING, waitingFor } from '../model/cluster-plan';
+import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import { activeMachines, requestOf, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { mayServe } from '../observe/health/is-available';
 import { joiningMachines } from '../observe/etcd/joining-machines';
@@ -24,7 +24,7 @@ import { memberOf } from '../observe/etcd/leaving-machines';
 import { isChangeInFlight } from '../observe/changes/observe-config-change';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
-import { REPAIR_WAIT_MS, REPAIR_WORDS, restartingMachine, sendRepair } from './plan-repair';
+import { REPAIR_WAIT_MS, restartingMachine, sendRepair } from './plan-repair';
 
 const NOUNS: Readonly<Record<RequestedRepair, string>> = {
   'restart-kubelet': 'kubelet restart',
@@ -61,7 +61,7 @@ function start(snapshot: ClusterSnapshot, machine: MachineView, asked: RepairReq
   if (no !== undefined) {
     const noun = NOUNS[asked.kind];
     return awaitsProbes(snapshot, asked, no.reason)
-      ? waitingFor(hostname, `the ${noun} is blocked: ${no.message}`)
+      ? waitFor({ on: hostname, cause: 'RequestAwaitsProbes', work: noun, why: no.message })
       : end(machine, 'Refused', `the ${noun} of ${hostname} was refused: ${no.message}`);
   }
   const action = actionOf(asked.kind, machine);
@@ -94,7 +94,7 @@ function awaitOutcome(
   const limitMs = REPAIR_WAIT_MS[action];
   const state = hasRestarted ? 'the machine is still unhealthy' : 'no restart was observed';
   return snapshot.now.getTime() - at.getTime() < limitMs
-    ? waitingFor(hostname, `${REPAIR_WORDS[action]} on request`)
+    ? waitFor({ on: hostname, cause: 'RequestedRepair', action })
     : end(machine, 'Failed', `${what} failed: after ${limitMs / 60_000} minutes ${state}`);
 }
 

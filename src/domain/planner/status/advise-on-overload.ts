@@ -1,10 +1,9 @@
 /** Says how an overloaded control plane gets more memory. */
 import { largerSize } from '../../sizes/choose-size';
 import { BUILT_IN_TIERS, resourcesOf } from '../../sizes/size-tiers';
-import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { Advice } from '../model/verdict';
-import { OUT_OF_MEMORY, OVERLOADED, overloadedMachines } from '../observe/health/observe-overload';
+import { overloadedMachines } from '../observe/health/observe-overload';
 import type { Remedy } from '../model/remedy';
 import { TENANT_COMMANDS } from './advised-commands';
 import { tellTenant, tenantActs } from './remedies';
@@ -38,25 +37,4 @@ export function remedyForOverload(snapshot: ClusterSnapshot): Remedy {
         `Size ${larger.name} has more memory, and a resize keeps the data:`,
         TENANT_COMMANDS.resize(cluster.name, larger.name),
       );
-}
-
-/** Lists the cluster while an overloaded API server is down. The verdict also names one that serves between its kills. */
-export function stuckOverload(snapshot: ClusterSnapshot): StuckObject[] {
-  const { name, deleteRequestedAt } = snapshot.cluster;
-  const [since] = overloadedMachines(snapshot).flatMap(({ history }) => history.unhealthySince ?? []);
-  if (since === undefined || deleteRequestedAt !== undefined) {
-    return [];
-  }
-  const remedy = remedyForOverload(snapshot);
-  return [
-    {
-      kind: 'Cluster',
-      name,
-      waitsFor: OVERLOADED,
-      since,
-      message: OUT_OF_MEMORY,
-      ...remedy,
-      forceable: false,
-    },
-  ];
 }

@@ -1,22 +1,14 @@
 /** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
 import type { ConditionDraft } from '../../shared/condition';
-import { activeMachines, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { detectQuorumLoss } from '../observe/etcd/quorum-loss';
+import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
+import { unrestoredLoss } from '../observe/etcd/quorum-loss';
 import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-machines';
-import { lacksDiscovery, NO_DISCOVERY, WAITS_FOR_DISCOVERY } from '../observe/health/observe-discovery';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { blockedWork } from '../observe/changes/platform-work';
-import { planRemediation } from '../remediation/plan-remediation';
-import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
-import { healthProblems } from '../observe/health/unhealthy-machines';
 import { currentInstallFailure } from '../observe/health/observe-installation';
 import type { StuckObject } from '../model/cluster-plan';
-import { adviseOnUnreplaced, adviseReplacement } from './stuck-advice';
 import { heldRemovals } from './stuck-drains';
-import { stuckInstallations } from './stuck-installations';
-import { isOverloaded } from '../observe/health/observe-overload';
-import { stuckOverload } from './advise-on-overload';
-import { tellTenant } from './remedies';
+import { overloadedMachines } from '../observe/health/observe-overload';
 import { failedRollouts } from './stuck-rollouts';
 import { heldRotation } from './stuck-rotation';
 import { failedSuccessors } from './stuck-successors';
@@ -24,44 +16,30 @@ import type { Wait } from '../model/wait';
 import { asStuck } from './causes/read-wait';
 import { withoutRefusedRetries } from './halt-advice';
 
-type Draft = Omit<StuckObject, 'forceable'>;
-
 export function findStuck(
   snapshot: ClusterSnapshot,
   conditions: readonly ConditionDraft[],
   waiting: readonly Wait[],
 ): readonly StuckObject[] {
-  const loss = lost(snapshot);
-  const blockedMachines = unreplaced(snapshot);
-  const drafts = [
-    ...halfInstalled(snapshot),
-    ...undiscovered(snapshot),
-
-    // The advice on a lost quorum covers its machines, except those that a person has excluded from replacement.
-    ...blockedMachines.filter(({ waitsFor }) => loss.length === 0 || ['Kept', 'Locked'].includes(waitsFor)),
-  ];
   const stuck = [
-    ...drafts.map((draft) => ({ ...draft, forceable: false })),
-
-    ...stuckOverload(snapshot),
-
-    ...stuckInstallations(snapshot),
-
-    ...[
-      ...waiting,
-      ...heldRemovals(snapshot),
-      ...resetting(snapshot),
-      ...unwiped(snapshot),
-      ...(loss.length > 0 ? loss : unsparable(snapshot)),
-      ...restoring(snapshot),
-      ...held(snapshot, conditions),
-      ...failedRollouts(snapshot),
-      ...failedSuccessors(snapshot),
-      ...blocked(snapshot),
-      ...heldRotation(snapshot),
-      ...outdatedAgents(snapshot, conditions),
-    ].flatMap((wait) => asStuck(snapshot, wait) ?? []),
-  ].sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
+    ...waiting,
+    ...heldRemovals(snapshot),
+    ...resetting(snapshot),
+    ...unwiped(snapshot),
+    ...withoutQuorum(snapshot),
+    ...restoring(snapshot),
+    ...held(snapshot, conditions),
+    ...failedRollouts(snapshot),
+    ...failedSuccessors(snapshot),
+    ...blocked(snapshot),
+    ...heldRotation(snapshot),
+    ...outdatedAgents(snapshot, conditions),
+    ...failedInstallations(snapshot),
+    ...halfInstalled(snapshot),
+    ...overloaded(snapshot),
+  ]
+    .flatMap((wait) => asStuck(snapshot, wait) ?? [])
+    .sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
   return withoutRefusedRetries(snapshot, conditions, stuck);
 }
 
@@ -78,11 +56,11 @@ function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[
   return holds;
 }
 
-function lost(snapshot: ClusterSnapshot): Wait[] {
-  const { name, deleteRequestedAt, restore } = snapshot.cluster;
-  const isRestoring = restore !== undefined && restore.by !== REBUILD_ACTOR;
-  const loss = deleteRequestedAt === undefined && !isRestoring ? detectQuorumLoss(snapshot) : undefined;
-  return loss === undefined ? [] : [{ on: name, cause: 'Restore', ...loss }];
+function withoutQuorum(snapshot: ClusterSnapshot): Wait[] {
+  const loss = unrestoredLoss(snapshot);
+  return loss === undefined
+    ? unsparable(snapshot)
+    : [{ on: snapshot.cluster.name, cause: 'Restore', ...loss }];
 }
 
 const restoring = ({ cluster: { name, restore, deleteRequestedAt } }: ClusterSnapshot): Wait[] =>
@@ -98,41 +76,29 @@ function blocked(snapshot: ClusterSnapshot): Wait[] {
 }
 
 /** Only reports the machine: it works for now, and may hold the only copy of etcd. */
-function halfInstalled(snapshot: ClusterSnapshot): Draft[] {
-  return activeMachines(snapshot)
+const halfInstalled = (snapshot: ClusterSnapshot): Wait[] =>
+  activeMachines(snapshot)
     .filter(({ facts }) => facts?.lacksBootLoader === true)
     .map((machine) => ({
-      kind: 'Machine',
-      name: machine.hostname,
-      waitsFor: 'BootLoaderMissing',
+      on: machine.hostname,
+      cause: 'BootLoaderMissing',
       since: machine.firstSeenAt,
-      message:
-        'the Talos installer failed after partitioning, so the machine boots only from its install medium',
-      ...adviseReplacement(
-        snapshot,
-        machine,
-        'Keep the medium attached until the machine is replaced, and wipe its disk before you reuse it.',
-      ),
+      machine,
     }));
-}
 
-function undiscovered(snapshot: ClusterSnapshot): Draft[] {
-  return activeMachines(snapshot).flatMap((machine) => {
-    const outage = machine.history.outages?.discovery;
-    return outage?.confirmed === true && lacksDiscovery(snapshot, machine)
-      ? {
-          kind: 'Machine',
-          name: machine.hostname,
-          waitsFor: WAITS_FOR_DISCOVERY,
-          since: outage.since,
-          message: NO_DISCOVERY,
-          ...tellTenant(
-            'platform',
-            "A platform operator must fix the discovery service, or the machines' path to it.",
-          ),
-        }
-      : [];
+const failedInstallations = (snapshot: ClusterSnapshot): Wait[] =>
+  activeMachines(snapshot).flatMap((machine) => {
+    const failure = currentInstallFailure(snapshot, machine);
+    return failure === undefined
+      ? []
+      : { on: machine.hostname, cause: 'InstallFailed', since: machine.firstSeenAt, machine, failure };
   });
+
+/** Lists the cluster while an overloaded API server is down. The verdict also names one that serves between its kills. */
+function overloaded(snapshot: ClusterSnapshot): Wait[] {
+  const { name: on, deleteRequestedAt } = snapshot.cluster;
+  const [since] = overloadedMachines(snapshot).flatMap(({ history }) => history.unhealthySince ?? []);
+  return since === undefined || deleteRequestedAt !== undefined ? [] : [{ on, cause: 'Overloaded', since }];
 }
 
 /** Agents lack the fixes of their new image until they have restarted. */
@@ -168,38 +134,4 @@ function unsparable(snapshot: ClusterSnapshot): Wait[] {
       since,
       machine,
     }));
-}
-
-/** A control-plane machine whose installation or pull fails still needs the advice that protects etcd. */
-const hasOwnAdvice = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  isOverloaded(machine) ||
-  (machine.role === 'worker' && currentInstallFailure(snapshot, machine) !== undefined);
-
-/** Reports machines that stay unhealthy because their replacement is refused, unless the cause has its own advice. */
-function unreplaced(snapshot: ClusterSnapshot): Draft[] {
-  if (snapshot.cluster.deleteRequestedAt !== undefined) {
-    return [];
-  }
-  const overdue = snapshot.sets.flatMap((set) => healthProblems(snapshot, set)).filter((a) => a.overdue);
-  if (overdue.length === 0) {
-    return [];
-  }
-  const { refused = [], waiting } = planRemediation(snapshot);
-  return overdue.flatMap(({ machine, since }) => {
-    const no = refused.find(({ target }) => target === machine.hostname);
-    const words =
-      waiting.filter((wait) => 'message' in wait).find(({ on }) => on === machine.hostname)?.message ?? '';
-    return no === undefined || hasOwnAdvice(snapshot, machine)
-      ? []
-      : [
-          {
-            kind: 'Machine',
-            name: machine.hostname,
-            waitsFor: no.reason,
-            since,
-            message: words,
-            ...adviseOnUnreplaced(snapshot, machine, no.reason),
-          } as const,
-        ];
-  });
 }

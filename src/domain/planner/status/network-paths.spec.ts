@@ -4,6 +4,7 @@ import type { MachineFacts } from '../../machines/machine-facts';
 import { remember, type Known } from '../../machines/machine-history';
 import { planCluster } from '../plan-cluster';
 import { explainNetworkPaths } from './network-paths';
+import { planWithTexts } from '../../../../test/support/describe-waits';
 
 const MINUTE = 60_000;
 
@@ -69,5 +70,5 @@ it.each([
     .marked('c', { facts: { contact: 'unreachable', link: 'Disconnected' } })
     .build();
   const sets = snapshot.sets.map((set) => ({ ...set, sourceKind }));
-  expect(explainNetworkPaths({ ...snapshot, sets }).waiting).toEqual([{ on: 'c', message }]);
+  expect(planWithTexts(explainNetworkPaths, { ...snapshot, sets }).waiting).toEqual([{ on: 'c', message }]);
 });

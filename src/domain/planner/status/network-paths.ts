@@ -2,30 +2,25 @@
 import type { ObservedLink } from '../../link/link-state';
 import type { Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import { lacksDiscovery, NO_DISCOVERY } from '../observe/health/observe-discovery';
+import { lacksDiscovery, WAITS_FOR_DISCOVERY } from '../observe/health/observe-discovery';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
-import { isRunByPlatform } from '../observe/supply/is-run-by-platform';
 import { agentRolloutConditions } from '../manifests/agent-rollout';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 import { memberMachines } from '../observe/supply/member-machines';
-import type { Wait } from '../model/wait';
+import type { Wait, NetworkFault } from '../model/wait';
 
 /** How long a network path must fail before it is reported. Shorter failures are usually an installation or a reboot. */
 const SETTLE_MS = 3 * 60_000;
 
-const LINK_PROBLEMS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, string>> = {
-  Unknown: "Quorate's link service is down or restarting; the machine is not replaced meanwhile",
-  Disconnected: 'the SideroLink tunnel is down: check that the machine is on and can connect to Quorate',
-  Joining:
-    'the SideroLink tunnel is up, but the machine has not accepted its identity: it must be in maintenance mode',
+const LINK_FAULTS: Readonly<Record<Exclude<ObservedLink, 'Connected'>, NetworkFault>> = {
+  Unknown: 'LinkServiceDown',
+  Disconnected: 'TunnelDown',
+  Joining: 'TunnelJoining',
 };
 
 export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
-  const waiting = memberMachines(snapshot).flatMap((machine) => {
-    const message = lacksDiscovery(snapshot, machine) ? NO_DISCOVERY : describePath(snapshot, machine);
-    return message === undefined ? [] : [{ on: machine.hostname, message }];
-  });
+  const waiting = memberMachines(snapshot).flatMap((machine) => awaitPath(snapshot, machine) ?? []);
   // A rollout that waits for its tenant or the window may wait for days, and must not keep the cluster from being idle.
   const rollout = agentRolloutConditions(snapshot).filter(({ reason }) =>
     ['Applying', 'Waiting'].includes(reason),
@@ -39,41 +34,33 @@ export function explainNetworkPaths(snapshot: ClusterSnapshot): Contribution {
   return { steps: [], waiting: [...waiting, ...agents, ...workload] };
 }
 
-function describePath(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
-  if (describeInstallTrouble(snapshot, machine) !== undefined) {
-    return undefined;
+function awaitPath(snapshot: ClusterSnapshot, machine: MachineView): Wait | undefined {
+  const { hostname: on, history } = machine;
+  if (lacksDiscovery(snapshot, machine)) {
+    const outage = history.outages?.discovery;
+    return { on, cause: WAITS_FOR_DISCOVERY, since: outage?.confirmed ? outage.since : undefined };
   }
-  const message = brokenPath(snapshot, machine);
-  return isRunByPlatform(snapshot, machine)
-    ? message?.replace(/: .*/, '; the platform runs this machine')
-    : message;
+  const cause =
+    describeInstallTrouble(snapshot, machine) === undefined ? findFault(snapshot, machine) : undefined;
+  return cause && { on, cause, machine };
 }
 
-/** Any advice follows a colon. */
-function brokenPath({ now, cluster }: ClusterSnapshot, machine: MachineView): string | undefined {
-  const { facts, history, role, installation, linked } = machine;
+export const isNewWorker = ({ role, installation, history }: MachineView): boolean =>
+  role === 'worker' && installation === 'ConfigApplied' && history.healthyAt === undefined;
+
+function findFault({ now, cluster }: ClusterSnapshot, machine: MachineView): NetworkFault | undefined {
+  const { facts, history } = machine;
   if (facts?.link !== undefined && facts.link !== 'Connected') {
-    return LINK_PROBLEMS[facts.link];
+    return LINK_FAULTS[facts.link];
   }
   if (facts === undefined || now.getTime() - (history.unhealthySince ?? now).getTime() < SETTLE_MS) {
     return undefined;
   }
-  const isNewWorker =
-    role === 'worker' && installation === 'ConfigApplied' && history.healthyAt === undefined;
   if (facts.contact === 'unreachable') {
-    return facts.certificateFault === undefined ? talosApiProblem(linked === true, isNewWorker) : undefined;
+    return facts.certificateFault === undefined ? 'TalosApiUnreachable' : undefined;
   }
   const hasNoNode = facts.nodeReady === undefined && facts.services?.['kubelet']?.state === 'Running';
-  return isNewWorker && hasNoNode && cluster.availableSince !== undefined
-    ? `its kubelet has not registered: check the path to the API server through ${linked === true ? 'the SideroLink tunnel' : "the cluster's endpoint name and gateway port"}`
+  return isNewWorker(machine) && hasNoNode && cluster.availableSince !== undefined
+    ? 'KubeletNotRegistered'
     : undefined;
-}
-
-function talosApiProblem(linked: boolean, isNewWorker: boolean): string {
-  if (linked) {
-    return 'the Talos API (TCP 50000) does not answer in the SideroLink tunnel: check the ingress firewall and the kernel log';
-  }
-  const trustd =
-    ', which starts only after the worker has reached trustd (TCP 50001) on a control-plane machine';
-  return `Quorate cannot reach the Talos API (TCP 50000)${isNewWorker ? trustd : ''}`;
 }

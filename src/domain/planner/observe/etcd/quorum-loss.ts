@@ -8,6 +8,7 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../../m
 import { mayServe } from '../health/is-available';
 import { hasConfig } from '../health/machine-health';
 import { observeMembership } from './observe-membership';
+import { REBUILD_ACTOR } from './observe-restore';
 
 /** A machine unreachable for longer than this is not expected to return. */
 export const LOST_AFTER_MS = 15 * 60_000;
@@ -79,4 +80,11 @@ export function describeLoss(snapshot: ClusterSnapshot, { voters, lost, quorum }
   return doubt === undefined
     ? `${lost} of ${voters} etcd members are lost, and quorum needs ${quorum}: restore from a backup`
     : `${lost} of ${voters} etcd members cannot be reached, and quorum needs ${quorum}; ${doubt}`;
+}
+
+/** The loss of quorum, unless a person has already chosen a restore or a deletion. */
+export function unrestoredLoss(snapshot: ClusterSnapshot): Loss | undefined {
+  const { deleteRequestedAt, restore } = snapshot.cluster;
+  const isRestoring = restore !== undefined && restore.by !== REBUILD_ACTOR;
+  return deleteRequestedAt === undefined && !isRestoring ? detectQuorumLoss(snapshot) : undefined;
 }

@@ -186,7 +186,7 @@ function healthProblem(snapshot: ClusterSnapshot, machine: MachineView): HealthP
   // Time in which only tenant-controlled checks failed does not count against the machine itself.
   const overdue = isLate && (isTenantControlled || hasOutageFor(machine, 'machine', limitMs, now));
   const cause = describeInstallTrouble(snapshot, machine);
-  // With the same words as the config planner's, `explain` lists the machine once.
+
   const cni = waitsForExtension(facts) ? adviseOnCni(snapshot, machine) : '';
   return {
     machine,

@@ -43,6 +43,8 @@ type Lasting<W> = {
   readonly stuck: StuckRule<W> | 'never';
   /** How long the wait must last, or be stuck if it can be, before whoever must act is notified. */
   readonly notifyAfterMs: number | 'never';
+  /** Whether this wait notifies nobody after all, because it ends by itself. */
+  readonly isPassing?: From<W, boolean>;
 } & (
   | { readonly actor: Remedy['actor']; readonly advise?: From<W, Advised> }
   | { readonly actor: 'either'; readonly advise: From<W, Advised> }

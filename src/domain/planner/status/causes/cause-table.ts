@@ -10,6 +10,8 @@ import { CONFIG_CAUSES } from './config-causes';
 import { ROTATION_CAUSES } from './rotation-causes';
 import { HALT_CAUSES } from './halt-causes';
 import { UPGRADE_CAUSES } from './upgrade-causes';
+import { MACHINE_CAUSES } from './machine-causes';
+import { REPAIR_CAUSES } from './repair-causes';
 
 export const WAIT_CAUSES: CauseRules<Wait> = {
   ...SUPPLY_CAUSES,
@@ -21,6 +23,8 @@ export const WAIT_CAUSES: CauseRules<Wait> = {
   ...ADDON_CAUSES,
   ...UPGRADE_CAUSES,
   ...HALT_CAUSES,
+  ...MACHINE_CAUSES,
+  ...REPAIR_CAUSES,
 };
 
 /** The compiler cannot tell that a row is only ever given waits of its own cause. */

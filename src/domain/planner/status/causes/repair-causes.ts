@@ -1,0 +1,90 @@
+/** Waits of an unhealthy machine's repair or replacement. Each text names the problem, and then what happens next. */
+import { MINUTE_MS } from '../../../shared/units';
+import type { ClusterSnapshot } from '../../model/cluster-snapshot';
+import type { Problem, RepairWait, WaitCause } from '../../model/wait';
+import { describeInstallTrouble } from '../../observe/health/describe-installation';
+import { ASKED_FOR } from '../../observe/health/unhealthy-machines';
+import { isManaged } from '../../observe/supply/is-run-by-platform';
+import { HUNG_LIMIT_MS } from '../../remediation/hung-talos-api';
+import { REPAIR_WORDS } from '../../remediation/plan-repair';
+import { adviseOnUnreplaced } from '../stuck-advice';
+import type { CauseRules } from './cause-rule';
+import { describeStage } from './machine-causes';
+import { REFUSALS, endsByItself } from './refusal-table';
+
+interface OfProblem {
+  readonly problem: Problem;
+}
+
+export const REPAIR_CAUSES: CauseRules<RepairWait> = {
+  MachineUnhealthy: {
+    summary: 'the machine is unhealthy, and has time to recover',
+    text: (wait, snapshot) =>
+      describeProblem(wait, snapshot) +
+      (wait.willBeReplaced ? '; the machine will be replaced unless it recovers' : ''),
+    covers: repeatsOfProblem,
+    actor: 'nobody',
+  },
+  Repairing: {
+    summary: 'the machine or its kubelet is being restarted',
+    text: (wait, snapshot) => `${describeProblem(wait, snapshot)}; ${REPAIR_WORDS[wait.action]}`,
+    covers: repeatsOfProblem,
+    actor: 'nobody',
+  },
+  TalosApiHung: {
+    summary: 'only the Talos API hangs, so the machine has more time to recover',
+    text: (wait, snapshot) =>
+      `${describeProblem(wait, snapshot)}; the machine will be power-cycled unless it recovers within ${HUNG_LIMIT_MS / MINUTE_MS} minutes of the failure`,
+    covers: repeatsOfProblem,
+    actor: 'nobody',
+  },
+  ReplacementQueued: {
+    summary: 'machines are replaced one at a time',
+    text: (wait, snapshot) => `${describeProblem(wait, snapshot)}; one machine at a time`,
+    covers: repeatsOfProblem,
+    actor: 'nobody',
+  },
+  ReplacementRefused: {
+    summary: 'the machine stays unhealthy, because a rule refuses its replacement',
+    text: (wait, snapshot) => {
+      const isTenantsReason = wait.refusal === 'Kept' && !isManaged(snapshot, wait.problem.machine);
+      return `${describeProblem(wait, snapshot)}; replacement is blocked: ${isTenantsReason ? REFUSALS.Kept.summary : wait.why}`;
+    },
+    tenantText: (wait, snapshot) => `${describeProblem(wait, snapshot)}; replacement is blocked: ${wait.why}`,
+    covers: repeatsOfProblem,
+    actor: 'either',
+    remedy: 'The remedy is that of the refusal.',
+    advise: ({ problem, refusal }, snapshot) => adviseOnUnreplaced(snapshot, problem.machine, refusal),
+    stuck: { kind: 'Machine', after: 0, waitsFor: ({ refusal }) => refusal },
+    // One round of slow probes can cause a refusal too.
+    notifyAfterMs: 2 * MINUTE_MS,
+    isPassing: ({ refusal }) => endsByItself(refusal),
+  },
+  RequestedRepair: {
+    summary: 'a repair that an operator requested is running',
+    text: ({ action }) => `${REPAIR_WORDS[action]} on request`,
+    actor: 'nobody',
+  },
+  RequestAwaitsProbes: {
+    summary: 'a requested repair waits for a recent etcd member list',
+    text: ({ work, why }) => `the ${work} is blocked: ${why}`,
+    actor: 'nobody',
+  },
+};
+
+const isBooting = ({ problem: { machine } }: OfProblem, snapshot: ClusterSnapshot): boolean =>
+  machine.facts?.stage === 'booting' &&
+  !machine.gone &&
+  describeInstallTrouble(snapshot, machine) === undefined;
+
+function describeProblem(wait: OfProblem, snapshot: ClusterSnapshot): string {
+  // The problem's own message has the user's reason.
+  if (wait.problem.reason === ASKED_FOR) {
+    return 'replacement requested';
+  }
+  return isBooting(wait, snapshot) ? describeStage(wait.problem, snapshot) : wait.problem.message;
+}
+
+function repeatsOfProblem(wait: OfProblem, snapshot: ClusterSnapshot): readonly WaitCause[] {
+  return isBooting(wait, snapshot) ? ['MachineNotReady'] : ['MachineUnreachable', 'InstallInterrupted'];
+}
