@@ -119,6 +119,11 @@ const gates = [
     run: program(process.execPath, 'tools/db.mjs', 'drift-migrations'),
   },
   {
+    name: 'causes',
+    says: 'docs/reference/causes.md is current',
+    run: program(process.execPath, 'tools/causes.mjs', '--check'),
+  },
+  {
     name: 'problems',
     says: 'docs/reference/problems.md is current',
     run: program(process.execPath, 'tools/problems.mjs', '--check'),

@@ -7,6 +7,7 @@ const STEPS = [
   // The clients' types follow from the OpenAPI document.
   ['tools/setup.mjs', 'check'],
   ['tools/problems.mjs'],
+  ['tools/causes.mjs'],
   ['tools/settings.mjs'],
   ['tools/template-schema.mjs'],
   ['node_modules/jest/bin/jest.js', 'cli-reference', '--selectProjects', 'unit'],

@@ -1,10 +1,9 @@
 // Writes docs/reference/problems.md from the registry of problem codes; with --check, only says whether it is current.
-import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { writeReference } from './write-reference.mjs';
 
 const root = path.resolve(import.meta.dirname, '..');
-const target = path.join(root, 'docs/reference/problems.md');
 
 const { PROBLEM_CODES } = createRequire(path.join(root, 'dist', 'main.js'))(
   './platform/http/problem-codes.js',
@@ -29,13 +28,4 @@ may change. \`errors[]\` lists single faults with \`path\` (a JSON pointer for r
 ${rows.join('\n')}
 `;
 
-if (process.argv.includes('--check')) {
-  const current = fs.existsSync(target) ? fs.readFileSync(target, 'utf8') : '';
-  if (current !== text) {
-    process.stderr.write('docs/reference/problems.md is out of date: run npm run generate\n');
-    process.exit(1);
-  }
-} else {
-  fs.mkdirSync(path.dirname(target), { recursive: true });
-  fs.writeFileSync(target, text);
-}
+writeReference('problems.md', text);

@@ -1,13 +1,11 @@
 // Generates docs/reference/settings.md from the config schema. With --check, fails if the page is out of date.
-import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { writeReference } from './write-reference.mjs';
 
 const require = createRequire(import.meta.url);
 require('../test/support/typescript.cjs').readTypeScript();
 const { ConfigSchema } = require('../src/platform/config/config');
-
-const target = path.resolve(import.meta.dirname, '../docs/reference/settings.md');
 
 /**
  * The default as it is written in the environment, before any transform.
@@ -34,9 +32,4 @@ The server reads these environment variables at startup. If \`NAME\` is unset, \
 ${sections.join('\n\n')}
 `;
 
-if (!process.argv.includes('--check')) {
-  fs.writeFileSync(target, text);
-} else if (!fs.existsSync(target) || fs.readFileSync(target, 'utf8') !== text) {
-  process.stderr.write('docs/reference/settings.md is out of date: run npm run generate\n');
-  process.exit(1);
-}
+writeReference('settings.md', text);

@@ -74,7 +74,11 @@ it('allocates each connected machine to one set, and reports the shortfall', asy
   await sync('short', [2, 2]);
   const { allocated, explain } = await reconcile('short');
   expect(allocated).toEqual(ids);
-  expect(explain.waiting).toContainEqual({ on: 'pool w1', message: expect.stringContaining('only 1 of 2') });
+  expect(explain.waiting).toContainEqual({
+    on: 'pool w1',
+    cause: 'TooFewMachines',
+    message: expect.stringContaining('only 1 of 2'),
+  });
   expect(await reconcile('short')).toMatchObject({ allocated: [], released: [] });
   expect((await world.send('DELETE', `machines/${ids[0]}`)).body.code).toBe('MACHINE_NOT_REMOVABLE');
 });

@@ -10,8 +10,6 @@ export function planWithTexts<Planned extends Contribution>(
   const { waiting, ...rest } = plan(snapshot);
   return {
     ...rest,
-    waiting: waiting.map((wait) =>
-      'cause' in wait ? { on: wait.on, message: describeWait(snapshot, wait).message } : wait,
-    ),
+    waiting: waiting.map((wait) => ({ on: wait.on, message: describeWait(snapshot, wait).message })),
   };
 }

@@ -5,7 +5,7 @@ import { DomainError } from '../shared/errors';
 import type { WaitCause } from '../planner/model/wait';
 
 interface Cluster {
-  readonly stuck: readonly Omit<StuckObject, 'since' | 'actor'>[];
+  readonly stuck: readonly Omit<StuckObject, 'since' | 'actor' | 'cause'>[];
 }
 
 interface Machine {

@@ -195,6 +195,7 @@ describe('a voter that is being replaced', () => {
     expect(actions(given)).toEqual([]);
     expect(plan(given).explain.waiting).toContainEqual({
       on: 'c',
+      cause: 'SuccessorJoining',
       message: 'the machine stays in etcd until its replacement can take over',
     });
     expect(stepsOf(replaced().machine('d', 'maintenance'))).toEqual(['ApplyConfig d']);

@@ -6,8 +6,6 @@ import type { ClusterStep } from './model/cluster-step';
 import { chooseDisruption } from './disruption/choose-disruption';
 import { DISRUPTIONS } from './disruption-table';
 import { clusterConditions } from './status/cluster-conditions';
-import { findStuck } from './status/find-stuck';
-import { addCommandsToWaits } from './status/add-commands-to-waits';
 import { abandonLostMachines, sparingLostSite } from './moves/plan-abandonment';
 import { awaitJournal } from './backups/await-journal';
 import { withdrawOperatorRestore } from './backups/operator-restore';
@@ -55,10 +53,15 @@ import { withoutServiceLoss } from './disruption/without-service-loss';
 import { withLongProbes } from './remediation/probe-before-reboot';
 import { withUrgency } from './status/urgency';
 import { awaitProviders } from './provision/await-providers';
-import { describeWait } from './status/causes/read-wait';
+import type { Explain } from './model/plan';
+import type { Wait } from './model/wait';
+import { diagnoseWaits } from './status/diagnose-waits';
 
 /** A plan without its diagnosis. */
-type DraftPlan = Omit<ClusterPlan, 'stuck' | 'verdict'> & Pick<Contribution, 'waiting'>;
+interface DraftPlan extends Omit<ClusterPlan, 'stuck' | 'verdict' | 'explain'> {
+  readonly explain: Omit<Explain, 'waiting'>;
+  readonly waiting: readonly Wait[];
+}
 
 export function planCluster(snapshot: ClusterSnapshot): ClusterPlan {
   const isDeleting = snapshot.cluster.deleteRequestedAt !== undefined;
@@ -187,25 +190,13 @@ function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
 
 /** Adds the health verdict, what is stuck, and the commands that help. */
 function addDiagnosis(snapshot: ClusterSnapshot, { waiting, ...draft }: DraftPlan): ClusterPlan {
-  const stuck = findStuck(
-    snapshot,
-    draft.conditions,
-    waiting.filter((wait) => 'cause' in wait),
-  );
-  const described = waiting.map((wait) =>
-    'cause' in wait ? { on: wait.on, message: describeWait(snapshot, wait).message } : wait,
-  );
+  const { waiting: described, ...diagnosis } = diagnoseWaits(snapshot, draft.conditions, waiting);
   const workers = judgeWorkers(snapshot);
   return {
     ...draft,
-    stuck,
+    ...diagnosis,
     verdict: { ...judgeHealth(snapshot, draft.state), ...(workers && { workers }) },
-    explain: addCommandsToWaits(
-      { ...draft.explain, waiting: described },
-      snapshot.cluster.name,
-      stuck,
-      draft.conditions,
-    ),
+    explain: { ...draft.explain, waiting: described },
   };
 }
 

@@ -13,6 +13,7 @@ import type { Hold } from '../../domain/shared/hold';
 import type { StoredVerdict, VerdictStatus } from '../../domain/planner/model/verdict';
 import type { StoredRemedy } from '../../domain/planner/model/remedy';
 import type { RunningFilter, RunningVersions } from '../../domain/version/running-versions';
+import type { DescribedWait, WaitCause } from '../../domain/planner/model/wait';
 
 /** What the API shows of a cluster. It omits the template, patches and manifests, which can take megabytes. */
 export interface ClusterOverview {
@@ -57,7 +58,7 @@ export interface ClusterRow extends ClusterOverview {
   readonly embeddedDiscovery: boolean;
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
-  readonly explain: Partial<Explain>;
+  readonly explain: Partial<Omit<Explain, 'waiting'> & { readonly waiting: readonly StoredWait[] }>;
   readonly stuck: readonly StoredStuck[];
 }
 
@@ -93,7 +94,12 @@ export type StoredCaRotation = StoredHold & {
 
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };
 
-export type StoredStuck = Omit<StuckObject, 'since' | 'actor'> & StoredRemedy & { readonly since: string };
+/** Releases up to 0.7.0 stored no cause. */
+type StoredWait = Omit<DescribedWait, 'cause'> & { readonly cause?: WaitCause };
+
+export type StoredStuck = Omit<StuckObject, 'since' | 'actor' | 'cause'> &
+  Pick<StoredWait, 'cause'> &
+  StoredRemedy & { readonly since: string };
 
 export interface ClusterMachineRow {
   readonly id: string;

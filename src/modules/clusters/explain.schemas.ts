@@ -11,7 +11,7 @@ import type { ClusterRow, ReplacementRow } from './cluster-rows';
 import { ClusterParams, ConditionView, presentCondition, stateOf } from './clusters.schemas';
 import { refuseRole, seesSuspension, type Viewer } from './evaluate-cluster-actions';
 import type { ExplainedCluster } from './queries/clusters.query';
-import { RemedyFields } from './remedy.schemas';
+import { RemedyFields, Cause } from './remedy.schemas';
 import { presentVerdict, VerdictView } from './verdict.schemas';
 
 const Replacement = z
@@ -32,6 +32,7 @@ const Replacement = z
 const AdviceView = z
   .strictObject({
     on: z.string().describe('The cluster or the machine.'),
+    cause: Cause,
     waitsFor: z.string(),
     message: z.string(),
     ...RemedyFields,
@@ -46,7 +47,7 @@ export const Explain = z
     verdict: VerdictView,
     summary: z.string(),
     next: z.array(z.strictObject({ type: z.string(), target: z.string(), because: z.string() })),
-    waiting: z.array(z.strictObject({ on: z.string(), message: z.string() })),
+    waiting: z.array(z.strictObject({ on: z.string(), cause: Cause, message: z.string() })),
     advice: z.array(AdviceView).describe('The waits that are stuck or halted, with who must act and how.'),
     refused: z.array(
       z.strictObject({
@@ -74,7 +75,7 @@ export function presentExplain(
     verdict: presentVerdict(row.verdict, seesSuspension(viewer)),
     summary,
     next: next.map(({ type, target, because }) => ({ type, target, because })),
-    waiting: waiting.map(({ on, message }) => ({ on, message })),
+    waiting: waiting.map(({ on, cause = null, message }) => ({ on, cause, message })),
     advice: presentAdvice(row, viewer),
     refused: refused.map(({ action, target, reason, arithmetic }) => ({
       action,
@@ -93,6 +94,7 @@ function presentAdvice(row: ClusterRow, viewer: Viewer): z.output<typeof AdviceV
   const mayChange = refuseRole(viewer, role, { resource: 'cluster', verb: 'resume' }) === undefined;
   return [...row.stuck, ...haltsInConditions(row.name, row.conditions)].map((one) => ({
     on: one.name,
+    cause: one.cause ?? null,
     waitsFor: one.waitsFor,
     message: one.message,
     ...(isPlatformRole(role) ? readAsOperator(one, viewer.tenant.name) : readAsTenant(one, mayChange)),

@@ -13,3 +13,10 @@ export const RemedyFields = {
       "The command at the end of `action`, for a tenant's operator or a platform admin, whichever side the caller is on. Replace its words in capitals. Null if no command of that side helps.",
     ),
 };
+
+export const Cause = z
+  .string()
+  .nullable()
+  .describe(
+    "A stable name from the manual's list of causes; more may be added. Null for an unowned machine, and until a worker of this release has reconciled the cluster.",
+  );

@@ -5,12 +5,13 @@ import { TenantParams, Time, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { StoredStuck } from '../clusters/cluster-rows';
-import { RemedyFields } from '../clusters/remedy.schemas';
+import { RemedyFields, Cause } from '../clusters/remedy.schemas';
 import type { StuckCluster, UnownedMachine } from './stuck.repository';
 
 const fields = {
   kind: z.string().describe('Cluster, Machine or MachineRequest; more kinds may be added.'),
   name: z.string(),
+  cause: Cause,
   waitsFor: z.string(),
   since: Time,
   message: z.string(),
@@ -31,8 +32,8 @@ export const StuckAnywhereView = z
 const present = (
   row: StoredStuck,
 ): Omit<z.output<typeof StuckView>, 'cluster' | keyof typeof RemedyFields> => {
-  const { kind, name, waitsFor, since, message, forceable } = row;
-  return { kind, name, waitsFor, since, message, forceable };
+  const { kind, name, cause = null, waitsFor, since, message, forceable } = row;
+  return { kind, name, cause, waitsFor, since, message, forceable };
 };
 
 export const presentStuck = (
@@ -88,6 +89,7 @@ export const presentUnowned = (machine: UnownedMachine): z.output<typeof StuckAn
   managed: false,
   kind: 'Machine',
   name: machine.providerMachineRef,
+  cause: null,
   waitsFor: 'Owner',
   since: timeOf(machine.firstSeenAt),
   message: describeUnowned(machine),

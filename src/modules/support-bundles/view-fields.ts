@@ -82,9 +82,9 @@ export const CLUSTER: FieldsOf<typeof presentCluster> = {
 export const EXPLAIN: FieldsOf<typeof presentExplain> = {
   summary: MESSAGE,
   next: { type: REASON, target: TARGET, because: MESSAGE },
-  waiting: { on: TARGET, message: MESSAGE },
+  waiting: { on: TARGET, cause: REASON, message: MESSAGE },
   refused: { action: WORD, target: TARGET, reason: REASON, arithmetic: mapOf(WORD, VALUE) },
-  advice: { on: TARGET, waitsFor: REASON, message: MESSAGE, actor: WORD, retryable: VALUE },
+  advice: { on: TARGET, cause: REASON, waitsFor: REASON, message: MESSAGE, actor: WORD, retryable: VALUE },
   replacements: {
     machine: NAME,
     reason: REASON,

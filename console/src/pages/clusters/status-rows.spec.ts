@@ -9,13 +9,15 @@ const explain = {
     reason: 'TooManyUnhealthy',
     arithmetic: { unhealthy: 2 },
   })),
-  waiting: ['a', 'b'].flatMap((on) =>
-    [HUNG, `${HUNG}. Fix the network path`].map((message) => ({ on, message })),
-  ),
+  waiting: ['a', 'b'].map((on) => ({
+    on,
+    cause: 'ReplacementRefused',
+    message: `${HUNG}. Fix the network path`,
+  })),
   maintenance: { planned: [] },
 };
 
-test('six lines about two machines are two rows, and only the machine that the reader runs has advice', () => {
+test('four lines about two machines are two rows, and only the machine that the reader runs has advice', () => {
   expect(statusRows(explain, [{ name: 'a', message: HUNG }])).toMatchObject([
     { subject: 'a', kind: 'waiting', texts: [`${HUNG}; the platform runs this machine`] },
     {

@@ -35,7 +35,7 @@ export function statusRows(explain: Explained, notYours: readonly Machine[]): St
     const kind = problem === undefined ? (own[0]?.kind ?? 'waiting') : 'waiting';
     const texts =
       problem === undefined
-        ? withoutRepeats(own.map(({ text }) => text))
+        ? [...new Set(own.map(({ text }) => text))]
         : [`${problem}; the platform runs this machine`];
     return { subject, kind, tone: TONES[kind], texts };
   });
@@ -48,7 +48,3 @@ function describeRefusal({ action, reason, arithmetic = {} }: Explained['refused
   const text = `${action === 'Remediate' ? 'Replacement' : displayLabel(action)} is blocked: ${displayLabel(reason)}`;
   return numbers.length === 0 ? text : `${text} (${numbers.join(', ')})`;
 }
-
-/** Drops each text that another one contains. */
-const withoutRepeats = (texts: readonly string[]): string[] =>
-  [...new Set(texts)].filter((text) => !texts.some((other) => other !== text && other.includes(text)));

@@ -156,11 +156,16 @@ export const explainText = (explain: Explain, now: number): string =>
 
 const ACTORS = { tenant: '[tenant] ', platform: '[platform] ', nobody: '', unknown: '' } as const;
 
+/** A server before 0.8.0 sends no cause, but begins the wait with the advice's message. */
+const isSameWait = (advice: Explain['advice'][number], wait: Explain['waiting'][number]): boolean =>
+  advice.on === wait.on &&
+  (wait.cause ? advice.cause === wait.cause : wait.message.startsWith(advice.message.replace(/\.$/, '')));
+
 export function explainLines(explain: Explain, now: number): string[] {
   // A server of an older release does not send them.
   const { maintenance, advice = [] } = explain as Partial<Explain>;
   const isAdvised = (wait: Explain['waiting'][number]): boolean =>
-    advice.some(({ on, message }) => on === wait.on && wait.message.startsWith(message.replace(/\.$/, '')));
+    advice.some((one) => isSameWait(one, wait));
   return [
     ...(incidentOf(explain) === undefined ? [`Progress: ${explain.summary}`] : []),
     ...section(

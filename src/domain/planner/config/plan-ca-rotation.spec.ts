@@ -106,6 +106,7 @@ it('gives clients time to fetch the new CAs before they issue certificates', () 
   expect(planCluster(given(2, 11).build()).explain.waiting).toEqual([
     {
       on: 'demo',
+      cause: 'RotationGrace',
       message:
         'the new CAs start signing at 2026-01-01T00:11:00Z: fetch kubeconfigs before then, and restart pods afterwards',
     },
@@ -116,6 +117,7 @@ it('names the machine that it waits for', () => {
   const plan = planCluster(rotating(2).marked('b', { configHash: 'old', locked: true }).build());
   expect(plan.explain.waiting).toContainEqual({
     on: 'demo',
+    cause: 'RotationAwaitsMachines',
     message: 'CA rotation is waiting for machines to be healthy with their config, or removed: b',
   });
   expect(plan.conditions.find(({ type }) => type === 'AuthoritiesReplaced')?.message).toBe(
@@ -221,6 +223,7 @@ it('waits for a failed machine that is shut down and protected, and names it', (
   expect(steps).toEqual([]);
   expect(explain.waiting).toContainEqual({
     on: 'demo',
+    cause: 'RotationAwaitsKept',
     message: expect.stringMatching(/unprotected and removed: d/),
   });
 });

@@ -113,8 +113,12 @@ describe('configs that need a reboot', () => {
     expect(conditionOf(given)).toBe('False Locked');
     const { explain, complete } = planCluster(given.build());
     expect(explain.waiting).toEqual([
-      { on: 'g1', message: 'config not applied: the machine is locked' },
-      { on: 'demo', message: expect.stringContaining('quorate cluster machine unlock demo') },
+      { on: 'g1', cause: 'MachineLocked', message: 'config not applied: the machine is locked' },
+      expect.objectContaining({
+        on: 'demo',
+        cause: 'Locked',
+        message: expect.stringContaining('quorate cluster machine unlock demo'),
+      }),
     ]);
     expect(complete).toBe(true);
   });

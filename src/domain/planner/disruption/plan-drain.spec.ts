@@ -147,10 +147,13 @@ test('a waiting drain names the remaining pods', () => {
   const given = living('abcd')
     .marked('d', begun(1, { left: pods }))
     .leaving('d', leaving);
-  expect(planCluster(given.build()).explain.waiting).toContainEqual({
-    on: 'd',
-    message: 'waiting to evict a/1, a/2, a/3 and 1 more',
-  });
+  expect(planCluster(given.build()).explain.waiting).toContainEqual(
+    expect.objectContaining({
+      on: 'd',
+      cause: 'Draining',
+      message: 'waiting to evict a/1, a/2, a/3 and 1 more',
+    }),
+  );
 });
 
 test.each([

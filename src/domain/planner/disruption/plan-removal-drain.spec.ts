@@ -138,10 +138,13 @@ test.each<[string, SnapshotBuilder]>([
   expect(stuck).toContainEqual(
     expect.objectContaining({ name: 'w', waitsFor: 'KubernetesApi', forceable: true }),
   );
-  expect(explain.waiting).toContainEqual({
-    on: 'w',
-    message: expect.stringContaining('quorate cluster machine force-delete demo w --reason WHY'),
-  });
+  expect(explain.waiting).toContainEqual(
+    expect.objectContaining({
+      on: 'w',
+      cause: 'KubernetesApi',
+      message: expect.stringContaining('quorate cluster machine force-delete demo w --reason WHY'),
+    }),
+  );
 });
 
 test('a short outage of the API server delays a removal, and does not list it as stuck', () => {

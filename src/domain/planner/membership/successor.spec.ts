@@ -143,6 +143,7 @@ describe('the old machine of a resize', () => {
     const { explain } = planCluster(resizing().seen('b', { kubernetesReady: false }).build());
     expect(explain.waiting).toContainEqual({
       on: 'a',
+      cause: 'SuccessorNotReady',
       message: 'removal is waiting for b to be ready (its API server is not ready)',
     });
   });

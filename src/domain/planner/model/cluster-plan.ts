@@ -4,7 +4,7 @@ import type { ClusterStep } from './cluster-step';
 import type { Explain, Plan } from './plan';
 import type { Remedy } from './remedy';
 import type { Verdict } from './verdict';
-import type { Wait } from './wait';
+import type { Wait, DescribedWait } from './wait';
 
 export const CLUSTER_STATES = [
   'Pending',
@@ -56,7 +56,7 @@ export interface ClusterPlan extends Plan<ClusterStep> {
 
 export interface Contribution {
   readonly steps: readonly ClusterStep[];
-  readonly waiting: readonly (Wait | Explain['waiting'][number])[];
+  readonly waiting: readonly Wait[];
   readonly refused?: Explain['refused'];
 }
 
@@ -68,13 +68,12 @@ export const joinContributions = (parts: readonly Contribution[]): Contribution 
   refused: parts.flatMap((p) => p.refused ?? []),
 });
 
-export interface StuckObject extends Remedy {
+export interface StuckObject extends Remedy, Pick<DescribedWait, 'cause' | 'message' | 'operatorMessage'> {
   readonly kind: 'Cluster' | 'Machine' | 'MachineRequest';
   readonly name: string;
-  /** A stable CamelCase name for what the stuck object waits for. */
+  /** A stable CamelCase name for what the stuck object waits for. It is the cause, or a name from before there were causes. */
   readonly waitsFor: string;
   readonly since: Date;
-  readonly message: string;
   /** A user can force the stuck machine's deletion without waiting for its provider. */
   readonly forceable: boolean;
   /** Only a platform operator can force it, even if the machine is a tenant's worker. */
@@ -95,8 +94,3 @@ export interface Decision extends Contribution {
 }
 
 export const waitFor = (wait: Wait): Contribution => ({ steps: [], waiting: [wait] });
-
-export const waitingFor = (on: string, message: string): Contribution => ({
-  steps: [],
-  waiting: [{ on, message }],
-});

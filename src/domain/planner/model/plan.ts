@@ -1,6 +1,7 @@
 /** A planner's result, as plain data: the next steps, the conditions, and what it waits for or refuses. */
 import type { ConditionDraft } from '../../shared/condition';
 import type { Refusal } from './refusal';
+import type { DescribedWait } from './wait';
 
 /** One action on one target. Each step type adds the fields that it needs, so that executing it takes no decisions. */
 export interface Step {
@@ -22,7 +23,7 @@ export interface Step {
 export interface Explain {
   readonly summary: string;
   readonly next: readonly Pick<Step, 'type' | 'target' | 'because'>[];
-  readonly waiting: readonly { readonly on: string; readonly message: string }[];
+  readonly waiting: readonly DescribedWait[];
   readonly refused: readonly Refusal[];
 }
 

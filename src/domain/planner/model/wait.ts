@@ -29,11 +29,21 @@ export type Wait = {
   | HaltWait
   | MachineWait
   | RepairWait
+  | ConditionWait
 );
 
 export type WaitCause = Wait['cause'];
 
 export type WaitOf<Cause extends WaitCause> = Wait & { readonly cause: Cause };
+
+/** A wait in words. The operators' fields are present only if they differ. */
+export interface DescribedWait {
+  readonly on: string;
+  readonly cause: WaitCause;
+  readonly message: string;
+  readonly operatorSubject?: string;
+  readonly operatorMessage?: string;
+}
 
 export type SupplyWait = Readonly<
   | { cause: 'MachineNotRegistered' | 'MachineInUse' | 'MachineSourceMissing' | 'InstallerImage' }
@@ -194,6 +204,12 @@ export type HaltWait = Readonly<
   | { cause: 'Kept' }
   | { cause: 'NewMachine'; machine: MachineView; target: string; obstacle: string }
 >;
+
+/** A halt that shows as the reason of a condition, and has no stuck object. */
+export type ConditionWait = Readonly<{
+  cause: 'Aborted' | 'DroppedApisInUse' | 'Locked' | 'ManifestRefused' | 'VersionAhead';
+  condition: ConditionDraft;
+}>;
 
 export type NetworkFault =
   | 'LinkServiceDown'

@@ -104,7 +104,11 @@ describe('a machine that survives its site', () => {
     const stubborn = (): SnapshotBuilder => survivor().marked('a', tried(6 * MINUTE, 0));
     const { steps, explain } = planCluster(stubborn().with(begun).build());
     expect(steps).toEqual([]);
-    expect(explain.waiting).toContainEqual({ on: 'a', message: expect.stringContaining('powers it off') });
+    expect(explain.waiting).toContainEqual({
+      on: 'a',
+      cause: 'LostMachineServes',
+      message: expect.stringContaining('powers it off'),
+    });
     expect(stepsOf(stubborn().with(deleting))).toEqual(['AbandonMachines demo']);
   });
 

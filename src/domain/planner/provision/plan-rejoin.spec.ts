@@ -127,7 +127,9 @@ describe('the report of a failed installation', () => {
 
   test("of a tenant's own machine has Talos's error", () => {
     const { explain } = planCluster(worker({ rejoin: { askedAt: LATE } }).build());
-    expect(explain.waiting).toContainEqual({ on: 'c2', message: expect.stringContaining(ERROR) });
+    expect(explain.waiting).toContainEqual(
+      expect.objectContaining({ on: 'c2', cause: 'InstallFailed', message: expect.stringContaining(ERROR) }),
+    );
   });
 
   test.each([

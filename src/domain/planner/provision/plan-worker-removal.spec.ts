@@ -130,7 +130,9 @@ test.each([
   ['swap', swap('rrr', 3, 'sss')],
 ])('a %s that waits for a new worker names maxSurge: 0, and its operation stays open', (_, given) => {
   const { explain, progress } = planCluster(given.build());
-  expect(explain.waiting).toContainEqual({ on: 'pool w', message: expect.stringContaining('maxSurge: 0') });
+  expect(explain.waiting).toContainEqual(
+    expect.objectContaining({ on: 'pool w', message: expect.stringContaining('maxSurge: 0') }),
+  );
   expect(progress.at(-1)).toMatchObject({ name: 'Workers removed', state: 'running' });
 });
 
@@ -280,8 +282,16 @@ describe('a request to replace the worker w0', () => {
     expect(isReplaced(given.build())).toBe(false);
     expect(explain.waiting).toEqual(
       expect.arrayContaining([
-        { on: 'pool w', message: expect.stringMatching(/1 worker is to be replaced.*maxSurge: 0/) },
-        { on: 'w1', message: expect.stringContaining('the provider cannot create this machine') },
+        {
+          on: 'pool w',
+          cause: 'NewWorkers',
+          message: expect.stringMatching(/1 worker is to be replaced.*maxSurge: 0/),
+        },
+        expect.objectContaining({
+          on: 'w1',
+          cause: 'ProvisioningFailed',
+          message: expect.stringContaining('the provider cannot create this machine'),
+        }),
       ]),
     );
   });

@@ -15,6 +15,7 @@ test('a scale-down keeps the last working surplus worker, says why, and lists no
   expect(stepsOf(given())).toEqual([]);
   expect(planCluster(given().build()).explain.waiting).toContainEqual({
     on: 'z',
+    cause: 'StandIn',
     message: expect.stringContaining('stands in for a protected worker'),
   });
 });

@@ -42,7 +42,7 @@ describe('a new worker', () => {
         withNew([{ ...WAITING, unmetConditions: ['services'] }, seconds]).build(),
       ).explain;
       expect(waiting.filter(({ on }) => on === 'z')).toEqual([
-        { on: 'z', message: expect.stringContaining('ext-tailscale') },
+        expect.objectContaining({ on: 'z', message: expect.stringContaining('ext-tailscale') }),
       ]);
     },
   );
@@ -55,7 +55,10 @@ describe('a new worker', () => {
         given.seen('a', { networkAddons: { hasFlannel: false } }).build(),
       ).explain;
       expect(waiting.filter(({ on }) => on === 'z')).toEqual([
-        { on: 'z', message: expect.stringMatching(/ext-tailscale.*install your CNI/) },
+        expect.objectContaining({
+          on: 'z',
+          message: expect.stringMatching(/ext-tailscale.*install your CNI/),
+        }),
       ]);
     },
   );
@@ -119,7 +122,10 @@ describe('a booting worker whose kubelet has not started', () => {
       outlook,
     ];
     expect(explain.waiting.filter(({ on }) => on === 'z')).toEqual([
-      { on: 'z', message: expect.stringMatching(new RegExp(`^${clauses.join('; ')}`)) },
+      expect.objectContaining({
+        on: 'z',
+        message: expect.stringMatching(new RegExp(`^${clauses.join('; ')}`)),
+      }),
     ]);
     expect(stuck).toHaveLength(seconds === HOUR_S ? 1 : 0);
   });
@@ -128,8 +134,9 @@ describe('a booting worker whose kubelet has not started', () => {
     const given = probed(pool(3, { repair: { enabled: false } }, false), 'z', [BOOTING, HOUR_S]);
     given.marked('z', { installFailure: { kind: 'pull', message: 'denied', at: ago(1_000) } });
     expect(stuckOf(given)).toEqual(['z ImagePullFailed false']);
-    expect(planCluster(given.build()).explain.waiting.filter(({ on }) => on === 'z')).toEqual([
-      { on: 'z', message: expect.stringMatching(/denied; replacement is blocked.*quorate machine logs/) },
+    expect(planCluster(given.build()).explain.waiting.filter(({ on }) => on === 'z')).toMatchObject([
+      { cause: 'ReplacementRefused', message: expect.stringContaining('denied; replacement is blocked') },
+      { cause: 'InstallFailed', message: expect.stringMatching(/denied.*quorate machine logs/) },
     ]);
   });
 });

@@ -122,6 +122,7 @@ test.each<{ name: string; given: SnapshotBuilder; restarted: string[] }>([
 test('a machine without a Node is reported as waiting for it', () => {
   expect(planCluster(without('w').build()).explain.waiting).toContainEqual({
     on: 'w',
+    cause: 'NodeMissing',
     message: 'the Node is missing',
   });
 });

@@ -138,7 +138,11 @@ test('a reboot that was sent is not sent again, and blocks a replacement until t
       .build(),
   );
   expect(steps.filter(({ disruptive }) => disruptive)).toEqual([]);
-  expect(explain.waiting).toContainEqual({ on: 'c', message: 'rebooting it on request' });
+  expect(explain.waiting).toContainEqual({
+    on: 'c',
+    cause: 'RequestedRepair',
+    message: 'rebooting it on request',
+  });
 });
 
 test('the prediction allows replacing one hung member of three, even from old probes', () => {

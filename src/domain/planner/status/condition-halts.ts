@@ -1,26 +1,32 @@
-import type { ConditionReason } from '../../shared/condition-names';
+/** Finds the halts that have no stuck object, and show only as the reason of a condition. */
+import type { ConditionDraft } from '../../shared/condition';
 import type { StuckObject } from '../model/cluster-plan';
-import type { Remedy } from '../model/remedy';
-import { TENANT_COMMANDS } from './advised-commands';
-import { tenantActs } from './remedies';
+import type { ConditionWait, WaitOf } from '../model/wait';
+import { CONDITION_CAUSES } from './causes/condition-causes';
 
-/** Lists the halts that have no stuck object, and show only as the reason of a condition. */
-export function haltsInConditions(
-  cluster: string,
-  conditions: readonly { readonly reason: string; readonly message: string }[],
-): (Pick<StuckObject, 'name' | 'waitsFor' | 'message'> & Remedy)[] {
-  const { retry, unlock, sync } = TENANT_COMMANDS;
-  const remedies: Partial<Record<ConditionReason, Remedy>> = {
-    Aborted: tenantActs('To continue the upgrade, run:', retry(cluster)),
-    DroppedApisInUse: tenantActs('Update those clients, or upgrade anyway:', retry(cluster)),
-    Locked: tenantActs('Remove the lock from the template, or run:', unlock(cluster, 'MACHINE')),
-    ManifestRefused: tenantActs('Fix the manifest, then run:', sync()),
-    VersionAhead: tenantActs('Set that version in the template, then run:', sync()),
-  };
-  return Object.entries(remedies).flatMap(([waitsFor, remedy]) => {
-    const condition = conditions.find(({ reason }) => reason === waitsFor);
-    return condition === undefined
-      ? []
-      : [{ name: cluster, waitsFor, message: condition.message, ...remedy }];
+const CAUSES = Object.keys(CONDITION_CAUSES) as ConditionWait['cause'][];
+
+export type Halt = Omit<StuckObject, 'kind' | 'since' | 'forceable'>;
+
+export const waitsInConditions = (
+  on: string,
+  conditions: readonly ConditionDraft[],
+): WaitOf<ConditionWait['cause']>[] =>
+  CAUSES.flatMap((cause) => {
+    const condition = conditions.find(({ reason }) => reason === cause);
+    return condition === undefined ? [] : { on, cause, condition };
   });
-}
+
+export const haltsInConditions = (cluster: string, conditions: readonly ConditionDraft[]): Halt[] =>
+  waitsInConditions(cluster, conditions).map((wait) => {
+    const { cause } = wait;
+    const { summary, tenantText, advise } = CONDITION_CAUSES[cause];
+    return {
+      name: cluster,
+      cause,
+      waitsFor: cause,
+      message: tenantText(wait),
+      operatorMessage: summary,
+      ...advise(wait),
+    };
+  });

@@ -43,11 +43,11 @@ export function explain(
   steps: readonly ClusterStep[],
 
   refused: Explain['refused'],
-): Explain {
+): Omit<Explain, 'waiting'> {
   return {
     summary,
     next: steps.map(({ type, target, because }) => ({ type, target, because })),
-    waiting: [],
+
     refused,
   };
 }

@@ -31,6 +31,8 @@ const PLATFORM_ACTS = 'No action needed: the platform runs this machine, and its
 export const platformActs = (text: string, command?: OperatorCommand): Remedy =>
   tellOperators(tellTenant('platform', PLATFORM_ACTS), text, command);
 
+export const followedBy = (text: string, action: string): string => `${text.replace(/\.$/, '')}. ${action}`;
+
 export interface ReadRemedy {
   readonly actor: Remedy['actor'] | 'unknown';
   readonly action: string;

@@ -109,10 +109,13 @@ describe('paused and aborted upgrades', () => {
       reason: 'UpgradePaused',
       arithmetic: { by: 'token:ann', at: T0.toISOString(), why: 'sale' },
     });
-    expect(explain.waiting).toContainEqual({
-      on: 'b',
-      message: `upgrades are paused by token:ann at ${formatTime(T0)}: sale`,
-    });
+    expect(explain.waiting).toContainEqual(
+      expect.objectContaining({
+        on: 'b',
+        cause: 'UpgradesHeld',
+        message: `upgrades are paused by token:ann at ${formatTime(T0)}: sale`,
+      }),
+    );
   });
 
   test('paused work reports no other blocker', () => {

@@ -216,7 +216,7 @@ describe('the control plane', () => {
     const failure = { at: T0, message: 'timed out' };
     const unregistered = ['a', 'b'].map((key) => ({ key, text: '', failure }));
     expect(planCluster({ ...three().at(T0).build(), unregistered }).explain.waiting).toEqual([
-      { on: 'the Image Factory', message: 'timed out' },
+      { on: 'the Image Factory', cause: 'ImageFactory', message: 'timed out' },
     ]);
   });
 

@@ -148,5 +148,9 @@ test('an only member that has just been restored is not rebooted into a patch re
   };
   const { steps, explain } = planCluster(wanting(living(1), BAD).with({ restore }).build());
   expect(steps.filter(({ disruptive }) => disruptive)).toEqual([]);
-  expect(explain.waiting).toContainEqual({ on: 'a', message: 'the upgrade follows once etcd is restored' });
+  expect(explain.waiting).toContainEqual({
+    on: 'a',
+    cause: 'UpgradeAwaitsRestore',
+    message: 'the upgrade follows once etcd is restored',
+  });
 });

@@ -112,5 +112,11 @@ test.each([
     .machine('a', 'ready');
   const { steps, explain } = planCluster(given.build());
   expect(steps.filter(({ type }) => type === 'CleanUpNode').map(({ target }) => target)).toEqual(targets);
-  expect(explain.waiting).toContainEqual({ on: 'Node w', message: `cannot delete it yet: ${REFUSAL}` });
+  expect(explain.waiting).toContainEqual(
+    expect.objectContaining({
+      on: 'Node w',
+      cause: 'NodeCleanup',
+      message: `cannot delete it yet: ${REFUSAL}`,
+    }),
+  );
 });

@@ -314,6 +314,7 @@ describe('while a budget holds the worker x', () => {
   const held = {
     kind: 'Machine',
     name: 'x',
+    cause: 'DisruptionBudget',
     waitsFor: 'DisruptionBudget',
     since: T0,
     message: '',

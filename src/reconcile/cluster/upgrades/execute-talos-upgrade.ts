@@ -101,9 +101,7 @@ async function requireQuorumBeforeReboot(
         ? new DomainError(
             'stale',
             'MACHINE_NEEDED',
-            refusal.waiting
-              .map((w) => ('cause' in w ? describeWait(snapshot, w).message : w.message))
-              .join('; '),
+            refusal.waiting.map((wait) => describeWait(snapshot, wait).message).join('; '),
           )
         : new WorkerLags();
     }

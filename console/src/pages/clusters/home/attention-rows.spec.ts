@@ -12,6 +12,7 @@ const stuck = (cluster: string, name: string, action: string): Schemas['StuckObj
   name,
   action,
   kind: 'Machine',
+  cause: 'Restore',
   waitsFor: 'QuorumLost',
   since: SINCE,
   message: 'it is down',

@@ -12,6 +12,7 @@ import { HALT_CAUSES } from './halt-causes';
 import { UPGRADE_CAUSES } from './upgrade-causes';
 import { MACHINE_CAUSES } from './machine-causes';
 import { REPAIR_CAUSES } from './repair-causes';
+import { CONDITION_CAUSES } from './condition-causes';
 
 export const WAIT_CAUSES: CauseRules<Wait> = {
   ...SUPPLY_CAUSES,
@@ -25,6 +26,7 @@ export const WAIT_CAUSES: CauseRules<Wait> = {
   ...HALT_CAUSES,
   ...MACHINE_CAUSES,
   ...REPAIR_CAUSES,
+  ...CONDITION_CAUSES,
 };
 
 /** The compiler cannot tell that a row is only ever given waits of its own cause. */

@@ -2,16 +2,18 @@
 import { drainLimitOf, DRAIN_LIMIT_MS } from '../../disruption/plan-drain';
 import type { StuckObject } from '../../model/cluster-plan';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
-import type { Wait } from '../../model/wait';
+import type { Wait, DescribedWait } from '../../model/wait';
 import { tellTenant } from '../remedies';
 import type { Advised } from './cause-rule';
 import { ruleOf } from './cause-table';
 
-/** The operators' text is present only if it differs. */
-export function describeWait(
-  snapshot: ClusterSnapshot,
-  wait: Wait,
-): { message: string; operatorMessage?: string } {
+export function describeWait(snapshot: ClusterSnapshot, wait: Wait): DescribedWait {
+  const { on, cause } = wait;
+  const { operatorSubject } = ruleOf(wait);
+  return { on, cause, ...textsOf(snapshot, wait), ...(operatorSubject && { operatorSubject }) };
+}
+
+function textsOf(snapshot: ClusterSnapshot, wait: Wait): Pick<DescribedWait, 'message' | 'operatorMessage'> {
   const { summary, text, tenantText } = ruleOf(wait);
   const operatorMessage = text?.(wait, snapshot) ?? summary;
   const message = tenantText?.(wait, snapshot) ?? operatorMessage;
@@ -45,9 +47,10 @@ export function asStuck(snapshot: ClusterSnapshot, wait: Wait): StuckObject | un
     advice && {
       kind: name === snapshot.cluster.name ? 'Cluster' : kind,
       name,
+      cause,
       waitsFor: waitsFor?.(wait, snapshot) ?? cause,
       since,
-      message: text?.(wait, snapshot) ?? describeWait(snapshot, wait).message,
+      ...(text ? { message: text(wait, snapshot) } : textsOf(snapshot, wait)),
       forceable: false,
       ...advice,
     }

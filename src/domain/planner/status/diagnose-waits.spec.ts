@@ -2,7 +2,6 @@ import type { SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { A_SPEC } from '../../../../test/support/a-cluster';
 import { ago, LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import { planCluster } from '../plan-cluster';
-import { addCommandsToWaits } from './add-commands-to-waits';
 
 const rejection = { hash: 'new', message: 'no', at: LATE };
 const spec = { ...A_SPEC, talosVersion: '1.13.10' };
@@ -57,17 +56,4 @@ test.each<[string, string, SnapshotBuilder]>([
 
 test('explain names no command for a healthy cluster', () => {
   expect(planCluster(living(3).build()).explain.waiting).toEqual([]);
-});
-
-test.each([
-  [['booting', 'booting, for apid', 'booting, for apid, cri'], ['booting, for apid, cri']],
-  [['booting; no disk', 'booting; no network'], ['booting; no disk; no network']],
-  [
-    ['booting', 'locked'],
-    ['booting', 'locked'],
-  ],
-])("one machine's waits %j are shown as %j", (messages, expected) => {
-  const waiting = messages.map((message) => ({ on: 'a', message }));
-  const shown = addCommandsToWaits({ summary: '', next: [], waiting, refused: [] }, 'shop', [], []);
-  expect(shown.waiting.map(({ message }) => message)).toEqual(expected);
 });

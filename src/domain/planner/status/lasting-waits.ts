@@ -1,4 +1,7 @@
-/** Finds objects that have waited too long, and suggests a safe fix for each. Uses only names that the tenant may see. */
+/**
+ * Finds the waits that no planner polls, such as a halt, or that a planner states only between its attempts. They are
+ * shown once they are stuck.
+ */
 import type { ConditionDraft } from '../../shared/condition';
 import { activeMachines, type ClusterSnapshot } from '../model/cluster-snapshot';
 import { unrestoredLoss } from '../observe/etcd/quorum-loss';
@@ -6,23 +9,15 @@ import { awaitingWipe, isStuck, leavingMachines } from '../observe/etcd/leaving-
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { blockedWork } from '../observe/changes/platform-work';
 import { currentInstallFailure } from '../observe/health/observe-installation';
-import type { StuckObject } from '../model/cluster-plan';
 import { heldRemovals } from './stuck-drains';
 import { overloadedMachines } from '../observe/health/observe-overload';
 import { failedRollouts } from './stuck-rollouts';
 import { heldRotation } from './stuck-rotation';
 import { failedSuccessors } from './stuck-successors';
 import type { Wait } from '../model/wait';
-import { asStuck } from './causes/read-wait';
-import { withoutRefusedRetries } from './halt-advice';
 
-export function findStuck(
-  snapshot: ClusterSnapshot,
-  conditions: readonly ConditionDraft[],
-  waiting: readonly Wait[],
-): readonly StuckObject[] {
-  const stuck = [
-    ...waiting,
+export function findLastingWaits(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): Wait[] {
+  return [
     ...heldRemovals(snapshot),
     ...resetting(snapshot),
     ...unwiped(snapshot),
@@ -37,10 +32,7 @@ export function findStuck(
     ...failedInstallations(snapshot),
     ...halfInstalled(snapshot),
     ...overloaded(snapshot),
-  ]
-    .flatMap((wait) => asStuck(snapshot, wait) ?? [])
-    .sort((a, b) => a.since.getTime() - b.since.getTime() || (a.name < b.name ? -1 : 1));
-  return withoutRefusedRetries(snapshot, conditions, stuck);
+  ];
 }
 
 function held({ cluster }: ClusterSnapshot, conditions: readonly ConditionDraft[]): Wait[] {
