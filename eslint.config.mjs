@@ -1,8 +1,9 @@
-// The lint rules that oxlint lacks, and the two with suppressions. None needs types; .oxlintrc.json has all other rules.
+// The lint rules that oxlint lacks, and those with suppressions. None needs types; .oxlintrc.json has all other rules.
 // Each message says what to do instead.
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 import { maxCodeLines } from './tools/check/max-code-lines.mjs';
+import { noMessageReading } from './tools/check/no-message-reading.mjs';
 
 const banned = {
   processEnv: {
@@ -90,7 +91,9 @@ export default defineConfig(
   {
     files: ['**/*.{ts,tsx,mts,cjs}'],
     languageOptions: { parser: tseslint.parser },
-    plugins: { quorate: { rules: { 'max-code-lines': maxCodeLines } } },
+    plugins: {
+      quorate: { rules: { 'max-code-lines': maxCodeLines, 'no-message-reading': noMessageReading } },
+    },
     rules: {
       // eslint-suppressions.json counts the older violations of these two. After fixing one, run
       // `npx eslint --prune-suppressions FILE`.
@@ -104,6 +107,20 @@ export default defineConfig(
     files: ['src/domain/**/*.ts'],
     ignores: ['**/*.spec.ts'],
     rules: { 'no-restricted-syntax': restrict(...Object.values(banned)) },
+  },
+  {
+    files: ['src/{domain,modules,reconcile,cli}/**/*.ts', 'console/src/**/*.{ts,tsx}'],
+    ignores: [
+      '**/*.spec.ts',
+      '**/older-*.ts',
+      // These read the messages of Kubernetes and Talos.
+      'src/domain/checks/pod-progress.ts',
+      'src/domain/link/install-failure.ts',
+      'src/domain/manifest/interpret-status.ts',
+      // This one replaces the names in any text.
+      'src/domain/support-bundles/placeholders.ts',
+    ],
+    rules: { 'quorate/no-message-reading': 'error' },
   },
   {
     // Process entry points, and the server's configuration reader.

@@ -306,6 +306,19 @@ describe('a loss with one dead and one serving cluster', () => {
     ]);
   });
 
+  test.each([
+    ['every message is reworded', `message = 'other words'`],
+    ['an earlier release stored no causes', 'cause = NULL'],
+  ])('the labels are the same if %s', async (_, change) => {
+    const id = await restoreTheDead();
+    await runJob(16);
+    await api.sql.query(`UPDATE fleet_upgrade_clusters SET ${change}`);
+    expect(await reportOf(id)).toMatchObject([
+      { label: 'Restored', cause: 'Restored' },
+      { label: 'Not restored', cause: 'NotRestored' },
+    ]);
+  });
+
   test('the report says that the cluster which kept serving was not restored', async () => {
     const id = await restoreTheDead();
     await runJob(16);
@@ -422,6 +435,7 @@ describe('closing a failure domain', () => {
       {
         name: 'pve2',
         problem: 'is closed',
+        onlyClosed: true,
         closure: { reason: 'new kernel' },
         memory: { total: 64 * GIB, available: 0 },
       },

@@ -311,6 +311,21 @@ test.each<[Kind, string]>([
   expect(await member()).toBe(outcome);
 });
 
+test('a cluster that follows its minor version again gets the patch release at once, whatever its stored message', async () => {
+  await START.patch();
+  const { rows } = await api.sql.query('SELECT id, spec FROM clusters');
+  await api.sql.query(`UPDATE clusters SET spec = spec - 'follows'`);
+  await runJob();
+  await api.sql.query(`UPDATE fleet_upgrade_clusters SET message = 'other words'`);
+  for (const { id, spec } of rows) {
+    await api.sql.query('UPDATE clusters SET spec = $2 WHERE id = $1', [id, spec]);
+  }
+  await START.patch();
+  expect((await api.sql.query(`SELECT FROM fleet_upgrade_clusters WHERE state = 'Waiting'`)).rowCount).toBe(
+    1,
+  );
+});
+
 test.each<[Kind, boolean]>([
   ['versions', false],
   ['patch', true],

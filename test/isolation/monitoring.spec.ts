@@ -175,7 +175,7 @@ describe('sizing advice', () => {
       ({ reason }: { reason: string }) => reason === 'LargerSizeAdvised',
     );
 
-  test('is announced to the tenant whose heap stays high, and again only after a week', async () => {
+  test('is announced to the tenant whose heap stays high, and again only after a week, also if it is reworded', async () => {
     await prisma.cluster.updateMany({ data: { managed: true } });
     const notices = new SizeNotices(
       api.app.get(TenantUnitOfWork),
@@ -205,6 +205,9 @@ describe('sizing advice', () => {
     expect(await noticesOf('acme')).toMatchObject([{ message, count: 1 }]);
     expect(await noticesOf('globex')).toEqual([]);
     await api.sql.query(`UPDATE events SET last_at = last_at - interval '8 days'`);
+    await notices.announce(now);
+    expect(await noticesOf('acme')).toMatchObject([{ count: 2 }]);
+    await api.sql.query(`UPDATE events SET message = 'other words' WHERE reason = 'LargerSizeAdvised'`);
     await notices.announce(now);
     expect(await noticesOf('acme')).toMatchObject([{ count: 2 }]);
   });

@@ -1,7 +1,6 @@
 /** Sums what providers report and what Quorate has placed. */
 import { totalDiskBytes } from '../sizes/size-tiers';
 import type { DomainCapacity, Resource, ResourceKind } from './capacity-report';
-import { IS_CLOSED } from './closed-domains';
 import type { MachineGroup } from './count-room';
 
 export interface ResourceTotal {
@@ -43,7 +42,7 @@ export function addUpResource(domains: readonly DomainCapacity[], kind: Resource
 /** One failure domain's own figures. A closed one still shows what it holds, so that an operator can watch it empty. */
 export function resourceOf(domain: DomainCapacity, kind: ResourceKind): ResourceTotal | null {
   const resource = domain[kind];
-  return domain.problem === IS_CLOSED && resource !== undefined
+  return domain.isOnlyClosed === true && resource !== undefined
     ? { total: resource.total, promised: resource.promised, available: 0 }
     : addUpResource([domain], kind);
 }

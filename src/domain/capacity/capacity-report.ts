@@ -23,6 +23,8 @@ export interface DomainCapacity extends Readonly<Partial<Record<ResourceKind, Re
   readonly name: string;
   /** Why it takes no machine now. */
   readonly problem?: string;
+  /** Its only problem is that an operator has closed it. No agent reports this. */
+  readonly isOnlyClosed?: true;
 }
 
 export interface CapacityReport {

@@ -19,8 +19,6 @@ export interface ClosableProvider {
   readonly olderAgents: readonly string[];
 }
 
-export const IS_CLOSED = 'is closed';
-
 export const findClosed = ({ closed }: ClosableProvider, domain: string): ClosedDomain | undefined =>
   closed.find(({ name }) => name === domain);
 
@@ -31,7 +29,7 @@ export const withClosed = (
 ): DomainCapacity[] =>
   domains.map((domain) =>
     domain.problem === undefined && closed.some(({ name }) => name === domain.name)
-      ? { ...domain, problem: IS_CLOSED }
+      ? { ...domain, problem: 'is closed', isOnlyClosed: true }
       : domain,
   );
 

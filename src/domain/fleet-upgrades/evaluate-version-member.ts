@@ -12,20 +12,17 @@ import {
   type MemberCluster,
   type Outcome,
 } from './fleet-member';
-import { IS_DEGRADED } from './member-waits';
-
-export const NOT_DUE = 'the cluster no longer needs this release';
 
 /** Undefined if the cluster still waits for its turn. */
 export function evaluateVersionMember(
   versions: AskedVersions,
   overridesWindow: boolean,
-  { state, message, cluster, isParked, isAborted, now }: MemberCheck,
+  { state, cause, cluster, isParked, isAborted, now }: MemberCheck,
 ): Outcome | undefined {
   const awaitsOverride = state === 'Waiting' && overridesWindow && isOutsideWindow(cluster);
   if (hasVersions(versions, cluster) && !awaitsOverride) {
     // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
-    if (state === 'Waiting' && message === IS_DEGRADED) {
+    if (state === 'Waiting' && cause === 'Degraded') {
       return {
         state: 'Skipped',
         message: 'the cluster was already degraded, and its tenant is upgrading it',
@@ -40,7 +37,7 @@ export function evaluateVersionMember(
     return { state: 'Skipped', message: 'the tenant has since requested other versions' };
   }
   if (cluster.isNotDue === true) {
-    return { state: 'Skipped', message: NOT_DUE };
+    return { state: 'Skipped', cause: 'NotDue', message: 'the cluster no longer needs this release' };
   }
   return isAborted ? { state: 'Skipped', message: 'the upgrade had not started' } : undefined;
 }

@@ -9,6 +9,10 @@ import type { Condition } from '../shared/condition';
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
 
+/** Why a cluster has its state, in the cases where a later decision or a label depends on that. */
+export const MEMBER_CAUSES = ['Degraded', 'NotDue', 'Restored', 'NoRestoreNeeded', 'NotRestored'] as const;
+export type MemberCause = (typeof MEMBER_CAUSES)[number];
+
 /** The target versions, without `v`. At least one is set. */
 export interface AskedVersions {
   readonly talosVersion?: string;
@@ -27,6 +31,7 @@ export interface FleetMember {
   readonly name: string;
   readonly state: MemberState;
   readonly message: string;
+  readonly cause?: MemberCause | undefined;
   readonly endedAt?: Date;
   /** When its state or message last changed. */
   readonly progressedAt?: Date;
@@ -80,6 +85,7 @@ export interface MemberCluster extends Required<AskedVersions> {
 export interface MemberCheck {
   readonly state: 'Waiting' | 'Upgrading';
   readonly message: string;
+  readonly cause?: MemberCause | undefined;
   readonly cluster: MemberCluster;
   /** Once begun, it holds no place in the stage. */
   readonly isParked: boolean;
@@ -94,6 +100,7 @@ export interface MemberChange {
   readonly clusterId: string;
   readonly state: MemberState;
   readonly message: string;
+  readonly cause?: MemberCause | undefined;
   readonly isTenantFailure?: boolean | undefined;
   /** Set if a cluster of a lost site has been restored. */
   readonly lostWrites?: LostWrites | undefined;

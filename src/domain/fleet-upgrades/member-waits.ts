@@ -7,17 +7,13 @@ const RECONFIGURING_MS = HOUR_MS;
 
 export const ANOTHER_CHANGE = 'another change has not finished';
 
-const describeState = (state: string): string => `it is ${state}`;
-/** This text is compared with stored messages: do not reword it. */
-export const IS_DEGRADED = describeState('Degraded');
-
 export function whyChangeWaits(
   overridesWindow: boolean,
   cluster: MemberCluster,
   now: Date,
 ): string | undefined {
   if (cluster.held !== undefined || cluster.state !== 'Ready') {
-    return cluster.held ?? describeState(cluster.state);
+    return cluster.held ?? `it is ${cluster.state}`;
   }
   return !overridesWindow && isReconfiguring(cluster, now) ? ANOTHER_CHANGE : undefined;
 }

@@ -5,7 +5,6 @@
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../version/parse-version';
-import { NO_RESTORE_NEEDED } from '../moves/evaluate-lost-member';
 import {
   countTenants,
   degraded,
@@ -71,33 +70,40 @@ export interface FleetUpgradePlan {
   readonly begin: readonly string[];
 }
 
+interface Evaluation extends Outcome {
+  /** The cluster waits only for a place in the stage. */
+  readonly mayBegin?: true;
+}
+
 /** Failures on tenants' own machines point to the release once this many tenants have them. */
 const FAILED_TENANTS = 2;
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const rules = rulesOf(run.rollout);
-  const members = run.members.map((member): FleetMember & Outcome => {
+  const members = run.members.map((member): FleetMember & Evaluation => {
     const outcome = evaluateMember(run, rules, member, now);
     return {
       ...member,
       ...outcome,
+      cause: outcome.cause,
       ...(outcome.state !== member.state && { endedAt: now }),
       ...((outcome.state !== member.state || outcome.message !== member.message) && { progressedAt: now }),
     };
   });
   const changes = members
-    .filter(({ state, message }, index) => {
+    .filter(({ state, cause, message }, index) => {
       const before = run.members[index];
-      return state !== before?.state || message !== before.message;
+      return state !== before?.state || cause !== before.cause || message !== before.message;
     })
-    .map(({ clusterId, state, message, isTenantFailure, lostWrites }) => ({
+    .map(({ clusterId, state, cause, message, isTenantFailure, lostWrites }) => ({
       clusterId,
       state,
+      cause,
       message,
       isTenantFailure,
       lostWrites,
     }));
-  const of = (state: MemberState): readonly FleetMember[] => members.filter((m) => m.state === state);
+  const of = (state: MemberState): typeof members => members.filter((m) => m.state === state);
   const waiting = of('Waiting');
   const upgrading = of('Upgrading');
   const failed = of('Failed');
@@ -141,8 +147,8 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     message: [`${stage}${progress}`, ...notes].join('; '),
     begin: waiting
       .filter(
-        ({ message, cluster }) =>
-          message === '' || (isLastStage && cluster !== undefined && rules.beginsEarly(cluster)),
+        ({ mayBegin, cluster }) =>
+          mayBegin === true || (isLastStage && cluster !== undefined && rules.beginsEarly(cluster)),
       )
       .sort((a, b) => Number(b.cluster?.state === 'Ready') - Number(a.cluster?.state === 'Ready'))
       .slice(0, run.isFrozen === true ? 0 : room)
@@ -154,7 +160,7 @@ function describeProgress(
   { doneWord, countsSkipped }: RolloutRules,
   members: readonly FleetMember[],
 ): string {
-  const spared = members.filter(({ message }) => message === NO_RESTORE_NEEDED).length;
+  const spared = members.filter(({ cause }) => cause === 'NoRestoreNeeded').length;
   const done = members.filter(({ state }) => state === 'Done').length - spared;
   const total = members.filter(({ state }) => countsSkipped || state !== 'Skipped').length;
   return `${done} of ${counted(total, 'cluster')} ${doneWord}${spared > 0 ? `, ${spared} needed no restore` : ''}`;
@@ -172,22 +178,28 @@ function countFailures(run: FleetUpgradeView, failed: readonly FleetMember[]): n
 const describeStall = ({ name, message, progressedAt }: FleetMember, now: Date): string =>
   `${name} has made no progress since ${formatTime(progressedAt ?? now)}${message === '' ? '' : `: ${message}`}`;
 
-function evaluateMember(run: FleetUpgradeView, rules: RolloutRules, member: FleetMember, now: Date): Outcome {
-  const { state, message, cluster, endedAt = now } = member;
+function evaluateMember(
+  run: FleetUpgradeView,
+  rules: RolloutRules,
+  member: FleetMember,
+  now: Date,
+): Evaluation {
+  const { state, cause, message, cluster, endedAt = now } = member;
   const isGone = cluster === undefined || cluster.isDeleting;
   if (state === 'Failed' || state === 'Skipped') {
-    return { state, message };
+    return { state, cause, message };
   }
   if (state === 'Done') {
     const doneMs = now.getTime() - endedAt.getTime();
     const hasFailed = !isGone && isLongDegraded(cluster, now) && rules.isBlamed(cluster, doneMs);
-    return hasFailed ? degraded(cluster) : { state, message };
+    return hasFailed ? degraded(cluster) : { state, cause, message };
   }
   if (isGone) {
     return { state: 'Skipped', message: 'the cluster was deleted' };
   }
   const outcome = rules.evaluate({
     state,
+    cause,
     message,
     cluster,
     isParked: rules.isParked(cluster, now, member),
@@ -196,18 +208,19 @@ function evaluateMember(run: FleetUpgradeView, rules: RolloutRules, member: Flee
     startedAt: run.startedAt ?? now,
     now,
   });
-  return (
-    outcome ?? {
-      state: 'Waiting',
-      message: rules.whyWaits(cluster, now) ?? describeDelay(rules, cluster, now),
-    }
-  );
+  return outcome ?? evaluateWait(rules, cluster, now);
 }
 
-/** Empty if the cluster may begin now. */
-function describeDelay(rules: RolloutRules, { timing = {} }: MemberCluster, now: Date): string {
-  const start = rules.earliestStart(timing, now);
-  return start > now ? `not before ${formatTime(start)}` : '';
+function evaluateWait(rules: RolloutRules, cluster: MemberCluster, now: Date): Evaluation {
+  const message = rules.whyWaits(cluster, now);
+  if (message !== undefined) {
+    const isDegraded = cluster.held === undefined && cluster.state === 'Degraded';
+    return { state: 'Waiting', message, cause: isDegraded ? 'Degraded' : undefined };
+  }
+  const start = rules.earliestStart(cluster.timing ?? {}, now);
+  return start > now
+    ? { state: 'Waiting', message: `not before ${formatTime(start)}` }
+    : { state: 'Waiting', message: '', mayBegin: true };
 }
 
 /** Whether a cluster is eligible: behind by at most one minor, with no version ahead of the target. */

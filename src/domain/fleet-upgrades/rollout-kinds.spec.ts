@@ -225,7 +225,7 @@ test.each<[string, Situation, Expected<string>]>([
   ],
   [
     'began by itself after it was found degraded',
-    { progress: 'begun', member: { message: 'it is Degraded' } },
+    { progress: 'begun', member: { cause: 'Degraded', message: 'any words' } },
     {
       others: 'Skipped: the cluster was already degraded, and its tenant is upgrading it',
       config: BUSY,
@@ -457,4 +457,22 @@ test("a move that its tenant's own fault halted does not halt the drain", () => 
     'Halted',
     'Running',
   ]);
+});
+
+test('a cluster that was found degraded loses that cause when it is Ready again, whatever its message', () => {
+  const [found] = plan('versions', [memberOf('versions', 'a', 'Waiting', { cluster: DEGRADED })]).changes;
+  const member = { cause: found?.cause, message: '' };
+  const { begin, changes } = plan('versions', [memberOf('versions', 'a', 'Waiting', { member })]);
+  expect([found?.cause, begin, changes.map(({ cause }) => cause)]).toEqual(['Degraded', ['a'], [undefined]]);
+});
+
+test('a held cluster does not begin, even if the words for its hold are empty', () => {
+  expect(outcomeOf('versions', 'Waiting', { cluster: { held: '' } })).toBe('Waiting');
+});
+
+test('a cluster that needed no restore is counted as such, whatever its message', () => {
+  const member = { cause: 'NoRestoreNeeded', message: 'any words' } as const;
+  expect(plan('lostSite', [memberOf('lostSite', 'a', 'Done', { member })]).message).toContain(
+    '1 needed no restore',
+  );
 });

@@ -6,7 +6,7 @@ import {
   earliestStart,
   type UpgradeTiming,
 } from '../maintenance/upgrade-start';
-import { evaluateLostMember, NO_RESTORE_NEEDED, NOT_RESTORED } from '../moves/evaluate-lost-member';
+import { evaluateLostMember } from '../moves/evaluate-lost-member';
 import { evaluateMoveMember, isMoveParked } from '../moves/evaluate-move-member';
 import type { DomainError, ErrorKind } from '../shared/errors';
 import { DAY_MS } from '../shared/units';
@@ -47,6 +47,11 @@ export interface TenantNotices {
   readonly skipped: (refusal: string) => string;
 }
 
+interface Labelled extends Pick<FleetMember, 'state' | 'cause'> {
+  /** The label is for all clusters in that state. */
+  readonly isGroup?: true;
+}
+
 export interface RolloutRules {
   /** The state of a cluster that has not ended. Undefined if it waits for its turn. */
   readonly evaluate: (check: MemberCheck) => Outcome | undefined;
@@ -68,7 +73,7 @@ export interface RolloutRules {
   /** Completes "2 of 5 clusters …". */
   readonly doneWord: string;
   /** What people read in place of a cluster's state. */
-  readonly labelOf: (member: Pick<FleetMember, 'state' | 'message'>) => string;
+  readonly labelOf: (member: Labelled) => string;
   /** Whether that total includes skipped clusters. */
   readonly countsSkipped: boolean;
   /** Undefined if the rollout itself tells tenants nothing. */
@@ -98,15 +103,16 @@ const labelled =
   ({ state }) =>
     labels[state] ?? state;
 
-/** Earlier releases stored no message for a cluster that was done, whether or not it had been restored. */
-function labelLostMember(member: Pick<FleetMember, 'state' | 'message'>): string {
-  if (member.message === NO_RESTORE_NEEDED) {
+/** Earlier releases did not record whether a cluster that was done had been restored. */
+function labelLostMember(member: Labelled): string {
+  const { cause, isGroup } = member;
+  if (cause === 'NoRestoreNeeded') {
     return 'No restore needed';
   }
   return labelled({
     Upgrading: 'Restoring',
-    Done: member.message === '' ? 'Done' : 'Restored',
-    Skipped: member.message === '' || member.message.startsWith(NOT_RESTORED) ? 'Not restored' : 'Skipped',
+    Done: cause === 'Restored' ? 'Restored' : 'Done',
+    Skipped: cause === 'NotRestored' || isGroup === true ? 'Not restored' : 'Skipped',
   })(member);
 }
 

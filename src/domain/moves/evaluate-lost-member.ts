@@ -10,9 +10,6 @@ export const CONSENT_MS = 15 * MINUTE_MS;
 
 export const NOT_RESTORED = 'not restored';
 
-/** This text is compared with stored messages: do not reword it. */
-export const NO_RESTORE_NEEDED = 'no restore was needed: it left the provider with all its data';
-
 /** Undefined if the restore is to be tried, also after a refusal. */
 export function evaluateLostMember(drain: ProviderDrain, check: MemberCheck): Outcome | undefined {
   const outcome = progressOf(drain, check.cluster) ?? whyGiveUp(check);
@@ -21,33 +18,47 @@ export function evaluateLostMember(drain: ProviderDrain, check: MemberCheck): Ou
     return outcome;
   }
   if (lastRestore === undefined || lastRestore === null || new Date(lastRestore.endedAt) < check.startedAt) {
-    // Earlier releases do not write `lastRestore`. The state `Upgrading` then shows that a restore ran.
-    const message = check.state === 'Upgrading' ? 'restored' : NO_RESTORE_NEEDED;
-    return outcome.state === 'Done' ? { ...outcome, message } : outcome;
+    return withoutRecordedRestore(outcome, check);
   }
   const { from, until } = lastRestore;
   const restored = `restored; writes from ${formatTime(new Date(from))} until ${formatTime(new Date(until))} are lost`;
-  const rest = outcome.message.replace(NOT_RESTORED, 'not restored again');
+  const rest = outcome.state === 'Skipped' ? `${NOT_RESTORED} again: ${outcome.message}` : outcome.message;
   return {
     ...outcome,
-    message: rest === '' ? restored : `${restored}; ${rest}`,
+    cause: 'Restored',
+    message: outcome.state === 'Done' ? restored : `${restored}; ${rest}`,
     lostWrites: { from, until },
   };
 }
 
+function withoutRecordedRestore(outcome: Outcome, check: MemberCheck): Outcome {
+  const { state, message } = outcome;
+  if (state === 'Skipped') {
+    return { state, cause: 'NotRestored', message: `${NOT_RESTORED}: ${message}` };
+  }
+  if (state !== 'Done') {
+    return outcome;
+  }
+  // Earlier releases do not write `lastRestore`. The state `Upgrading` then shows that a restore ran.
+  return check.state === 'Upgrading'
+    ? { state, cause: 'Restored', message: 'restored' }
+    : {
+        state,
+        cause: 'NoRestoreNeeded',
+        message: 'no restore was needed: it left the provider with all its data',
+      };
+}
+
 function whyGiveUp({ state, message, cluster, isAborted, startedAt, now }: MemberCheck): Outcome | undefined {
   if (typeof cluster.newestBackupId !== 'string') {
-    return { state: 'Skipped', message: `${NOT_RESTORED}: the cluster has no verified backup` };
+    return { state: 'Skipped', message: 'the cluster has no verified backup' };
   }
   if (!isAborted && now.getTime() - startedAt.getTime() < CONSENT_MS) {
     return undefined;
   }
   // A waiting cluster's message is why the last attempt did not start a restore.
   const refusal = state === 'Waiting' ? message : '';
-  return {
-    state: 'Skipped',
-    message: `${NOT_RESTORED}: ${refusal || 'the rollout was paused, frozen or aborted'}`,
-  };
+  return { state: 'Skipped', message: refusal || 'the rollout was paused, frozen or aborted' };
 }
 
 /** Undefined if the cluster is not being restored, and still needs it. */

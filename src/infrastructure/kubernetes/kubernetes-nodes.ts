@@ -10,7 +10,7 @@ import {
   type KubernetesCall,
   type KubernetesTarget,
 } from './kubernetes-call';
-import { isSuccess, parseResponse, statusMessage, unavailable } from './kubernetes-response';
+import { isSuccess, parseResponse, unavailable, UnexpectedStatus } from './kubernetes-response';
 import { listMetadata, Metadata, type Listed, type ObjectMetadata } from './list-metadata';
 import { AUTOSCALER } from '../../domain/autoscaling/autoscaler-pod';
 import type { SyncedNodes, WantedNodes } from '../../domain/planner/model/autoscaling-view';
@@ -211,7 +211,7 @@ export class KubernetesNodes extends ClusterNodes {
   ): Promise<KubernetesResponse> {
     const answer = await this.send(via, call);
     if (!isSuccess(answer.status) && !expected.includes(answer.status)) {
-      throw unavailable(`returned HTTP ${answer.status}${statusMessage(answer)}`);
+      throw new UnexpectedStatus(answer);
     }
     return answer;
   }

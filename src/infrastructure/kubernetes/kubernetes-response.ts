@@ -29,6 +29,20 @@ export function statusMessage({ body }: KubernetesResponse): string {
   return message === undefined ? '' : `: ${quote(message)}`;
 }
 
+/** A response with a status that the caller did not expect. */
+export class UnexpectedStatus extends DomainError {
+  readonly status: number;
+
+  constructor(response: KubernetesResponse) {
+    super(
+      'unavailable',
+      'KUBERNETES_UNAVAILABLE',
+      `the Kubernetes API returned HTTP ${response.status}${statusMessage(response)}`,
+    );
+    this.status = response.status;
+  }
+}
+
 export function parseResponse<T extends z.ZodType>(shape: T, body: string): z.output<T> {
   const parsed = shape.safeParse(parseJson(body));
   if (!parsed.success) {

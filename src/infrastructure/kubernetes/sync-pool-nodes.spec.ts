@@ -1,4 +1,5 @@
 import type { PoolNode } from '../../domain/planner/model/autoscaling-view';
+import { UnexpectedStatus } from './kubernetes-response';
 import { syncPoolNodes } from './sync-pool-nodes';
 
 const DISABLED = 'cluster-autoscaler.kubernetes.io/scale-down-disabled';
@@ -87,3 +88,19 @@ test("a foreign ID is reported, unless it is another Node's too or looks like ou
     conflicts: ['b', 'c', 'd'],
   });
 });
+
+test.each([
+  [409, 'other words', 4],
+  [403, 'a webhook got HTTP 409', 1],
+])(
+  'a patch that fails with the status %d and the message "%s" has %d attempts',
+  async (status, message, attempts) => {
+    const error = Object.assign(new UnexpectedStatus({ status, body: '' }), { message });
+    const api = {
+      get: async () => JSON.stringify({ ...node('new'), items: [node('new')] }),
+      patch: jest.fn(() => Promise.reject(error)),
+    };
+    await expect(syncPoolNodes(api, { nodes: scaled('new'), pools: {}, taintKeys: [] })).rejects.toBe(error);
+    expect(api.patch).toHaveBeenCalledTimes(attempts);
+  },
+);

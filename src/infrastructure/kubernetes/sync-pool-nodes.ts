@@ -9,8 +9,7 @@ import {
 } from '../../domain/kubernetes/labels-and-taints';
 import { updateTaints } from '../../domain/kubernetes/update-taints';
 import type { PoolNode, SyncedNodes, WantedNodes } from '../../domain/planner/model/autoscaling-view';
-import { DomainError } from '../../domain/shared/errors';
-import { parseResponse } from './kubernetes-response';
+import { parseResponse, UnexpectedStatus } from './kubernetes-response';
 import { listItems } from './list-items';
 
 const SCALE_DOWN_DISABLED = 'cluster-autoscaler.kubernetes.io/scale-down-disabled';
@@ -81,7 +80,7 @@ async function update(
       await (body && api.patch(name, body));
       return;
     } catch (error) {
-      if (attempt === ATTEMPTS || !(error instanceof DomainError && error.message.includes('HTTP 409'))) {
+      if (attempt === ATTEMPTS || !(error instanceof UnexpectedStatus && error.status === 409)) {
         throw error;
       }
       node = parseResponse(Node, await api.get(`/api/v1/nodes/${encodeURIComponent(name)}`));

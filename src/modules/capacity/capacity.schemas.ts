@@ -54,6 +54,7 @@ const ProviderCapacityView = z
       z.strictObject({
         name: z.string().nullable(),
         problem: z.string().nullable().describe('Why it takes no machine now.'),
+        onlyClosed: z.boolean().describe('Its problem is the closure, and its agent reports no other.'),
         closure: z
           .strictObject({ by: z.string(), reason: z.string(), at: Time })
           .nullable()

@@ -87,6 +87,7 @@ function describeProvider(
       return {
         name: name === '' ? null : name,
         problem: reported?.problem ?? null,
+        onlyClosed: reported?.isOnlyClosed === true,
         closure: closed === undefined ? null : { by: closed.by, reason: closed.reason, at: closed.at },
         ...totalsBy((kind) => (reported === undefined ? null : resourceOf(reported, kind))),
         placed: addUpPlaced(provider.placed.filter(({ domain }) => domain === name)),

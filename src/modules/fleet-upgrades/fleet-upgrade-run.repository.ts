@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { storedCauseOf } from '../../domain/fleet-upgrades/older-members';
 import type { AskedVersions, FleetMember, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
 import type {
   FleetUpgradePlan,
@@ -40,7 +41,8 @@ export interface MemberClusterRow extends Omit<MemberCluster, 'held'> {
   readonly isRecovering: boolean;
 }
 
-interface MemberRow extends Omit<FleetMember, 'cluster' | 'endedAt' | 'progressedAt'> {
+interface MemberRow extends Omit<FleetMember, 'cluster' | 'cause' | 'endedAt' | 'progressedAt'> {
+  readonly cause: string | null;
   readonly progressedAt: Date | null;
   readonly endedAt: Date | null;
   readonly announced: boolean;
@@ -125,7 +127,7 @@ export class FleetUpgradeRunRepository {
 
   private async members(id: string): Promise<Pick<ClaimedFleetUpgrade, 'members' | 'unannounced'>> {
     const rows = await this.prisma.$queryRaw<MemberRow[]>`
-      SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.message, m.ended_at AS "endedAt", m.announced,
+      SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.cause, m.message, m.ended_at AS "endedAt", m.announced,
              m.progressed_at AS "progressedAt", m.tenant_failure IS TRUE AS "isTenantFailure",
              CASE WHEN c.id IS NOT NULL THEN ${MEMBER_CLUSTER} END AS cluster
       FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
@@ -133,6 +135,7 @@ export class FleetUpgradeRunRepository {
     return {
       members: rows.map(({ endedAt, progressedAt, cluster, announced: _, ...member }) => ({
         ...member,
+        cause: storedCauseOf(member),
         ...(endedAt && { endedAt }),
         ...(progressedAt && { progressedAt }),
         ...(cluster && { cluster: memberCluster(cluster) }),
@@ -182,12 +185,12 @@ export class FleetUpgradeRunRepository {
     await this.prisma.$transaction([
       this.prisma.$executeRaw`
         UPDATE fleet_upgrade_clusters m
-        SET state = given.state, message = given.message, progressed_at = ${now},
+        SET state = given.state, cause = given.cause, message = given.message, progressed_at = ${now},
             tenant_failure = given."isTenantFailure", lost_writes = given."lostWrites",
             ended_at = CASE WHEN given.state = m.state THEN m.ended_at
                             WHEN given.state IN ('Done', 'Failed', 'Skipped') THEN ${now}::timestamptz END
         FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb)
-          AS given ("clusterId" uuid, state text, message text, "isTenantFailure" boolean, "lostWrites" jsonb)
+          AS given ("clusterId" uuid, state text, cause text, message text, "isTenantFailure" boolean, "lostWrites" jsonb)
         WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
       ...(rollout.kind === 'config'
         ? [this.prisma.$executeRaw(moveClusters(id, rollout.platformConfigId, now))]

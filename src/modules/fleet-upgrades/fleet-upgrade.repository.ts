@@ -1,5 +1,11 @@
 import { Injectable } from '@nestjs/common';
-import { countTenants, type LostWrites, type MemberState } from '../../domain/fleet-upgrades/fleet-member';
+import { storedCauseOf } from '../../domain/fleet-upgrades/older-members';
+import {
+  countTenants,
+  type LostWrites,
+  type MemberCause,
+  MemberState,
+} from '../../domain/fleet-upgrades/fleet-member';
 import type { FleetUpgradeState } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import {
   describeConflict,
@@ -53,6 +59,7 @@ export interface FleetUpgradeClusterRow {
   /** The cluster's name, as `TENANT/CLUSTER`. */
   readonly name: string;
   readonly state: MemberState;
+  readonly cause: MemberCause | undefined;
   readonly message: string;
   readonly endedAt: Date | null;
   readonly lostWrites: LostWrites | null;
@@ -100,7 +107,15 @@ export class FleetUpgradeRepository {
     state: MemberState | undefined,
   ): Promise<Page<FleetUpgradeClusterRow>> {
     const rows = await clientOf(tx).fleetUpgradeCluster.findMany({
-      select: { position: true, name: true, state: true, message: true, endedAt: true, lostWrites: true },
+      select: {
+        position: true,
+        name: true,
+        state: true,
+        cause: true,
+        message: true,
+        endedAt: true,
+        lostWrites: true,
+      },
       where: {
         fleetUpgradeId,
         ...(state && { state }),
@@ -112,7 +127,10 @@ export class FleetUpgradeRepository {
     const page = cutPage(rows, size, ({ position }) => [String(position)]);
     return {
       ...page,
-      items: page.items.map(({ position: _, ...row }) => row as unknown as FleetUpgradeClusterRow),
+      items: page.items.map(
+        ({ position: _, ...row }) =>
+          ({ ...row, cause: storedCauseOf(row) }) as unknown as FleetUpgradeClusterRow,
+      ),
     };
   }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { Reason } from '../clusters/cluster-control.schemas';
-import { MEMBER_STATES } from '../../domain/fleet-upgrades/fleet-member';
+import { MEMBER_CAUSES, MEMBER_STATES } from '../../domain/fleet-upgrades/fleet-member';
 import { FLEET_UPGRADE_STATES } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { ROLLOUT_KINDS, storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
@@ -132,7 +132,7 @@ export function presentFleetUpgrade(upgrade: FleetUpgradeRow): z.output<typeof F
     endedAt: optionalTimeOf(endedAt),
     clusters: MEMBER_STATES.flatMap((state) => {
       const count = clusters[state] ?? 0;
-      return count === 0 ? [] : [{ state, label: rulesOf(rollout).labelOf({ state, message: '' }), count }];
+      return count === 0 ? [] : [{ state, label: rulesOf(rollout).labelOf({ state, isGroup: true }), count }];
     }),
   };
 }
@@ -146,6 +146,10 @@ export const FleetUpgradeClusterModel = z
         'Skipped: the upgrade was rejected, the cluster was deleted, or its tenant requested other versions.',
       ),
     label: z.string().describe("Its state in the words of the rollout's kind, such as Moving or Restored."),
+    cause: z
+      .enum(MEMBER_CAUSES)
+      .nullable()
+      .describe('Why it has that state. Null for any other cause, which only the message gives.'),
     message: z.string(),
     lostWrites: z
       .strictObject({ from: Time, until: Time })
@@ -157,9 +161,11 @@ export const FleetUpgradeClusterModel = z
 
 export const presentFleetUpgradeCluster = ({
   endedAt,
+  cause,
   ...row
 }: LabelledCluster): z.output<typeof FleetUpgradeClusterModel> => ({
   ...row,
+  cause: cause ?? null,
   endedAt: optionalTimeOf(endedAt),
 });
 

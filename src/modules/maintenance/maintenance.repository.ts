@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { NOT_DUE } from '../../domain/fleet-upgrades/evaluate-version-member';
+import { storedCauseOf } from '../../domain/fleet-upgrades/older-members';
 import type { AskedVersions } from '../../domain/fleet-upgrades/fleet-member';
 import type { FleetUpgradeTerms } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import type { PatchRollout, VersionsRollout } from '../../domain/fleet-upgrades/rollout';
@@ -95,14 +95,15 @@ export class MaintenanceRepository {
       await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('patch-upgrades', 0))`;
       const runs = await tx.fleetUpgrade.findMany({ where: { ...versions, automatic: true } });
       const open = runs.find(({ endedAt }) => endedAt === null);
-      const known = await tx.fleetUpgradeCluster.findMany({
+      const rows = await tx.fleetUpgradeCluster.findMany({
         where: { fleetUpgradeId: { in: runs.map(({ id }) => id) } },
       });
+      const known = rows.map((row) => ({ ...row, cause: storedCauseOf(row) }));
       const served = new Set(
         known
-          .filter(({ fleetUpgradeId, state, message, endedAt }) =>
+          .filter(({ fleetUpgradeId, state, cause, endedAt }) =>
             state === 'Skipped'
-              ? message !== NOT_DUE && now.getTime() - Number(endedAt) < RETRY_MS
+              ? cause !== 'NotDue' && now.getTime() - Number(endedAt) < RETRY_MS
               : fleetUpgradeId === open?.id,
           )
           .map(({ clusterId }) => clusterId),
@@ -134,7 +135,7 @@ export class MaintenanceRepository {
       // A cluster that was skipped is tried again every day, but its tenant is told of the release once.
       const told = new Set(
         known
-          .filter(({ announced, message }) => announced && message !== NOT_DUE)
+          .filter(({ announced, cause }) => announced && cause !== 'NotDue')
           .map(({ clusterId }) => clusterId),
       );
       await tx.fleetUpgradeCluster.deleteMany({

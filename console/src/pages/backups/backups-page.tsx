@@ -42,6 +42,8 @@ function Backups() {
   );
   const asked = take.data?.askedAt;
   const { lastFailure } = found.backup;
+  // The condition BackedUp names the last failure itself.
+  const isFailureShown = troubles.some(({ type }) => type === 'BackedUp');
   // Stop the spinner if backups are failing.
   const isComing =
     asked !== undefined &&
@@ -55,7 +57,7 @@ function Backups() {
           {message}
         </Notice>
       ))}
-      {lastFailure !== null && !troubles.some(({ message }) => message.includes(lastFailure.message)) && (
+      {lastFailure !== null && !isFailureShown && (
         <Notice tone="warn">The last backup attempt failed: {lastFailure.message}.</Notice>
       )}
       <p>

@@ -196,7 +196,7 @@ const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith, all }:
           rows={failureDomains}
           idOf={({ name }) => name ?? ''}
           cells={{
-            'Failure domain': ({ name, problem, closure }) => (
+            'Failure domain': ({ name, problem, closure, onlyClosed }) => (
               <>
                 {name === null ? (
                   'Unnamed'
@@ -212,7 +212,7 @@ const Hosts = ({ name: provider, room, failureDomains, notes, sharesWith, all }:
                     Closed by {closure.by}: {closure.reason}
                   </Note>
                 )}
-                {problem !== null && problem !== 'is closed' && <Note>It {problem}</Note>}
+                {problem !== null && !onlyClosed && <Note>It {problem}</Note>}
               </>
             ),
             ...AMOUNTS,

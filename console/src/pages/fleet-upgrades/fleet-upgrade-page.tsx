@@ -36,8 +36,8 @@ const NOUNS: Readonly<Record<Kind, readonly [rollout: string, changes: string]>>
 };
 
 /** A restore discards data, and a cluster that was not restored may still be down. */
-const toneOfMember = ({ state, label, lostWrites }: Cluster): Tone =>
-  state !== 'Failed' && (lostWrites !== null || label === 'Not restored') ? 'warn' : toneOf(state);
+const toneOfMember = ({ state, cause, lostWrites }: Cluster): Tone =>
+  state !== 'Failed' && (lostWrites !== null || cause === 'NotRestored') ? 'warn' : toneOf(state);
 
 const columns: readonly Column<Cluster>[] = [
   {

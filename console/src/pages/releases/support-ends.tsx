@@ -63,7 +63,7 @@ export function useSupportEnds({ tenant, talos, kubernetes }: Versions): readonl
 /** The server warns of a Kubernetes version whose support has ended, unless the installation has turned that off. */
 const isLeftToServer = ({ minor, hasEnded }: SupportEnd, warnings: readonly Violation[]): boolean =>
   hasEnded &&
-  (minor.startsWith('Kubernetes') || warnings.some(({ reason }) => reason.includes(`${minor} ended`)));
+  (minor.startsWith('Kubernetes') || warnings.some(({ code }) => code === 'TALOS_END_OF_SUPPORT'));
 
 export const SupportWarnings = ({ warnings, ...versions }: Versions & { warnings: readonly Violation[] }) =>
   useSupportEnds(versions)

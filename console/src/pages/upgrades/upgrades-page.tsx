@@ -41,8 +41,9 @@ export function UpgradesPage() {
   const { state, hold, conditions } = run.data;
   const openWork = conditions
     .filter(({ status }) => status !== 'True')
-    // The notice already names who paused or aborted the upgrade.
-    .map(({ message }) => message.split(/: (?:paused|aborted) by /)[0]);
+    // The notice and the list of machines already show a paused or aborted upgrade.
+    .filter(({ reason }) => hold === null || !['Paused', 'Aborted'].includes(reason))
+    .map(({ message }) => message);
   return (
     <>
       {state === 'Halted' && <TenantHalts />}

@@ -16,8 +16,6 @@ export interface ConversionNote {
   readonly reason: string;
 }
 
-export const MOVED_TO = 'now applies only to';
-
 const HOSTED = reservedFor({ role: 'control-plane', managed: true });
 const WORKER = reservedFor({ role: 'worker', managed: true });
 const NOT_FOR_WORKERS = reserved('it applies only to a control plane');
@@ -55,6 +53,9 @@ const OF_CLUSTER = policyOf(
 
 /** Each method takes an entry of `patches` and returns the entries that replace it. */
 export class PatchConverter {
+  /** The notes about fields that now apply only to workers. */
+  readonly movesToWorkers = new Set<ConversionNote>();
+
   constructor(
     private readonly files: ReadonlyMap<string, string>,
     private readonly notes: ConversionNote[],
@@ -150,11 +151,15 @@ export class PatchConverter {
     const parts = lost.filter((one) => !dropped.some((other) => covers(one, other)));
     for (const one of [...removed, ...parts]) {
       const isMoved = !dropped.includes(one) && !parts.includes(one);
-      this.notes.push({
+      const note: ConversionNote = {
         action: isMoved ? 'moved' : 'dropped',
         path: `${path}: ${one.field}`,
-        reason: isMoved ? `${MOVED_TO} ${destination}` : one.why,
-      });
+        reason: isMoved ? `now applies only to ${destination}` : one.why,
+      };
+      this.notes.push(note);
+      if (isMoved) {
+        this.movesToWorkers.add(note);
+      }
     }
   }
 

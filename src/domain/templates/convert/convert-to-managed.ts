@@ -11,7 +11,7 @@ import { DEFAULT_SIZE, EXCLUDED } from '../read/read-managed';
 import { withReleases } from '../with-releases';
 import { checkChoices } from './choose-class';
 import type { ConversionTarget } from './conversion-target';
-import { MOVED_TO, PatchConverter, type ConversionNote } from './convert-patches';
+import { PatchConverter, type ConversionNote } from './convert-patches';
 import { dedupeExemptions } from './dedupe-exemptions';
 import { dedupeManifests } from './dedupe-manifests';
 import { createNode, parseEditable, printEditable, setItems, textOfNode } from './editable-yaml';
@@ -58,12 +58,19 @@ export function convertToManaged(
   target?: ConversionTarget,
 ): Conversion {
   const errors = parseTemplate({ ...input, sizes: 'unknown' }).violations.filter(
-    (error) => !CONVERTIBLE.includes(error.code) && !isStaticSize(error),
+    (error) => !CONVERTIBLE.includes(error.code),
   );
-  if (errors.some(({ code }) => !COMPANIONS.includes(code))) {
-    return { template: '', notes: [], violations: errors };
+  // Only the converter can tell which machine counts it corrects, and it needs a template that is otherwise valid.
+  const others = errors.filter(({ code }) => code !== 'MACHINE_COUNT');
+  if (hasFault(others)) {
+    return { template: '', notes: [], violations: others };
   }
   const converter = new TemplateConverter(input);
+  const corrected = converter.staticSizePaths();
+  const remaining = errors.filter(({ path }) => !corrected.includes(path));
+  if (hasFault(remaining)) {
+    return { template: '', notes: [], violations: remaining };
+  }
   const names = converter.sourceNames();
   converter.convert(options);
   const mistakes = target ? checkChoices([...names, ...converter.sourceNames()], target) : [];
@@ -76,8 +83,13 @@ export function convertToManaged(
   return { template, notes: converter.notes, violations: [...violations] };
 }
 
-const isStaticSize = ({ code, reason }: Violation): boolean =>
-  code === 'MACHINE_COUNT' && reason.startsWith(`"${STATIC}"`);
+const hasFault = (errors: readonly Violation[]): boolean =>
+  errors.some(({ code }) => !COMPANIONS.includes(code));
+
+const hasStaticSize = (set: YAMLMap): boolean => textOfNode(set.getIn(['machineClass', 'size'])) === STATIC;
+
+const sizePathOf = (set: YAMLMap): string =>
+  `${set.get('kind') === 'Workers' ? `Workers[${setNameOf(set)}]` : 'ControlPlane'}.machineClass.size`;
 
 const sizeOf = (set: YAMLMap): number =>
   set.has('machineClass')
@@ -104,6 +116,10 @@ class TemplateConverter {
       ...machinesOf(set),
     ]);
     return [...workers.map(setNameOf), ...sources].filter(Boolean);
+  }
+
+  staticSizePaths(): string[] {
+    return [...this.ofKind('ControlPlane'), ...this.ofKind('Workers')].filter(hasStaticSize).map(sizePathOf);
   }
 
   convert(options: ManagedOptions): void {
@@ -142,11 +158,10 @@ class TemplateConverter {
   }
 
   private convertStaticSize(set: YAMLMap): void {
-    if (textOfNode(set.getIn(['machineClass', 'size'])) === STATIC) {
+    if (hasStaticSize(set)) {
       set.setIn(['machineClass', 'size'], '0');
-      const owner = set.get('kind') === 'Workers' ? `Workers[${setNameOf(set)}]` : 'ControlPlane';
       const reason = `now 0, which is what ${STATIC} means to Omni`;
-      this.notes.push({ action: 'changed', path: `${owner}.machineClass.size`, reason });
+      this.notes.push({ action: 'changed', path: sizePathOf(set), reason });
     }
   }
 
@@ -171,12 +186,15 @@ class TemplateConverter {
   /** A field that moved to the workers may have been dropped there, which has a note of its own. */
   private forgetLostMoves(fitter: PatchFitter): void {
     const kept = new Set(fitter.fieldsOf(this.ofKind('Workers')).map(({ path }) => path));
-    const isLost = ({ reason, path }: ConversionNote): boolean => {
-      const [, field] = path.split(': ');
+    const isLost = (move: ConversionNote): boolean => {
+      const [, field] = move.path.split(': ');
       const isDropped = (note: ConversionNote): boolean =>
         note.action === 'dropped' && note.path.startsWith('Workers') && note.path.includes(`: ${field}`);
       return (
-        reason.startsWith(MOVED_TO) && field !== undefined && !kept.has(field) && this.notes.some(isDropped)
+        this.patches.movesToWorkers.has(move) &&
+        field !== undefined &&
+        !kept.has(field) &&
+        this.notes.some(isDropped)
       );
     };
     this.notes.splice(0, Infinity, ...this.notes.filter((note) => !isLost(note)));

@@ -1,0 +1,18 @@
+/** Up to release 0.7.0, a cluster of a rollout had no stored cause. These are the words that those releases stored. */
+import { MEMBER_CAUSES, type MemberCause } from './fleet-member';
+
+const OLDER_WORDS: Readonly<Record<MemberCause, RegExp>> = {
+  Degraded: /^it is Degraded$/,
+  NotDue: /^the cluster no longer needs this release$/,
+  Restored: /^restored(;|$)/,
+  NoRestoreNeeded: /^no restore was needed: /,
+  NotRestored: /^not restored/,
+};
+
+interface StoredMember {
+  readonly cause: string | null;
+  readonly message: string;
+}
+
+export const storedCauseOf = ({ cause, message }: StoredMember): MemberCause | undefined =>
+  MEMBER_CAUSES.find((one) => (cause === null ? OLDER_WORDS[one].test(message) : one === cause));
