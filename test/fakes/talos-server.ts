@@ -68,7 +68,7 @@ export async function startFakeTalos({
         answers[key] ?? new Refusal(status.UNIMPLEMENTED, 'API is not implemented in maintenance mode');
       if (given instanceof Refusal) {
         done({ code: given.code, details: given.details });
-      } else {
+      } else if (given !== NO_ANSWER) {
         done(null, given);
       }
     };
@@ -109,6 +109,9 @@ export async function startFakeTalos({
   const bound = await bind(server, `127.0.0.1:${port}`, await credentials(osCa, address, issuedAt));
   return { endpoint: `127.0.0.1:${bound}`, port: bound, received, close: () => server.forceShutdown() };
 }
+
+/** A unary call with this answer hangs. */
+export const NO_ANSWER = Symbol('no answer');
 
 /** What the state service answers for a resource whose spec is this YAML. */
 export const resourceOf = (yamlSpec: string, id = '', created?: Date): unknown => ({

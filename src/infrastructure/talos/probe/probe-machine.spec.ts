@@ -9,7 +9,7 @@ import { ContainerDriver, ContainerdNamespace } from '../../../generated/proto/t
 import { CertificateAuthority } from '../../pki/certificate-authority';
 import { toStandardLabel } from '../../pki/pem-labels';
 import { ClientIdentities } from '../connection/client-identities';
-import { Refusal, resourceOf } from '../../../../test/fakes/talos-server';
+import { NO_ANSWER, Refusal, resourceOf } from '../../../../test/fakes/talos-server';
 import { GrpcTalosMachines } from '../grpc-talos-machines';
 import type { ClientIdentity } from '../connection/talos-connection';
 import {
@@ -248,6 +248,16 @@ describe('probe', () => {
 
 describe("a probe's timeout", () => {
   useIdleClock();
+
+  it('is not reached by a worker whose list of mounts hangs, which the next probe does not ask for', async () => {
+    const { endpoint, received } = await cluster({ ...configured, mounts: NO_ANSWER });
+    const hasty = new GrpcTalosMachines({ identities, probeTimeoutMs: 600 });
+    const facts = await hasty.probe(target(endpoint));
+    await hasty.probe(target(endpoint));
+    hasty.close();
+    expect([facts.nodeReady, facts.timedOut, facts.diskSpace]).toEqual([true, undefined, undefined]);
+    expect(received.filter(({ method }) => method === 'mounts')).toHaveLength(1);
+  });
 
   it('reports a machine that never responds as unreachable at the timeout', async () => {
     const sockets: Socket[] = [];
