@@ -14,6 +14,7 @@ beforeEach(async () => {
   const step = {
     name: 'Machines destroyed',
     label: 'Destroying machines',
+    count: null,
     state: 'running',
     startedAt: null,
     finishedAt: null,

@@ -108,4 +108,5 @@ test('a rejected config stops at the first worker', async () => {
   expect(terminal.stdout).toContain('the config rollout halted');
   const rejections = (await shown('events')).match(/orchard-workers-\w+ rejected its config/g);
   expect(new Set(rejections).size).toBe(1);
+  expect(await run('sync --wait', fixture('rollout-2'))).toMatch(/^exit 8.*is halted \[CONFIG_REJECTED\]/s);
 });

@@ -143,6 +143,49 @@ describe('a template sync', () => {
     expect((await get('clusters/moving')).body).toMatchObject({ generation: 2, labels: { team: 'core' } });
   });
 
+  test('a changed template leaves a running restore open', async () => {
+    const { id } = (await sync(managed('restoring'))).body;
+    await api.sql.query(`UPDATE operations SET kind = 'restore', state = 'Running' WHERE id = $1`, [id]);
+    await sync(managed('restoring', 'labels:\n  team: core\n'));
+    expect((await get(`operations/${id}`)).body.state).toBe('Running');
+  });
+
+  test('a failed upgrade that an older release stored with only finished steps shows its failed step', async () => {
+    const { id } = (await sync(managed('stored'))).body;
+    await api.sql.query(
+      `UPDATE operations SET kind = 'upgrade', state = 'Failed', finished_at = now(), error = '{"code":"ROLLED_BACK"}',
+         steps = '[{"name":"Workers ready","state":"done"}]' WHERE id = $1`,
+      [id],
+    );
+    expect((await get(`operations/${id}`)).body.steps).toMatchObject([
+      { name: 'Workers ready', state: 'done', count: null },
+      { name: 'Talos at its version', state: 'failed' },
+    ]);
+  });
+
+  test('an unchanged template lists a halt, and none after a retry that no reconcile has seen', async () => {
+    const { id } = (await sync(managed('halted'))).body;
+    const condition = {
+      type: 'TalosUpToDate',
+      status: 'False',
+      reason: 'RolledBack',
+      message: 'rolled back',
+    };
+    await api.sql.query(`UPDATE operations SET state = 'Failed' WHERE id = $1`, [id]);
+    await api.sql.query(`UPDATE clusters SET conditions = $1 WHERE name = 'halted'`, [
+      JSON.stringify([condition]),
+    ]);
+    const { halts, warnings } = (await sync(managed('halted'))).body;
+    expect(halts).toMatchObject([{ code: 'ROLLED_BACK', requester: 'tenant' }]);
+    expect(warnings).toContainEqual(expect.objectContaining({ code: 'CHANGE_HALTED' }));
+
+    const retry = await api.send('POST', 'tenants/acme/clusters/halted/upgrade:retry', {
+      token: operator,
+      body: {},
+    });
+    expect((await sync(managed('halted'))).body).toMatchObject({ id: retry.body.id, halts: [] });
+  });
+
   test('an export is audited, syncs back without a change, and shows nothing of the platform', async () => {
     const patches =
       'patches:\n  - name: one\n    inline:\n      machine:\n        nodeLabels: {a.example/b: "1"}\n';

@@ -25,6 +25,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   Unavailable: 'bad',
   'At risk': 'warn',
   Failed: 'bad',
+  failed: 'bad',
   Halted: 'bad',
   Offline: 'bad',
   False: 'bad',

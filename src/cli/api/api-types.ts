@@ -68,6 +68,7 @@ export type MachineClass = Schemas['MachineClass'];
 export type OfferedClass = Schemas['OfferedClass'];
 export type Quota = Schemas['Quota'];
 export type Operation = Schemas['Operation'];
+export type Halt = Schemas['HaltedChange'];
 export type OperationStep = Operation['steps'][number];
 export type Options = Schemas['Options'];
 export type PreviewGroup = SyncPreview['groups'][number];

@@ -1,4 +1,4 @@
-/** Shows an operation's steps: redrawn on a terminal, or one line per change in a log. */
+/** Shows an operation's steps: redrawn on a terminal, or in a log as each starts, counts and ends. */
 import { createColors } from 'picocolors';
 import { displayLabel } from '../../domain/shared/display-labels';
 import { isFinal, type Operation, type OperationStep } from '../api/api-types';
@@ -15,6 +15,8 @@ const MARKS: Readonly<Record<string, (colors: Colors) => string>> = {
   done: (c) => c.green('✓'),
   failed: (c) => c.red('✗'),
   running: (c) => c.cyan('●'),
+  skipped: (c) => c.yellow('-'),
+  stopped: (c) => c.yellow('-'),
 };
 const isBegun = ({ state }: OperationStep): boolean => MARKS[state] !== undefined;
 
@@ -22,6 +24,21 @@ function took(step: Pick<OperationStep, 'startedAt' | 'finishedAt'>, now: number
   const start = Date.parse(step.startedAt ?? '');
   const end = step.finishedAt === null ? now : Date.parse(step.finishedAt);
   return Number.isNaN(start) || Number.isNaN(end) ? '' : duration(end - start);
+}
+
+/** Servers of older releases send no count, and the oldest no label. */
+type SentStep = Omit<OperationStep, 'label' | 'count'> & Partial<OperationStep>;
+
+const labelOf = ({ name, label }: SentStep): string => plain(label ?? displayLabel(name));
+const countOf = ({ count }: SentStep): string => (count ? `${count.done}/${count.total}` : '');
+/** Changes whenever the step's count does. An older server has the count only in the message. */
+const progressOf = (step: SentStep): string => (step.count === undefined ? step.message : countOf(step));
+
+/** One line for a step. `status` is its state and duration, unless it is given. */
+export function stepText(step: OperationStep, status?: string): string {
+  const time = step.finishedAt === null ? '' : ` ${took(step, 0)}`;
+  const message = step.message === '' ? '' : ` (${plain(step.message)})`;
+  return `  ${labelOf(step)}: ${status ?? `${plain(step.state)}${time}`}${message}`;
 }
 
 export function headline(operation: Operation): string {
@@ -33,6 +50,7 @@ export class OperationProgress {
   private readonly colors: Colors;
   private readonly screen: LiveText;
   private readonly logged = new Map<string, string>();
+  private readonly loggedSteps = new Map<string, OperationStep>();
 
   constructor(private readonly terminal: Terminal) {
     this.colors = createColors(wantsColor(terminal, terminal.stderrIsTty));
@@ -55,7 +73,7 @@ export class OperationProgress {
 
   private draw(operation: Operation): void {
     const now = this.terminal.now();
-    const names = operation.steps.map((step) => displayLabel(step.name).length);
+    const names = operation.steps.map((step) => labelOf(step).length);
     const width = Math.max(0, ...names);
     this.screen.draw([
       this.colors.bold(this.cut(headline(operation))),
@@ -66,15 +84,13 @@ export class OperationProgress {
 
   private stepLine(step: OperationStep, width: number, now: number): string {
     const mark = MARKS[step.state]?.(this.colors) ?? this.colors.dim('○');
-    const text = this.cut(
-      `${plain(displayLabel(step.name)).padEnd(width)}  ${took(step, now).padStart(4)}  ${plain(step.message)}`,
-      4,
-    );
+    const details = [countOf(step), plain(step.message)].filter(Boolean).join('  ');
+    const text = this.cut(`${labelOf(step).padEnd(width)}  ${took(step, now).padStart(4)}  ${details}`, 4);
     return `  ${mark} ${isBegun(step) ? text : this.colors.dim(text)}`;
   }
 
   private logChanges(operation: Operation): void {
-    const now = this.terminal.now();
+    const wasFollowing = this.logged.size > 0;
     const news = (key: string, text: string): void => {
       if (this.logged.get(key) !== text) {
         this.logged.set(key, text);
@@ -85,13 +101,32 @@ export class OperationProgress {
     if (!isFinal(operation)) {
       news('operation', headline(operation));
     }
-    if (operation.queued) {
-      news('queued', `  ${plain(operation.message)}`);
+    const begun = operation.steps.filter(isBegun);
+    const isHeld = !isFinal(operation) && operation.steps.length > 0 && begun.length === 0;
+    if (operation.queued || isHeld) {
+      news('waiting', `  ${plain(operation.message)}`);
     }
-    for (const step of operation.steps.filter(isBegun)) {
-      const time = step.finishedAt === null ? '' : ` ${took(step, now)}`;
-      const message = step.message === '' ? '' : ` (${plain(step.message)})`;
-      news(`step ${step.name}`, `  ${plain(displayLabel(step.name))}: ${step.state}${time}${message}`);
+    for (const step of begun) {
+      this.logStep(step, wasFollowing);
+    }
+  }
+
+  private logStep(step: OperationStep, wasFollowing: boolean): void {
+    const before = this.loggedSteps.get(step.name);
+    const print = (line: string): void => this.terminal.err(`${line}\n`);
+    // An older server starts a finished step again whenever a machine reboots.
+    if (before !== undefined && before.state !== 'running' && step.state !== 'failed') {
+      return;
+    }
+    this.loggedSteps.set(step.name, step);
+    if (before === undefined && wasFollowing && ['done', 'failed'].includes(step.state)) {
+      // The step started and ended between two polls.
+      print(stepText({ ...step, message: '' }, 'running'));
+    }
+    if (before?.state !== step.state) {
+      print(stepText(step));
+    } else if (progressOf(before) !== progressOf(step)) {
+      print(stepText(step, countOf(step) || step.state));
     }
   }
 

@@ -8,6 +8,7 @@ let terminal: FakeTerminal;
 const step = (name: string, state: string, message = ''): OperationStep => ({
   name,
   label: name,
+  count: null,
   state,
   message,
   startedAt: state === 'pending' ? null : '2026-06-01T12:00:00.000Z',
@@ -56,6 +57,7 @@ test('without a terminal, each change is one line on stderr and the result is on
     'create shop: Running (operation op-1)\n' +
       '  machines: running (1 of 3)\n' +
       '  machines: done 9s\n' +
+      '  bootstrap: running\n' +
       '  bootstrap: done 9s\n',
   );
   expect(terminal.stdout).toBe('create shop: Succeeded (operation op-1)\n');
@@ -150,4 +152,59 @@ test('control characters from the server do not reach the terminal', async () =>
   replies({ body: fakeOperation({ state: 'Succeeded', steps: [step('evil', 'running', '\u001b[2Jgone')] }) });
   await terminal.run('operation', 'watch', 'op-1');
   expect(terminal.stderr).not.toContain('\u001b');
+});
+
+test('without a terminal, a step prints its start, each new count and its end, but no other change', async () => {
+  const counted = (state: string, done: number, message: string): Reply => ({
+    body: fakeOperation({
+      state: state === 'done' ? 'Succeeded' : 'Running',
+      steps: [{ ...step('talos', state, message), count: { done, total: 2 } }],
+    }),
+  });
+  replies(
+    counted('running', 0, 'a'),
+    counted('running', 0, 'b'),
+    counted('running', 1, 'c'),
+    counted('done', 2, ''),
+  );
+  await terminal.run('operation', 'watch', 'op-1');
+  expect(terminal.stderr.match(/talos.*/g)).toEqual([
+    'talos: running (a)',
+    'talos: 1/2 (c)',
+    'talos: done 9s',
+  ]);
+});
+
+test('a finished step that an older server starts again is printed once', async () => {
+  replies(running, { body: { ...succeeded.body, state: 'Running' } }, running, succeeded);
+  await terminal.run('operation', 'watch', 'op-1');
+  expect(terminal.stderr.match(/machines: \w+/g)).toEqual(['machines: running', 'machines: done']);
+});
+
+describe('an unchanged upgrade with --wait after a failed one', () => {
+  const halt = {
+    code: 'ROLLED_BACK',
+    message: 'rolled back',
+    action: '',
+    command: 'quorate cluster rollout retry shop',
+  };
+
+  test.each([
+    ["the tenant's halt", 8, { halts: [{ ...halt, requester: 'tenant' }] }, 'RolledBack'],
+    ["the platform's halt", 0, { halts: [{ ...halt, requester: 'platform' }] }, 'RolledBack'],
+    ['a halt on an older server', 8, {}, 'RolledBack'],
+    ["the platform's halt on an older server", 0, { requestedBy: 'platform:olga' }, 'RolledBack'],
+    ['a recovery on an older server', 0, {}, 'AllAtVersion'],
+  ])('with %s exits with %i', async (_title, exitCode, more, reason) => {
+    const failed = fakeOperation({ state: 'Failed', error: halt });
+    const conditions = [
+      { type: 'Ready', status: 'True' },
+      { type: 'TalosUpToDate', reason, message: halt.message },
+    ];
+    server.on('GET tenants/acme/clusters/shop', { body: { name: 'shop', state: 'Ready', conditions } });
+    server.on('POST tenants/acme/clusters/shop/upgrade:start', {
+      body: { ...failed, unchanged: true, warnings: [], ...more },
+    });
+    expect(await terminal.run('cluster', 'upgrade', 'shop', '--talos', '1.13.9', '--wait')).toBe(exitCode);
+  });
 });

@@ -1,4 +1,6 @@
 /** Cluster writes that need several statements. Each runs in a transaction that holds the reconcile lease. */
+import { endSteps } from '../../domain/operations/end-steps';
+import type { OperationStep } from '../../domain/operations/operation-step';
 import { isDeepStrictEqual } from 'node:util';
 import { Prisma, type MachineRequest } from '../../generated/prisma/client';
 import { mergeConditions, type Condition, type ConditionDraft } from '../../domain/shared/condition';
@@ -262,8 +264,12 @@ async function endOperations(
   const operations = await tx.operation.updateManyAndReturn({
     where: { ...which, tenantId, clusterId, state: { in: ['Pending', 'Running'] } },
     data: { ...outcome, finishedAt: now, updatedAt: now, version: { increment: 1 } },
-    select: { id: true },
+    select: { id: true, kind: true, steps: true },
   });
+  for (const { id, kind, steps } of operations) {
+    const ended = endSteps({ ...outcome, kind, steps: steps as unknown as OperationStep[] }, now);
+    await tx.operation.update({ where: { id }, data: { steps: json(ended) }, select: { id: true } });
+  }
   await writeOutbox(
     tx,
     tenantId,
@@ -284,12 +290,10 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   const entries: OutboxEntry[] = [];
   for (const { id, kind, steps } of operations) {
     const isDelete = kind === 'delete';
-    const rungs = (steps as { name: string; state: string; startedAt?: string }[]).map((rung) =>
-      finished(rung, isDelete),
-    );
     const message = isDelete ? 'all cluster resources are removed' : 'the cluster was deleted';
     const state = isDelete ? 'Succeeded' : 'Superseded';
-    entries.push(await putOperation(tx, { id, kind, generation: 0, state, steps: rungs as never, message }));
+    const ended = endSteps({ kind, state, steps: steps as unknown as OperationStep[] }, new Date());
+    entries.push(await putOperation(tx, { id, kind, generation: 0, state, steps: ended, message }));
   }
   const projections = await tx.clusterMachine.findMany({
     where: { tenantId, clusterId },
@@ -313,11 +317,6 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   await tx.cluster.delete({ where: { id: clusterId } });
   await writeOutbox(tx, tenantId, [...entries, { kind: 'Cluster', objectId: clusterId, change: 'deleted' }]);
   await tx.reconcileKey.deleteMany({ where: { key } });
-}
-
-function finished(rung: { name: string; state: string; startedAt?: string }, isDelete: boolean): object {
-  const now = new Date().toISOString();
-  return isDelete ? { startedAt: now, finishedAt: now, ...rung, state: 'done', message: '' } : rung;
 }
 
 /** Records the etcd members that belong to no machine. A member that was already recorded keeps its time. */

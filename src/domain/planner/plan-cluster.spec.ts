@@ -330,16 +330,6 @@ describe('status', () => {
     expect(readyOf(given)).toBe(ready);
   });
 
-  test('no progress stage is done before those it depends on', () => {
-    const plan = planCluster(aCluster(3).with({ hasSecrets: false }).build());
-    // The removal of workers depends on no other stage.
-    const progress = plan.progress.filter(({ name }) => name !== 'Workers removed');
-    expect(progress.map((stage) => stage.state)).toEqual([
-      'running',
-      ...progress.slice(1).map(() => 'pending'),
-    ]);
-  });
-
   test('a cluster that was ready is Degraded, one that is being built is Provisioning', () => {
     const down = (wasReady: boolean): string =>
       planCluster(

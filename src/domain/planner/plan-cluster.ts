@@ -31,7 +31,7 @@ import { planRejoins } from './provision/plan-rejoin';
 import { planSchematics } from './provision/plan-schematics';
 import { planDepartures } from './departure/plan-departures';
 import { planReturns } from './departure/plan-returns';
-import { planTeardown } from './teardown/plan-teardown';
+import { finalBackupProgress, planTeardown } from './teardown/plan-teardown';
 import { projectMachines } from './status/project-machines';
 import { freezePlan, withholdPlan } from './disruption/withhold-plan';
 import { isTrue, hasHalted } from './status/condition-queries';
@@ -166,7 +166,8 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
 }
 
 function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
-  const { waiting: backup, ...skipped } = awaitFinalBackup(snapshot);
+  const attempt = awaitFinalBackup(snapshot);
+  const { waiting: backup, ...skipped } = attempt;
   const { progress, ...teardown } = planTeardown(snapshot, skipped);
   const abandon = abandonLostMachines(snapshot);
   const next =
@@ -183,7 +184,7 @@ function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
     waiting,
     requeueAfterMs: steps.length > 0 ? 0 : requeueDeletion(snapshot, backup !== undefined),
     complete: false,
-    progress,
+    progress: [finalBackupProgress(attempt), ...progress],
     machines: projectMachines(snapshot),
   };
 }

@@ -46,6 +46,12 @@ const LABELS = new Map(
     'Manifests applied': 'Applying manifests',
     'Workers removed': 'Removing workers',
     'Certificate authorities replaced': 'Rotating CAs',
+    'Safety backup taken': 'Taking a safety backup',
+    'Backup checked': 'Checking the backup to restore',
+    'Final backup taken': 'Taking a final backup',
+    'Replacement finished': 'Replacing the machine',
+    'Machine repaired': 'Repairing the machine',
+    'etcd defragmented': 'Defragmenting etcd',
     'Workers reset': 'Wiping workers',
     'Control plane reset': 'Wiping control plane',
     'Machines destroyed': 'Destroying machines',
@@ -64,6 +70,11 @@ const sentenceCase = (word: string): string =>
 
 export const displayLabel = (name: string): string =>
   LABELS.get(name) ?? sentenceCase(name.replace(/(?<=[a-z])Asked$/, 'Requested'));
+
+export const stepLabel = (operationKind: string, name: string): string =>
+  operationKind === 'restore' && name === 'etcd bootstrapped'
+    ? 'Recovering etcd from the backup'
+    : displayLabel(name);
 
 /** Users know a set of workers as a pool. */
 export const describeSet = (name: string): string =>

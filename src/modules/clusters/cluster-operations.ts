@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
+import { OPERATION_KINDS, type OperationKind } from '../../domain/operations/step-table';
 import {
   MAINTENANCE_KINDS,
-  OPERATION_KINDS,
   OperationRepository,
+  TEMPLATE_KINDS,
   type OperationChoice,
-  type OperationKind,
   type OperationRow,
 } from '../operations/operation.repository';
 import { Outbox } from '../../database/outbox';
@@ -20,9 +20,11 @@ function supersededBy(kind: OperationKind): readonly OperationKind[] {
   if (kind === 'delete') {
     return OPERATION_KINDS;
   }
-  return CONCURRENT_KINDS.includes(kind)
-    ? []
-    : OPERATION_KINDS.filter((one) => !CONCURRENT_KINDS.includes(one));
+  if (CONCURRENT_KINDS.includes(kind)) {
+    return [];
+  }
+  // A restore goes on through a sync or a retry.
+  return kind === 'restore' ? [...TEMPLATE_KINDS, 'restore'] : TEMPLATE_KINDS;
 }
 
 const SUPERSEDING: Partial<Record<OperationKind, string>> = {

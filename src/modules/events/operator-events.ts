@@ -5,7 +5,7 @@
 import { CLUSTER_STATES } from '../../domain/planner/model/cluster-plan';
 import { HALTS } from '../../domain/planner/status/condition-queries';
 import { VERDICT_EVENTS } from '../../domain/planner/status/verdict/record-verdict';
-import type { OperationKind } from '../operations/operation.repository';
+import type { OperationKind } from '../../domain/operations/step-table';
 
 export const OPERATOR_EVENTS: readonly string[] = [
   ...CLUSTER_STATES,

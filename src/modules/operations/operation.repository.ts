@@ -1,5 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { isStaff } from '../../domain/access/staff-actor';
+import type { OperationStep } from '../../domain/operations/operation-step';
+import type { OperationKind } from '../../domain/operations/step-table';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -9,31 +11,12 @@ import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export const OPERATION_STATES = ['Pending', 'Running', 'Succeeded', 'Failed', 'Superseded'] as const;
 export type OperationState = (typeof OPERATION_STATES)[number];
-/** The kind `upgrade` means a Talos upgrade. */
-export const OPERATION_KINDS = [
-  'create',
-  'update',
-  'upgrade',
-  'upgrade-kubernetes',
-  'remediate',
-  'repair',
-  'defragment',
-  'restore',
-  'rotate-ca',
-  'delete',
-] as const;
-export type OperationKind = (typeof OPERATION_KINDS)[number];
 
 /** The kinds that platform operators start on a managed control plane. */
 export const MAINTENANCE_KINDS: readonly OperationKind[] = ['remediate', 'repair', 'defragment'];
 
-export interface OperationStep {
-  readonly name: string;
-  readonly state: string;
-  readonly startedAt: string | null;
-  readonly finishedAt: string | null;
-  readonly message: string;
-}
+/** The kinds that apply a template. */
+export const TEMPLATE_KINDS: readonly OperationKind[] = ['create', 'update', 'upgrade', 'upgrade-kubernetes'];
 
 export interface OperationRow {
   readonly id: string;
@@ -140,7 +123,7 @@ export class OperationRepository {
 
   /** The newest operation that applied the template, excluding remediations. */
   findNewest(tx: TenantTx, clusterId: string): Promise<OperationRow | undefined> {
-    return newest(tx, { clusterId, kind: { notIn: [...MAINTENANCE_KINDS, 'restore', 'rotate-ca'] } });
+    return newest(tx, { clusterId, kind: { in: [...TEMPLATE_KINDS] } });
   }
 
   findUnfinished(tx: TenantTx, clusterId: string, kind: OperationKind): Promise<OperationRow | undefined> {

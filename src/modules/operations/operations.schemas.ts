@@ -1,5 +1,7 @@
 import { z } from 'zod';
-import { displayLabel } from '../../domain/shared/display-labels';
+import { endSteps } from '../../domain/operations/end-steps';
+import type { OperationStep } from '../../domain/operations/operation-step';
+import { stepLabel } from '../../domain/shared/display-labels';
 import { PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -19,7 +21,15 @@ export const OperationView = z
       z.strictObject({
         name: z.string(),
         label: z.string().describe('For display; unlike the name, it may be reworded.'),
-        state: z.string(),
+        state: z
+          .string()
+          .describe(
+            'pending, running, done, failed, skipped, or stopped if the operation ended first; more states may be added.',
+          ),
+        count: z
+          .strictObject({ done: z.number().int(), total: z.number().int() })
+          .nullable()
+          .describe('The machines of a step that works on each in turn.'),
         startedAt: Time.nullable(),
         finishedAt: Time.nullable(),
         message: z.string(),
@@ -45,19 +55,31 @@ export type OperationView = z.output<typeof OperationView>;
 const describeQueued = (message: string): string =>
   `queued and waiting for its turn${message === '' ? '' : `; status before the wait: ${message}`}`;
 
+/** A superseded operation, and one that an older release ended, is stored with its steps still open. */
+function stepsOf(row: OperationRow): readonly OperationStep[] {
+  const steps = row.steps.map((step): OperationStep => ({
+    name: '',
+    state: 'pending',
+    message: '',
+    ...step,
+  }));
+  return row.finishedAt === null ? steps : endSteps({ ...row, steps }, row.finishedAt);
+}
+
 export function presentOperation(row: OperationRow): OperationView {
   return {
     id: row.id,
     kind: row.kind,
     state: row.state,
     cluster: row.clusterName,
-    steps: row.steps.map((step) => ({
-      name: step.name ?? '',
-      label: displayLabel(step.name ?? ''),
-      state: step.state ?? 'Pending',
+    steps: stepsOf(row).map((step) => ({
+      name: step.name,
+      label: stepLabel(row.kind, step.name),
+      state: step.state,
+      count: step.count ?? null,
       startedAt: step.startedAt ?? null,
       finishedAt: step.finishedAt ?? null,
-      message: step.message ?? '',
+      message: step.message,
     })),
     message: row.isQueued === true ? describeQueued(row.message) : row.message,
     queued: row.isQueued === true,

@@ -7,6 +7,8 @@ import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { Config } from '../../platform/config/config';
+import { expectsBackup } from '../clusters/upgrade-backup';
 import { VersionRules } from './version-rules';
 
 export interface ClusterUpgrades extends Upgrades {
@@ -30,6 +32,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     private readonly clusters: ClusterRepository,
     private readonly machines: ClusterMachineRepository,
     private readonly rules: VersionRules,
+    private readonly config: Config,
   ) {}
 
   async execute({ tenantId, cluster: name }: ListUpgrades): Promise<ClusterUpgrades> {
@@ -44,29 +47,27 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     const kubernetesSpan = cluster.kubernetesSpan ?? undefined;
     const living = { talosVersion, kubernetesVersion, observedTalos, kubernetesSpan };
     const found = listUpgrades(living, context);
+    const isProtected = expectsBackup(cluster, spec, this.config.values);
     return {
       talosVersion,
       kubernetesVersion,
-      talos: found.talos.map((t) => asCarriedOut(t, cluster, { ...spec, talosVersion: t.version })),
+      talos: found.talos.map((t) => asCarriedOut(t, spec, isProtected)),
       kubernetes: found.kubernetes,
     };
   }
 }
 
 /** Also refuses valid upgrade targets that this Quorate release cannot perform. */
-function asCarriedOut(
-  target: UpgradeTarget,
-  { spec: before, backup }: ClusterRow,
-  after: ClusterSpec,
-): UpgradeTarget {
+function asCarriedOut(target: UpgradeTarget, before: ClusterSpec, isProtected: boolean): UpgradeTarget {
   if (!target.allowed) {
     return target;
   }
+  const after = { ...before, talosVersion: target.version };
   const [refusal] = refuseUnavailableChange({ before, after, allowUnprotected: true });
   if (refusal !== undefined) {
     return { ...target, allowed: false, refusal };
   }
-  const risks = refuseUnavailableChange({ before, after, allowUnprotected: backup?.newest !== undefined });
+  const risks = refuseUnavailableChange({ before, after, allowUnprotected: isProtected });
   return { ...target, warnings: [...target.warnings, ...risks] };
 }
 

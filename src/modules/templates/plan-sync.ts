@@ -45,6 +45,8 @@ import {
   type TemplateVerdict,
 } from './ports/template-compiler';
 import { confirmToken, previewToken } from './preview-sync';
+import { expectsBackup } from '../clusters/upgrade-backup';
+import { HaltCheck, warnOfHalt } from './halt-check';
 import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
@@ -89,6 +91,7 @@ export class SyncPlanner {
     private readonly subnets: SubnetCheck,
     private readonly addresses: AddressAdmission,
     private readonly inspector: ClusterInspector,
+    private readonly halts: HaltCheck,
   ) {}
 
   /** Runs the slow template checks without holding a database connection. */
@@ -176,16 +179,28 @@ export class SyncPlanner {
       await this.ports.admit(tx.tenantId, compiled, existing);
     }
     const networks = [existing?.spec, spec].map((one) => one?.features.authorizedNetworks);
+    const halts = action === 'none' ? await this.halts.list(tx, existing, inspected?.snapshot) : [];
     const others = [
       ...checkWriters({ spec, existing, action }, options),
       ...placed(compiled, warnOfOpening(networks[0], networks[1])),
       ...review.warnings,
+      ...halts.map(warnOfHalt),
       ...warnOfHolds(existing),
       ...warnOfWebhooks(existing, spec),
       ...warnOfMaintenance(existing, compiled),
       ...(await this.findAwaited(tx, compiled, existing?.id)),
     ];
-    return { ...found, token, spec, existing, action, growth, removals, warnings: [...warnings, ...others] };
+    return {
+      ...found,
+      token,
+      spec,
+      existing,
+      action,
+      growth,
+      removals,
+      halts,
+      warnings: [...warnings, ...others],
+    };
   }
 
   /** Finds all errors that depend on the tenant's resources or on the stored cluster. */
@@ -305,8 +320,7 @@ export class SyncPlanner {
     );
     const ownClasses = await this.references.knownClasses(tx, classNames);
     const immutable = isWhole ? refuseImmutableChange({ before, after: spec, occupiedSets, ownClasses }) : [];
-    // A cluster with backups needs no consent to an unprotected upgrade, because a fresh backup is taken first.
-    const allowUnprotected = terms.allowUnprotected || existing.backup?.newest !== undefined;
+    const allowUnprotected = terms.allowUnprotected || expectsBackup(existing, spec, this.config.values);
     const unavailable =
       isWhole && versions.violations.length === 0
         ? refuseUnavailableChange({ before, after: spec, allowUnprotected })

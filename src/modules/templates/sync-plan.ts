@@ -7,6 +7,7 @@ import type { StandbyOffer } from '../../domain/standbys/offer-standby';
 import type { BackupRow } from '../backups/backup.repository';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import type { Amounts } from '../../domain/quota/check-quota';
+import type { Halt } from './halt-check';
 
 export interface SyncPlan {
   readonly spec: ClusterSpec;
@@ -16,6 +17,8 @@ export interface SyncPlan {
   /** What the sync adds to the tenant's usage. */
   readonly growth: Partial<Amounts>;
   readonly warnings: readonly Violation[];
+  /** The halted changes, if the sync changes nothing. */
+  readonly halts: readonly Halt[];
   readonly embeddedDiscovery: boolean;
   readonly addresses: AddressPlan;
   readonly removals: PendingRemovals;

@@ -25,6 +25,7 @@ import { GatewayPortCheck } from './gateway-port-check';
 import { GatewayPortRepository } from './gateway-port.repository';
 import { RequestedClassRepository } from '../machines/requested-class.repository';
 import { MachineNetworkRepository } from '../providers/machine-network.repository';
+import { HaltCheck } from './halt-check';
 import { SubnetCheck } from './subnet-check';
 import { InstallationChecks } from './installation-checks';
 import { ManagedCatalogue } from './managed-catalogue.repository';
@@ -76,6 +77,7 @@ import { TemplatesController } from './templates.controller';
     ConvertTemplateHandler,
     DraftTemplateHandler,
     GatewayPortCheck,
+    HaltCheck,
     SubnetCheck,
     MachineNetworkRepository,
     RequestedClassRepository,

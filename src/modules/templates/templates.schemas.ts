@@ -161,20 +161,37 @@ export function presentStatus(
   };
 }
 
+const HaltView = z
+  .strictObject({
+    code: z.string().describe('The error code of an operation that this halt fails, such as ROLLED_BACK.'),
+    message: z.string(),
+    requester: z.enum(['tenant', 'platform']).describe('Who requested the halted change.'),
+    action: z.string().describe('What ends the halt.'),
+    command: z.string().nullable(),
+  })
+  .meta({ id: 'HaltedChange' });
+
 export const SyncedView = OperationView.extend({
   unchanged: z
     .boolean()
     .describe("Nothing changed: the operation is the cluster's latest, running or finished."),
+  halts: z
+    .array(HaltView)
+    .describe(
+      'If nothing changed: the earlier changes that are halted. Each also has the warning CHANGE_HALTED.',
+    ),
   warnings: z.array(ViolationView),
 }).meta({ id: 'SyncedTemplate' });
 
 export const presentSynced = ({
   operation,
   unchanged,
+  halts,
   warnings,
 }: SyncedTemplate): z.output<typeof SyncedView> => ({
   ...presentOperation(operation),
   unchanged,
+  halts: [...halts],
   warnings: [...warnings],
 });
 

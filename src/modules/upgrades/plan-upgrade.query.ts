@@ -11,7 +11,7 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { existing } from '../clusters/existing-cluster';
 import { upgradeHoldOf, upgradeKinds } from '../clusters/upgrade-run';
-import type { OperationKind } from '../operations/operation.repository';
+import type { OperationKind } from '../../domain/operations/step-table';
 import type { ChangeTerms } from '../templates/ports/template-compiler';
 import type { SyncPreview } from '../templates/preview-sync';
 import { StoredTemplate } from '../templates/stored-template';

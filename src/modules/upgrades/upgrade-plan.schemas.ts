@@ -3,7 +3,7 @@ import { UPGRADE_ACTIONS } from '../../domain/preview/machine-actions';
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
-import { OPERATION_KINDS } from '../operations/operation.repository';
+import { OPERATION_KINDS } from '../../domain/operations/step-table';
 import { SyncedView } from '../templates/templates.schemas';
 import type { UpgradePlan } from './plan-upgrade.query';
 

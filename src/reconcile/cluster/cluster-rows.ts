@@ -45,7 +45,7 @@ import type {
   UpgradeReplacement,
 } from '../../domain/planner/model/machine-view';
 import type { ConfigFeatures } from '../../domain/patch/config-features';
-import type { TimedStage } from '../../domain/planner/status/merge-progress';
+import type { OperationStep } from '../../domain/operations/operation-step';
 import type { Explain } from '../../domain/planner/model/plan';
 import type { MachineQuota } from '../../domain/quota/machine-quotas';
 import type { CredentialRecord } from '../../domain/rotation/credential-record';
@@ -207,7 +207,7 @@ export interface OperationRow {
   readonly kind: string;
   readonly generation: number;
   readonly state: string;
-  readonly steps: readonly TimedStage[];
+  readonly steps: readonly OperationStep[];
   /** The machine to replace, as its tenant sees its ID. */
   readonly machineId?: string;
   readonly message: string;

@@ -25,13 +25,18 @@ export function OverviewPage() {
   const { tenant, cluster, found } = useCluster();
   const operations = useQuery(operationsQuery(tenant, { cluster }));
   const last = operations.data?.items[0];
-  const shown = last !== undefined && concernsTenant(last) ? last : undefined;
+  // A restore goes on beside a later change.
+  const shown = (operations.data?.items ?? [])
+    .filter((one) => one === last || (one.kind === 'restore' && one.finishedAt === null))
+    .filter(concernsTenant);
   return (
     <div className={classes.columns}>
       <div className={classes.column}>
         <VerdictBanner verdict={found.verdict} reader="tenant" action={needsBackup(found) && <WayOut />} />
         {found.conditions.some(isUnfinishedRollout) && <TenantHalts />}
-        {shown !== undefined && <Running operation={shown} />}
+        {shown.map((operation) => (
+          <Running key={operation.id} operation={operation} />
+        ))}
         <Workers />
         <ServiceAddresses />
         <Diagnostics isChanging={last?.finishedAt === null && ['create', 'update'].includes(last.kind)} />

@@ -6,20 +6,21 @@ import classes from './operation-steps.module.css';
 type Step = Schemas['Operation']['steps'][number];
 
 export function OperationSteps({ operation }: { operation: Schemas['Operation'] }) {
-  const isOpen = operation.finishedAt === null;
   return (
     <ol className={classes.steps} aria-label="Steps">
       {operation.steps.map((step) => (
-        <StepItem key={step.name} step={step} isOpen={isOpen} />
+        <StepItem key={step.name} step={step} hasError={operation.error !== null} />
       ))}
     </ol>
   );
 }
 
-function StepItem({ step, isOpen }: { step: Step; isOpen: boolean }) {
-  const { label, state, startedAt, finishedAt, message } = step;
-  // In a finished operation, a step still marked running is where it stopped.
-  const tone: Tone = state === 'running' && !isOpen ? 'bad' : toneOf(state);
+function StepItem({ step, hasError }: { step: Step; hasError: boolean }) {
+  const { label, state, count, startedAt, finishedAt, message } = step;
+  const isUnfinished = state === 'skipped' || state === 'stopped';
+  const tone: Tone = isUnfinished ? 'warn' : toneOf(state);
+  // The operation's error follows the steps, and says the same.
+  const showsMessage = message !== '' && !(state === 'failed' && hasError);
   return (
     <li className={classes.step} data-tone={tone}>
       <span className={classes.mark}>
@@ -27,18 +28,22 @@ function StepItem({ step, isOpen }: { step: Step; isOpen: boolean }) {
       </span>
       <span className={classes.name}>
         {label}
-        <span className="q-hidden"> {state}</span>
-        {message !== '' && (tone === 'busy' || tone === 'bad') && (
-          <span className={classes.message}>{message}</span>
+        <span className={isUnfinished ? classes.detail : 'q-hidden'}> {state}</span>
+        {count !== null && (
+          <span className={classes.detail}>
+            {' '}
+            {count.done}/{count.total}
+          </span>
         )}
+        {showsMessage && <span className={classes.message}>{message}</span>}
       </span>
       <span className={classes.time}>
         {startedAt !== null &&
           (finishedAt !== null ? (
             formatDuration(Date.parse(finishedAt) - Date.parse(startedAt))
-          ) : isOpen ? (
+          ) : (
             <Since at={startedAt} />
-          ) : null)}
+          ))}
       </span>
     </li>
   );

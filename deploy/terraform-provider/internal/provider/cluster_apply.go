@@ -46,9 +46,9 @@ func (c cluster) Create(ctx context.Context, req resource.CreateRequest, resp *r
 	if reported(diags, summary, err) {
 		return
 	}
-	err = c.wait(ctx, operation, timeout)
+	err = c.wait(ctx, operation.Id, timeout)
 	// Terraform saves the state only when this function returns. Until then, a killed apply leaves the cluster to the next.
-	unacknowledged := c.acknowledge(ctx, operation)
+	unacknowledged := c.acknowledge(ctx, operation.Id)
 	switch {
 	case api.HasCode(unacknowledged, "OPERATION_ACKNOWLEDGED"):
 		resp.State.RemoveResource(ctx)
@@ -102,9 +102,22 @@ func (c cluster) Update(ctx context.Context, req resource.UpdateRequest, resp *r
 		return
 	}
 	operation, err := c.start(ctx, plan, preview, &resp.State, resp.Private, diags)
-	if !reported(diags, summary, err) && !reported(diags, summary, c.wait(ctx, operation, timeout)) {
+	if !reported(diags, summary, err) && !reported(diags, summary, c.waitForSync(ctx, operation, timeout)) {
 		setPendingOperation(ctx, resp.Private, "", diags)
 	}
+}
+
+// waitForSync fails while a change of the tenant is halted. The plan has warned of a halted change of the platform.
+func (c cluster) waitForSync(ctx context.Context, synced *api.SyncedTemplate, timeout time.Duration) error {
+	for _, halt := range synced.Halts {
+		if halt.Requester == api.HaltedChangeRequesterTenant {
+			return fmt.Errorf("An earlier change is halted: %s (%s)\n\n%s", halt.Message, halt.Code, halt.Action)
+		}
+	}
+	if len(synced.Halts) > 0 && synced.FinishedAt != nil {
+		return nil
+	}
+	return c.wait(ctx, synced.Id, timeout)
 }
 
 // requireAsPlanned refuses to overwrite a change that was made after the plan, because the plan showed other consequences.
@@ -123,19 +136,22 @@ func (c cluster) requireAsPlanned(ctx context.Context, state clusterModel, previ
 }
 
 // start syncs the template, and saves the cluster and its operation. An interrupt does not separate these steps.
-func (c cluster) start(ctx context.Context, m clusterModel, preview *api.SyncPreview, state *tfsdk.State, private privateState, diags *diag.Diagnostics) (string, error) {
+func (c cluster) start(ctx context.Context, m clusterModel, preview *api.SyncPreview, state *tfsdk.State, private privateState, diags *diag.Diagnostics) (*api.SyncedTemplate, error) {
 	ctx = context.WithoutCancel(ctx)
 	operation, err := c.sync(ctx, m, preview)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	found, err := c.api.GetClusterWithResponse(ctx, c.tenant, preview.Cluster, nil)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	m.observe(found.JSON200)
 	diags.Append(state.Set(ctx, m)...)
-	setPendingOperation(ctx, private, operation, diags)
+	// The operation that a halt has failed stays pending, although a later one may have succeeded.
+	if len(operation.Halts) == 0 || pendingOperation(ctx, private, diags) == "" {
+		setPendingOperation(ctx, private, operation.Id, diags)
+	}
 	return operation, nil
 }
 

@@ -50,9 +50,9 @@ func (c cluster) preview(ctx context.Context, m clusterModel) (*api.SyncPreview,
 }
 
 // sync applies exactly the preview, and returns the ID of the operation. The server refuses it if the preview is stale.
-func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPreview) (string, error) {
+func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPreview) (*api.SyncedTemplate, error) {
 	if preview.Token == nil {
-		return "", violationList(preview.Violations)
+		return nil, violationList(preview.Violations)
 	}
 	synced, err := c.api.SyncTemplateWithResponse(ctx, c.tenant, &api.SyncTemplateParams{
 		AllowDowngrade:       queryFlag[api.SyncTemplateParamsAllowDowngrade](m.AllowDowngrade),
@@ -62,9 +62,9 @@ func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPrev
 		IdempotencyKey:       api.NewIdempotencyKey(),
 	}, m.body())
 	if err != nil {
-		return "", m.hideValuesOf(err)
+		return nil, m.hideValuesOf(err)
 	}
-	return synced.JSON202.Id, nil
+	return synced.JSON202, nil
 }
 
 type violationList []api.Violation

@@ -1,6 +1,8 @@
 /** Waits for a started operation, or prints the command that waits for it, and then prints the operation. */
-import { isFinal, type Operation } from '../../api/api-types';
+import { isFinal, type Halt, type Operation } from '../../api/api-types';
 import { headline } from '../../operation/operation-progress';
+import { inferHalts, refuseHalts } from '../../operation/report-halts';
+import { plain } from '../../output/plain-text';
 import { waitForOperation } from '../../operation/wait-for-operation';
 import { isReady, waitForReady } from '../../operation/wait-for-ready';
 import { isTable, printOne } from '../../output/print-result';
@@ -51,10 +53,21 @@ function nextCommand({ state, kind, cluster, id }: Operation): string | undefine
 const kubeconfigOf = (cluster: string): string =>
   `quorate cluster kubeconfig ${cluster} --file ${cluster}.kubeconfig`;
 
-/** After a sync without changes, waits for an earlier operation that still runs, or else for the cluster to be ready. */
-export async function finishUnchanged(session: Session, latest: Operation, flags: WaitFlags): Promise<void> {
+/**
+ * After a sync without changes, waits for an earlier operation that still runs, or else for the cluster to be ready.
+ * The wait fails if a change of the tenant is halted. The caller has printed the server's warning of each halt.
+ */
+export async function finishUnchanged(
+  session: Session,
+  latest: Operation & { readonly halts?: readonly Halt[] },
+  flags: WaitFlags,
+): Promise<void> {
   const { terminal, api, now } = session;
   const name = latest.cluster ?? '';
+  const halts = latest.halts ?? (await warnOfUnlistedHalts(session, latest));
+  if (flags.wait === true) {
+    refuseHalts(name, halts);
+  }
   if (!isFinal(latest)) {
     terminal.err(`Unchanged: the template is already being applied to ${name}\n`);
     return finishOperation(session, latest, flags);
@@ -64,5 +77,15 @@ export async function finishUnchanged(session: Session, latest: Operation, flags
   const cluster = flags.wait === true ? await waitForReady(api, terminal, first, { timeoutMs }) : first;
   const text = `${name}: unchanged, ${cluster.state}\n`;
   await printOne(session, latest, operationShape(now), () => text);
-  terminal.err(`Next: ${isReady(cluster) ? kubeconfigOf(name) : `quorate cluster explain ${name}`}\n`);
+  const isSettled = isReady(cluster) && halts.length === 0;
+  terminal.err(`Next: ${isSettled ? kubeconfigOf(name) : `quorate cluster explain ${name}`}\n`);
+}
+
+async function warnOfUnlistedHalts({ api, terminal }: Session, latest: Operation): Promise<Halt[]> {
+  if (latest.error === null || latest.cluster === null) {
+    return [];
+  }
+  const halts = inferHalts(latest, await api.get('clusters/{cluster}', { cluster: latest.cluster }));
+  halts.forEach(({ message }) => terminal.err(`Warning: An earlier change is halted: ${plain(message)}.\n`));
+  return halts;
 }

@@ -1,8 +1,7 @@
-import { displayLabel } from '../../../domain/shared/display-labels';
 import type { Operation, Options } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { waitForOperation } from '../../operation/wait-for-operation';
-import { headline } from '../../operation/operation-progress';
+import { headline, stepText } from '../../operation/operation-progress';
 import { printList, printOne } from '../../output/print-result';
 import { bytes } from '../../output/relative-age';
 import { eventShape, operationShape, stuckShape, timelineShape } from '../../output/shapes';
@@ -43,9 +42,7 @@ function operationText(operation: Operation): string {
   const { error, message } = operation;
   const lines = [
     headline(operation),
-    ...operation.steps.map(
-      (s) => `  ${displayLabel(s.name)}: ${s.state}${s.message === '' ? '' : ` (${s.message})`}`,
-    ),
+    ...operation.steps.map((step) => stepText(step)),
     ...(error === null ? [] : [`  error ${error.code}: ${error.message}`]),
     ...(message === '' ? [] : [`  ${message}`]),
   ];

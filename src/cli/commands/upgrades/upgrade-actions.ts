@@ -37,6 +37,9 @@ const readPlan = (api: Session['api'], cluster: string, flags: VersionFlags): Pr
 export async function planUpgrade(session: Session, name: string, flags: VersionFlags): Promise<void> {
   const plan = await readPlan(session.api, name, flags);
   const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
+  if (plan.allowed && plan.operations.length === 0) {
+    warn(session.terminal, plan.warnings);
+  }
   await printOne(session, plan, shape, planText);
   if (!plan.allowed) {
     // A server of an older release does not send it.

@@ -1,4 +1,5 @@
 /** The cluster planner's result: steps, the tenant's view of the machines, and operation progress. */
+import type { Work } from '../../operations/operation-step';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterStep } from './cluster-step';
 import type { Explain, Plan } from './plan';
@@ -17,15 +18,6 @@ export const CLUSTER_STATES = [
   'Deleting',
 ] as const;
 export type ClusterState = (typeof CLUSTER_STATES)[number];
-
-/** One stage of an operation's progress, as `--wait` shows it. */
-export interface ProgressStage {
-  readonly name: string;
-  readonly state: 'pending' | 'running' | 'done';
-  /** Nothing is known about the stage, so it may have no work. */
-  readonly isUnseen?: true;
-  readonly message: string;
-}
 
 /** The tenant's view of a machine, without its address or provider. */
 export interface MachineProjection {
@@ -49,7 +41,7 @@ export interface ClusterPlan extends Plan<ClusterStep> {
   readonly verdict: Verdict;
   /** All requested work on the cluster is done, except for work that is blocked or that a user paused or locked. */
   readonly complete: boolean;
-  readonly progress: readonly ProgressStage[];
+  readonly progress: readonly Work[];
   readonly machines: readonly MachineProjection[];
   readonly stuck: readonly StuckObject[];
 }

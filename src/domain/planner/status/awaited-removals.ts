@@ -3,7 +3,7 @@ import { IN_SERVICE, isLeaving } from '../../machines/departure';
 import { isReplacementOf } from '../../machines/refuse-replacement';
 import type { ClusterPlan, StuckObject } from '../model/cluster-plan';
 import type { MachineRequestView, MachineView } from '../model/cluster-snapshot';
-import { CA_STAGE, CHANGE_STAGES } from './progress';
+import { STEP, type StepName } from '../../operations/operation-step';
 import { isForcedBySkippingDrain } from './stuck-drains';
 
 interface Records {
@@ -26,10 +26,12 @@ export function awaitsOldMachine(
   );
 }
 
+const CHANGES: readonly StepName[] = [STEP.talos, STEP.kubernetes, STEP.config, STEP.removal, STEP.rotation];
+
 /** Whether all machines are in place, and only a rollout waits for the health checks. A replacement ends without it. */
 export const awaitsOnlyHealthChecks = ({ explain, progress }: ClusterPlan): boolean =>
   explain.refused.some(({ reason }) => reason === 'HealthCheckNotPassed') &&
-  progress.every(({ name, state }) => state === 'done' || CHANGE_STAGES.includes(name) || name === CA_STAGE);
+  progress.every(({ name, state }) => state === 'done' || CHANGES.includes(name));
 
 /** Whether a removal is stuck, and the template change at `changedAt` began neither that one nor another that remains. */
 export function isHeldByOtherRemoval(

@@ -1,84 +1,136 @@
-/** The stages of a cluster's running operation. Their names are part of the API. */
-import { reportedManifests } from '../manifests/plan-manifests';
-import type { ProgressStage } from '../model/cluster-plan';
-import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { areWorkersComplete } from './cluster-conditions';
-import { CA_ROTATION } from '../config/plan-ca-rotation';
+/** Reports the state of each kind of work on a cluster. `operations/advance-steps.ts` turns it into an operation's steps. */
+import { STEP, type StepName, type Work } from '../../operations/operation-step';
 import type { ConditionDraft } from '../../shared/condition';
 import type { ConditionType } from '../../shared/condition-names';
 import { counted } from '../../shared/counted';
-import { poolRequests } from '../observe/supply/observe-turnover';
-import { isTrue } from './condition-queries';
+import { restoreProgress } from '../backups/restore-progress';
+import { CA_ROTATION } from '../config/plan-ca-rotation';
+import { reportedManifests } from '../manifests/plan-manifests';
+import type { ClusterSnapshot } from '../model/cluster-snapshot';
+import { observeKubernetes } from '../observe/changes/observe-kubernetes';
+import { observeRollout } from '../observe/changes/observe-talos-versions';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { RESIZE_HALTED } from '../observe/changes/standing-failures';
+import { areWorkersComplete } from './cluster-conditions';
+import { HALTS, hasHalted, isDone, isTrue } from './condition-queries';
+import {
+  countConfigs,
+  countControlPlane,
+  countKubernetes,
+  countLeavingWorkers,
+  countTalos,
+  countWorkers,
+  type Count,
+} from './count-machines';
 
-export const TALOS_STAGE = 'Talos at its version';
-export const KUBERNETES_STAGE = 'Kubernetes at its version';
-/** The progress stage that only a CA rotation has. */
-export const CA_STAGE = 'Certificate authorities replaced';
+type Conditions = readonly ConditionDraft[];
 
-const CONFIG_STAGE = 'Config up to date';
-export const REMOVAL_STAGE = 'Workers removed';
-/** The stages that change a running cluster, and that a creation does not show. */
-export const CHANGE_STAGES: readonly string[] = [TALOS_STAGE, KUBERNETES_STAGE, CONFIG_STAGE, REMOVAL_STAGE];
-
-const STAGES = [
-  ['Machines provisioned', 'MachinesProvisioned'],
-  ['Machines configured', 'ConfigApplied'],
-  ['etcd bootstrapped', 'Bootstrapped'],
-  ['etcd members joined', 'EtcdHealthy'],
-  ['Kubernetes API answers', 'APIServerAvailable'],
-  ['Control plane ready', 'ControlPlaneReady'],
-  ['Control plane of its size', 'ControlPlaneSized'],
-  [TALOS_STAGE, 'TalosUpToDate'],
-  [KUBERNETES_STAGE, 'KubernetesUpToDate'],
-  [CONFIG_STAGE, 'ConfigUpToDate'],
-] as const;
-
-/** Conditions that are unknown while no machine is reachable. That is no work of its own for an operation. */
-const OBSERVED: readonly ConditionType[] = ['TalosUpToDate', 'KubernetesUpToDate', 'ConfigUpToDate'];
-
-/** A progress stage is done when its condition is true. The first unfinished stage is shown as running. */
-export function progressOf(
-  snapshot: ClusterSnapshot,
-  conditions: readonly ConditionDraft[],
-): ProgressStage[] {
-  const { hasSecrets } = snapshot.cluster;
-  const stages: ProgressStage[] = [
-    { name: 'Secrets made', state: hasSecrets ? 'done' : 'running', message: '' },
+export function progressOf(snapshot: ClusterSnapshot, conditions: Conditions): Work[] {
+  const progress = [
+    ...restoreProgress(snapshot),
+    ...controlPlaneProgress(snapshot, conditions),
+    sizeProgress(snapshot, conditions),
+    ...rolloutProgress(snapshot, conditions),
+    ...workerProgress(snapshot, conditions),
   ];
-  const hasWorkers = snapshot.sets.some((set) => set.role === 'worker' && set.replicas > 0);
-  const workers = hasWorkers ? ([['Workers ready', 'WorkersReady']] as const) : [];
-  const authorities = conditions.some(({ type }) => type === CA_ROTATION)
-    ? ([[CA_STAGE, CA_ROTATION]] as const)
-    : [];
-  const manifests =
-    reportedManifests(snapshot).length > 0 ? ([['Manifests applied', 'ManifestsApplied']] as const) : [];
-  for (const [name, type] of [...STAGES, ...workers, ...manifests, ...authorities]) {
-    const done = isTrue(conditions, type) || (type === 'WorkersReady' && areWorkersComplete(snapshot));
-    const condition = conditions.find((c) => c.type === type);
-    const isUnseen = OBSERVED.includes(type) && condition?.status === 'Unknown';
-    const message = done ? '' : (condition?.message ?? '');
-    stages.push({
-      name,
-      state: done ? 'done' : isUnseen || stages.some((r) => r.state === 'running') ? 'pending' : 'running',
-      ...(isUnseen && { isUnseen }),
-      message,
-    });
+  if (reportedManifests(snapshot).length > 0) {
+    const manifests = workOf(STEP.manifests, conditions, 'ManifestsApplied');
+    progress.push(runningIf(isTrue(conditions, 'Ready'), manifests));
   }
-  const leaving = leavingWorkers(snapshot);
-  const message = leaving === 0 ? '' : `${counted(leaving, 'machine')} left`;
-  return [...stages, { name: REMOVAL_STAGE, state: leaving === 0 ? 'done' : 'running', message }];
+  if (snapshot.cluster.caRotation !== undefined) {
+    progress.push({ ...workOf(STEP.rotation, conditions, CA_ROTATION), machines: countConfigs(snapshot) });
+  }
+  return progress;
 }
 
-function leavingWorkers(snapshot: ClusterSnapshot): number {
-  const { sets, requests, machines } = snapshot;
-  const workerSets = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.id, set]));
-  const wanted = new Set([...workerSets.values()].flatMap((set) => set.wantedMachineIds));
-  const queued = sets
-    .map((set) => poolRequests(snapshot, set))
-    .flatMap(({ old, surplus }) => [...old, ...surplus]);
-  return (
-    queued.length +
-    requests.filter((r) => workerSets.has(r.setId) && r.deprovisionRequestedAt !== undefined).length +
-    machines.filter((m) => workerSets.get(m.setId)?.sourceKind === 'machines' && !wanted.has(m.id)).length
-  );
+function workOf(name: StepName, conditions: Conditions, type: ConditionType): Work {
+  const condition = conditions.find((one) => one.type === type);
+  if (condition === undefined) {
+    return { name, state: 'due', message: '' };
+  }
+  const { status, reason, message } = condition;
+  if (status === 'True') {
+    return { name, state: 'done', message: '' };
+  }
+  const isHeld = isDone(conditions, type) || [...HALTS, RESIZE_HALTED, 'ManifestRefused'].includes(reason);
+  return { name, state: isHeld ? 'held' : 'due', message };
+}
+
+const runningIf = (isUnderWay: boolean, work: Work): Work =>
+  isUnderWay && work.state === 'due' ? { ...work, state: 'running' } : work;
+
+function controlPlaneProgress(snapshot: ClusterSnapshot, conditions: Conditions): Work[] {
+  const { hasSecrets, bootstrapMachineId } = snapshot.cluster;
+  const existing = countControlPlane(snapshot, () => true);
+  const configured = countControlPlane(snapshot, ({ installation }) => installation === 'ConfigApplied');
+  return [
+    { name: STEP.secrets, state: hasSecrets ? 'done' : 'due', message: '' },
+    { ...workOf(STEP.provision, conditions, 'MachinesProvisioned'), machines: existing },
+    { ...workOf(STEP.configure, conditions, 'ConfigApplied'), machines: configured },
+    runningIf(bootstrapMachineId !== undefined, workOf(STEP.bootstrap, conditions, 'Bootstrapped')),
+    workOf(STEP.members, conditions, 'EtcdHealthy'),
+    workOf(STEP.api, conditions, 'APIServerAvailable'),
+    workOf(STEP.controlPlane, conditions, 'ControlPlaneReady'),
+  ];
+}
+
+const isUnknown = (conditions: Conditions, type: ConditionType): boolean =>
+  conditions.some((one) => one.type === type && one.status === 'Unknown');
+
+/** A machine that is replaced for an upgrade is the upgrade's work, and no change of size. */
+function sizeProgress(snapshot: ClusterSnapshot, conditions: Conditions): Work {
+  const work = workOf(STEP.size, conditions, 'ControlPlaneSized');
+  const isUnclear = isUnknown(conditions, 'ControlPlaneSized') || runningReplacement(snapshot) !== undefined;
+  return isUnclear && work.state === 'due' ? { ...work, state: 'unknown' } : work;
+}
+
+function rolloutProgress(snapshot: ClusterSnapshot, conditions: Conditions): Work[] {
+  const { talosVersion, kubernetesVersion } = snapshot.cluster.spec;
+  const rollout = (name: StepName, type: ConditionType, machines: Count, goal: string): Work => {
+    const work = { ...workOf(name, conditions, type), machines };
+    const message = `${machines.total - machines.left} of ${counted(machines.total, 'machine')} ${goal}`;
+    // The condition ignores the machines that do not answer, which may still need the change.
+    if (isUnknown(conditions, type) || (work.state === 'done' && machines.left > 0)) {
+      return { ...work, state: 'unknown', message };
+    }
+    if (!conditions.some((one) => one.type === type && one.reason === 'Upgrading')) {
+      return work;
+    }
+    return { ...work, message, state: hasHalted(conditions) ? 'held' : 'due' };
+  };
+  const { inFlight } = observeRollout(snapshot);
+  return [
+    runningIf(
+      inFlight.some(({ upgrade }) => upgrade?.kind === 'upgrade'),
+      rollout(STEP.talos, 'TalosUpToDate', countTalos(snapshot), `upgraded to Talos ${talosVersion}`),
+    ),
+    runningIf(
+      snapshot.machines.some(({ configChange }) => configChange !== undefined),
+      rollout(STEP.config, 'ConfigUpToDate', countConfigs(snapshot), 'up to date'),
+    ),
+    runningIf(
+      observeKubernetes(snapshot).inFlight.length > 0,
+      rollout(
+        STEP.kubernetes,
+        'KubernetesUpToDate',
+        countKubernetes(snapshot),
+        `upgraded to Kubernetes ${kubernetesVersion}`,
+      ),
+    ),
+  ];
+}
+
+function workerProgress(snapshot: ClusterSnapshot, conditions: Conditions): Work[] {
+  const left = countLeavingWorkers(snapshot);
+  const removal: Work = {
+    name: STEP.removal,
+    state: left === 0 ? 'done' : 'running',
+    message: `${counted(left, 'machine')} left`,
+    machines: { left },
+  };
+  if (!snapshot.sets.some(({ role, replicas }) => role === 'worker' && replicas > 0)) {
+    return [removal];
+  }
+  const ready = { ...workOf(STEP.workers, conditions, 'WorkersReady'), machines: countWorkers(snapshot) };
+  return [areWorkersComplete(snapshot) ? { ...ready, state: 'done' } : ready, removal];
 }

@@ -2,8 +2,10 @@
  * Deletes a whole cluster: workers first, then all control-plane machines at once, without leaving etcd. Each machine
  * is reset and then deprovisioned. Resumable at any point.
  */
+import { STEP, type StepName, type Work } from '../../operations/operation-step';
+import type { BackupAttempt } from '../disruption/await-backup';
 import { counted } from '../../shared/counted';
-import type { Contribution, ProgressStage } from '../model/cluster-plan';
+import type { Contribution } from '../model/cluster-plan';
 import {
   machinesByRequest,
   requestOf,
@@ -17,7 +19,7 @@ import { isWiped, planMachineTeardown, planRequestTeardown } from '../disruption
 export function planTeardown(
   snapshot: ClusterSnapshot,
   backup: WithoutBackup = {},
-): Contribution & { readonly progress: readonly ProgressStage[] } {
+): Contribution & { readonly progress: readonly Work[] } {
   const workers = snapshot.machines.filter((m) => m.role === 'worker');
   const controlPlanes = snapshot.machines.filter((m) => m.role === 'control-plane');
   const since = snapshot.cluster.teardownStartedAt ?? snapshot.now;
@@ -37,14 +39,10 @@ export function planTeardown(
     steps: isEmpty ? [finish(snapshot)] : [...begin(snapshot, backup), ...steps],
     waiting,
     progress: [
-      stage('Workers reset', workersDone, `${counted(workers.length, 'machine')} left`),
-      stage(
-        'Control plane reset',
-        workersDone && controlPlanes.every(isDone),
-        `${counted(controlPlanes.length, 'machine')} left`,
-      ),
-      stage('Machines destroyed', isEmpty, `${snapshot.requests.length} left`),
-      stage('Records removed', false, ''),
+      workOn(STEP.wipeWorkers, workers.filter((m) => !isDone(m)).length),
+      workOn(STEP.wipeControlPlane, controlPlanes.filter((m) => !isDone(m)).length),
+      workOn(STEP.destroy, Math.max(snapshot.requests.length, snapshot.machines.length)),
+      { name: STEP.records, state: 'due', message: '' },
     ],
   };
 }
@@ -55,11 +53,18 @@ const liftCondition = ({ id: requestId, name }: MachineRequestView): Contributio
   waiting: [],
 });
 
-const stage = (name: string, done: boolean, message: string): ProgressStage => ({
+const workOn = (name: StepName, left: number): Work => ({
   name,
-  state: done ? 'done' : 'running',
-  message: done ? '' : message,
+  state: left === 0 ? 'done' : 'due',
+  message: `${counted(left, 'machine')} left`,
+  machines: { left },
 });
+
+export function finalBackupProgress({ waiting, skippedBackup }: BackupAttempt): Work {
+  return skippedBackup === undefined
+    ? { name: STEP.finalBackup, state: waiting === undefined ? 'done' : 'running', message: '' }
+    : { name: STEP.finalBackup, state: 'skipped', message: skippedBackup };
+}
 
 /** Machine reset deadlines count from the BeginTeardown step, so that a delayed deletion still wipes its machines. */
 const begin = ({ cluster }: ClusterSnapshot, backup: WithoutBackup): ClusterStep[] =>

@@ -22,7 +22,8 @@ import { restoreOf } from '../../clusters/restore-source';
 import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
 import { WindowOverrides } from '../../clusters/window-overrides';
 import { ExportLog } from '../../exports/export-log';
-import type { OperationKind, OperationRow } from '../../operations/operation.repository';
+import type { OperationKind } from '../../../domain/operations/step-table';
+import type { OperationRow } from '../../operations/operation.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../tenancy/invocation';
@@ -40,6 +41,7 @@ export interface SyncedTemplate {
   readonly operation: OperationRow;
   /** The sync changed nothing, so the operation that it returns is an earlier one. */
   readonly unchanged: boolean;
+  readonly halts: SyncPlan['halts'];
   /** Problems in the template that did not block the sync. */
   readonly warnings: readonly Violation[];
 }
@@ -93,7 +95,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       if (terms.platform?.overrideReason !== undefined) {
         await this.overrides.record(tx, invocation, plan.spec.name, terms.platform.overrideReason);
       }
-      return { operation, unchanged: isKept, warnings: plan.warnings };
+      return { operation, unchanged: isKept, halts: plan.halts, warnings: plan.warnings };
     });
   }
 

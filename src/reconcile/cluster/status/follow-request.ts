@@ -1,8 +1,9 @@
 /** Updates the operation of a requested repair or defragmentation. The `EndRequest` step ends it, however the cluster does. */
 import { isRequestedRepair } from '../../../domain/machines/repair';
+import { advanceSteps, type Moment } from '../../../domain/operations/advance-steps';
+import { STEP, type Work } from '../../../domain/operations/operation-step';
 import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import type { ClusterRows, OperationRow } from '../cluster-rows';
-import type { StatusWrite } from '../cluster-state.repository';
 
 export const isOperatorRequest = ({ kind }: OperationRow): boolean =>
   kind === 'repair' || kind === 'defragment';
@@ -11,7 +12,8 @@ export function followRequest(
   operation: OperationRow,
   { marks, cluster: { defragmentRequest, etcdUpkeep } }: ClusterRows,
   { explain }: ClusterPlan,
-): StatusWrite['operations'] {
+  moment: Moment,
+): OperationRow {
   const isRepair = operation.kind === 'repair';
   const isOpen = isRepair
     ? marks.some(({ kind }) => isRequestedRepair(kind))
@@ -19,8 +21,9 @@ export function followRequest(
       (etcdUpkeep?.cause === 'request' && etcdUpkeep.outcome === undefined);
   if (!isOpen) {
     const message = isRepair ? 'the machine was removed' : 'other etcd maintenance took over';
-    return [{ ...operation, state: 'Superseded', message }];
+    return { ...operation, state: 'Superseded', message };
   }
-  const isUnchanged = operation.state === 'Running' && operation.message === explain.summary;
-  return isUnchanged ? [] : [{ ...operation, state: 'Running', message: explain.summary }];
+  const work: Work = { name: isRepair ? STEP.repair : STEP.defragment, state: 'running', message: '' };
+  const steps = advanceSteps(operation, [work], moment);
+  return { ...operation, state: 'Running', steps, message: explain.summary };
 }

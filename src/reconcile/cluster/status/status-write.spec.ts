@@ -7,7 +7,7 @@ import {
 import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import { failingCondition } from '../../../domain/planner/status/failing-condition';
 import { step } from '../../../domain/planner/model/cluster-step';
-import { CA_STAGE, REMOVAL_STAGE } from '../../../domain/planner/status/progress';
+import { STEP } from '../../../domain/operations/operation-step';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { ClusterRow, ClusterRows } from '../cluster-rows';
 import { statusWrite } from './status-write';
@@ -15,7 +15,6 @@ import { NOT_PROBED } from '../../../domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../../domain/version/running-versions';
 import { pool, stored } from '../../../../test/support/a-pool';
 import { later } from '../../../../test/support/a-cluster';
-import { mergeProgress } from '../../../domain/planner/status/merge-progress';
 
 const T0 = new Date('2026-01-01T00:00:00Z');
 const failing = { ...failingCondition(new TypeError('x')), lastTransitionTime: T0.toISOString() };
@@ -124,11 +123,11 @@ describe('the operation of an upgrade that was aborted', () => {
 test('only the CA rotation operation waits for the new CAs', () => {
   const kinds = ['update', 'rotate-ca'];
   const given = rows([], { operations: kinds.map((kind) => anOperationRow(kind)) });
-  const progress = [{ name: CA_STAGE, state: 'running', message: '' }] as const;
+  const progress = [{ name: STEP.rotation, state: 'running', message: '' }] as const;
   const written = statusWrite(given, plan({ complete: true, progress }), T0);
   expect(written?.operations).toMatchObject([
     { kind: 'update', state: 'Succeeded', steps: [] },
-    { kind: 'rotate-ca', state: 'Running', steps: [{ name: CA_STAGE }] },
+    { kind: 'rotate-ca', state: 'Running', steps: [{ name: STEP.rotation }] },
   ]);
 });
 
@@ -249,12 +248,12 @@ test.each([
   ['running', 'Running'],
   ['done', 'Succeeded'],
 ] as const)('an update of a ready cluster whose removal of workers is %s is %s', (state, expected) => {
-  const steps = [{ name: REMOVAL_STAGE, state: 'pending', message: '' }] as const;
+  const steps = [{ name: STEP.removal, state: 'pending', message: '' }] as const;
   const operation = anOperationRow('update', { state: 'Pending', steps });
   const given = rows([], { operations: [operation] });
   const written = statusWrite(
     given,
-    plan({ complete: true, progress: [{ name: REMOVAL_STAGE, state, message: '' }] }),
+    plan({ complete: true, progress: [{ name: STEP.removal, state, message: '' }] }),
     T0,
   );
   expect(written?.operations).toMatchObject([{ state: expected, steps: [{ state }] }]);
@@ -322,8 +321,8 @@ describe('while a budget holds the worker x', () => {
     action: '',
     forceable: true,
   } as const;
-  const removal = { name: REMOVAL_STAGE, state: 'running', message: '' } as const;
-  const steps = mergeProgress([], [removal], T0);
+  const removal = { name: STEP.removal, state: 'running', message: '' } as const;
+  const steps = [{ ...removal, startedAt: T0.toISOString() }];
 
   it.each([
     ['its replacement stays open', 'remediate', { machineId: 'request-x' }, 'Replacement', 'Running'],
@@ -356,7 +355,7 @@ test.each([
   ['remediate', 'Talos at its version', 'Succeeded'],
   ['remediate', 'Control plane of its size', 'Running'],
   ['upgrade', 'Talos at its version', 'Running'],
-])(
+] as const)(
   'while a health check holds an upgrade, an operation %s with the open stage "%s" is %s',
   (kind, name, state) => {
     const refused = [{ action: 'DrainNode', target: 'w', reason: 'HealthCheckNotPassed' } as const];
@@ -367,5 +366,33 @@ test.each([
     });
     const given = rows([], { operations: [anOperationRow(kind, { state: 'Pending' })] });
     expect(statusWrite(given, held, T0)?.operations).toMatchObject([{ state }]);
+  },
+);
+
+test.each([
+  ['goes on', true, 'Running'],
+  ['has ended', false, 'Succeeded'],
+])(
+  "when a later sync's config is rejected, a restore that %s does not fail",
+  (_title, isRestoring, state) => {
+    const restore = {
+      by: 'ann',
+      at: T0,
+      reason: '',
+      backupId: 'b',
+      clusterId: 'c',
+      takenAt: T0,
+      formerNodes: [],
+    };
+    const operations = ['restore', 'update'].map((kind) => anOperationRow(kind, { state: 'Pending' }));
+    const given = rows([], { operations, cluster: isRestoring ? { restore } : {} });
+    const conditions: ConditionDraft[] = [
+      { type: 'Ready', status: 'True', reason: 'ControlPlaneReady', message: '' },
+      { type: 'ConfigAccepted', status: 'False', reason: 'ConfigRejected', message: '' },
+    ];
+    expect(statusWrite(given, plan({ conditions }), T0)?.operations).toMatchObject([
+      { state },
+      { state: 'Failed', steps: [{ name: STEP.config, state: 'failed' }] },
+    ]);
   },
 );

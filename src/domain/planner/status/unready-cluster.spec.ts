@@ -1,30 +1,6 @@
 import { aCluster, T0 } from '../../../../test/support/a-cluster';
 import { describeUnready } from '../../machines/describe-unready';
-import type { ProgressStage } from '../model/cluster-plan';
 import { planCluster } from '../plan-cluster';
-import { stagesOf } from './operation-stages';
-import { KUBERNETES_STAGE, REMOVAL_STAGE, TALOS_STAGE } from './progress';
-
-const PROGRESS: ProgressStage[] = [
-  { name: 'Secrets made', state: 'done', message: '' },
-  { name: TALOS_STAGE, state: 'done', message: '' },
-  { name: KUBERNETES_STAGE, state: 'pending', message: '', isUnseen: true },
-  { name: 'Workers ready', state: 'running', message: '' },
-  { name: REMOVAL_STAGE, state: 'running', message: '' },
-];
-
-test.each<[string, string[], boolean, string[]]>([
-  ['create', [], false, ['Secrets made', 'Workers ready']],
-  ['update', [], false, ['Workers ready', REMOVAL_STAGE]],
-  ['update', [], true, ['Workers ready']],
-  ['update', [REMOVAL_STAGE], true, ['Workers ready', REMOVAL_STAGE]],
-  ['update', [TALOS_STAGE], false, [TALOS_STAGE, 'Workers ready', REMOVAL_STAGE]],
-  ['upgrade', [], false, [TALOS_STAGE, 'Workers ready']],
-  ['restore', [], false, ['Workers ready']],
-])('a %s that has shown %j (stuck: %s) shows %j', (kind, shown, isStuck, expected) => {
-  const steps = shown.map((name) => ({ name }));
-  expect(stagesOf({ kind, steps }, PROGRESS, isStuck).map(({ name }) => name)).toEqual(expected);
-});
 
 const down = () => aCluster(1).with({ bootstrappedAt: T0, wasReady: true }).machine('a', 'down');
 

@@ -1,0 +1,87 @@
+/** Counts the machines that each kind of work has yet to finish. */
+import type { MachinesLeft } from '../../operations/operation-step';
+import { awaitedWorkers } from '../autoscaling/autoscaling-condition';
+import {
+  activeMachines,
+  controlPlaneSet,
+  type ClusterSnapshot,
+  type MachineView,
+} from '../model/cluster-snapshot';
+import { waitsForReboot } from '../observe/changes/config-status';
+import { observeKubernetes } from '../observe/changes/observe-kubernetes';
+import { isUpgrading, talosVersionState } from '../observe/changes/observe-talos-versions';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { isMachineReady } from '../observe/health/machine-health';
+import { rolloutMachines } from '../observe/supply/member-machines';
+import { poolRequests } from '../observe/supply/observe-turnover';
+
+export type Count = Required<MachinesLeft>;
+type MachineTest = (machine: MachineView) => boolean;
+
+/** A control-plane machine and its successor count as one, so that the total stays the same. */
+function countRollout(snapshot: ClusterSnapshot, isLeft: MachineTest): Count {
+  const replicas = controlPlaneSet(snapshot)?.replicas ?? 0;
+  const machines = rolloutMachines(snapshot);
+  const workers = machines.filter(({ role }) => role === 'worker');
+  const controlPlane = machines.filter(({ role }) => role === 'control-plane');
+  const missing = Math.max(0, replicas - controlPlane.length);
+  return {
+    left: Math.min(replicas, controlPlane.filter(isLeft).length + missing) + workers.filter(isLeft).length,
+    total: replicas + workers.length,
+  };
+}
+
+export function countTalos(snapshot: ClusterSnapshot): Count {
+  const isReplacing = runningReplacement(snapshot) !== undefined;
+  return countRollout(
+    snapshot,
+    (machine) =>
+      (isReplacing && machine.role === 'control-plane') ||
+      (isUpgrading(machine) && machine.upgrade?.kind === 'upgrade') ||
+      talosVersionState(machine, snapshot.cluster.spec.talosVersion, machine.wantedSchematic) !== 'current',
+  );
+}
+
+export function countKubernetes(snapshot: ClusterSnapshot): Count {
+  const { open, inFlight, failed } = observeKubernetes(snapshot);
+  const left = new Set([...inFlight, ...failed, ...open.map(({ machine }) => machine)]);
+  return countRollout(snapshot, (machine) => left.has(machine));
+}
+
+export function countConfigs(snapshot: ClusterSnapshot): Count {
+  return countRollout(
+    snapshot,
+    (machine) =>
+      machine.configHash !== machine.desiredConfigHash ||
+      machine.configChange !== undefined ||
+      waitsForReboot(machine) ||
+      isUpgrading(machine),
+  );
+}
+
+export function countControlPlane(snapshot: ClusterSnapshot, isFinished: MachineTest): Count {
+  const total = controlPlaneSet(snapshot)?.replicas ?? 0;
+  const finished = activeMachines(snapshot).filter((m) => m.role === 'control-plane' && isFinished(m));
+  return { left: Math.max(0, total - finished.length), total };
+}
+
+export function countWorkers(snapshot: ClusterSnapshot): Count {
+  const pools = snapshot.sets.filter(({ role }) => role === 'worker');
+  const total = pools.reduce((sum, set) => sum + awaitedWorkers(snapshot, set), 0);
+  const ready = activeMachines(snapshot).filter((m) => m.role === 'worker' && isMachineReady(m));
+  return { left: Math.max(0, total - ready.length), total };
+}
+
+export function countLeavingWorkers(snapshot: ClusterSnapshot): number {
+  const { sets, requests, machines } = snapshot;
+  const workerSets = new Map(sets.filter(({ role }) => role === 'worker').map((set) => [set.id, set]));
+  const wanted = new Set([...workerSets.values()].flatMap((set) => set.wantedMachineIds));
+  const queued = sets
+    .map((set) => poolRequests(snapshot, set))
+    .flatMap(({ old, surplus }) => [...old, ...surplus]);
+  return (
+    queued.length +
+    requests.filter((r) => workerSets.has(r.setId) && r.deprovisionRequestedAt !== undefined).length +
+    machines.filter((m) => workerSets.get(m.setId)?.sourceKind === 'machines' && !wanted.has(m.id)).length
+  );
+}
