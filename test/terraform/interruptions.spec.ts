@@ -83,7 +83,9 @@ describe('clusters without workers', () => {
     await post(`${path}/upgrade:abort`, { reason: 'wrong version' });
     await post(`${path}:resume`, {});
     expect(await first).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
-    expect(await finished.get('sigkill')?.tofu(APPLY)).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
+    expect(await finished.get('sigkill')?.tofu(APPLY)).toMatch(
+      /^exit 1 .*UPGRADE_ABORTED.*rollout retry sigkill/,
+    );
   });
 
   test('a creation that times out fails, and leaves the cluster in the state as tainted', async () => {

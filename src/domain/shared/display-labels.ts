@@ -71,10 +71,14 @@ const sentenceCase = (word: string): string =>
 export const displayLabel = (name: string): string =>
   LABELS.get(name) ?? sentenceCase(name.replace(/(?<=[a-z])Asked$/, 'Requested'));
 
+/** The steps that mean something else in one kind of operation. */
+const LABELS_BY_KIND: ReadonlyMap<string, string> = new Map([
+  ['create/Control plane of its size', "Checking the control plane's size"],
+  ['restore/etcd bootstrapped', 'Recovering etcd from the backup'],
+]);
+
 export const stepLabel = (operationKind: string, name: string): string =>
-  operationKind === 'restore' && name === 'etcd bootstrapped'
-    ? 'Recovering etcd from the backup'
-    : displayLabel(name);
+  LABELS_BY_KIND.get(`${operationKind}/${name}`) ?? displayLabel(name);
 
 /** Users know a set of workers as a pool. */
 export const describeSet = (name: string): string =>

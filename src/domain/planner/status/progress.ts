@@ -9,7 +9,6 @@ import { reportedManifests } from '../manifests/plan-manifests';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
-import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { RESIZE_HALTED } from '../observe/changes/standing-failures';
 import { areWorkersComplete } from './cluster-conditions';
 import { HALTS, hasHalted, isDone, isTrue } from './condition-queries';
@@ -20,6 +19,7 @@ import {
   countLeavingWorkers,
   countTalos,
   countWorkers,
+  isUpgradingByReplacement,
   type Count,
 } from './count-machines';
 
@@ -80,7 +80,7 @@ const isUnknown = (conditions: Conditions, type: ConditionType): boolean =>
 /** A machine that is replaced for an upgrade is the upgrade's work, and no change of size. */
 function sizeProgress(snapshot: ClusterSnapshot, conditions: Conditions): Work {
   const work = workOf(STEP.size, conditions, 'ControlPlaneSized');
-  const isUnclear = isUnknown(conditions, 'ControlPlaneSized') || runningReplacement(snapshot) !== undefined;
+  const isUnclear = isUnknown(conditions, 'ControlPlaneSized') || isUpgradingByReplacement(snapshot);
   return isUnclear && work.state === 'due' ? { ...work, state: 'unknown' } : work;
 }
 
