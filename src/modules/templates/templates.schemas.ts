@@ -8,6 +8,7 @@ import { Consequences } from '../clusters/dry-run.schemas';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import { OperationView, presentOperation } from '../operations/operations.schemas';
 import type { ClusterRevision } from './cluster-revision.repository';
+import { HaltView } from './halt.schemas';
 import type { SyncedTemplate } from './commands/sync-template.command';
 import type { SyncPreview } from './preview-sync';
 import type { TemplateStatus } from './queries/template-status.query';
@@ -160,16 +161,6 @@ export function presentStatus(
     operation: operation === undefined ? null : presentOperation(operation),
   };
 }
-
-const HaltView = z
-  .strictObject({
-    code: z.string().describe('The error code of an operation that this halt fails, such as ROLLED_BACK.'),
-    message: z.string(),
-    requester: z.enum(['tenant', 'platform']).describe('Who requested the halted change.'),
-    action: z.string().describe('What ends the halt.'),
-    command: z.string().nullable(),
-  })
-  .meta({ id: 'HaltedChange' });
 
 export const SyncedView = OperationView.extend({
   unchanged: z
