@@ -13,3 +13,20 @@ test.each([
     expect(messages.map((one) => one?.message.includes('has no room'))).toEqual([isNamed, isNamed]);
   },
 );
+
+const CONTACT = "Wait, or contact the provider's operator.";
+
+test.each([
+  [{ phase: 'Failed' }, 'failed and will try again', CONTACT],
+  [{ phase: 'Pending' }, 'is slow', CONTACT],
+  [{ providerHealth: 'Offline' }, 'is offline', 'Provisioning resumes when the provider reconnects.'],
+] as const)(
+  'a stuck request with %j says that the provider %s, and advises: %s',
+  (request, state, action) => {
+    const { stuck } = planCluster(living(3, 'a').request('b', request).build());
+    expect(stuck.find(({ name }) => name === 'b')).toMatchObject({
+      message: `the provider ${state}; waiting to create the machine`,
+      action,
+    });
+  },
+);

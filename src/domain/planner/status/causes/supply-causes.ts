@@ -15,6 +15,8 @@ import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
 /** A machine request counts as stuck after waiting this long for its provider. */
 export const PROVIDER_LIMIT_MS = 15 * MINUTE_MS;
 
+const WAIT_OR_CONTACT = "Wait, or contact the provider's operator.";
+
 const AT_PROVIDER = {
   kind: 'MachineRequest',
   after: PROVIDER_LIMIT_MS,
@@ -84,8 +86,7 @@ export const SUPPLY_CAUSES: CauseRules<SupplyWait> = {
     advise: ({ request }, snapshot) => adviseOnCreation(snapshot, request),
     stuck: {
       ...AT_PROVIDER,
-      text: ({ request }) =>
-        `the provider ${request.lacksCapacity ? 'has no room' : 'is slow'}; waiting to create the machine`,
+      text: ({ request }) => `the provider ${describeDelay(request)}; waiting to create the machine`,
     },
     notifyAfterMs: 0,
   },
@@ -105,8 +106,7 @@ export const SUPPLY_CAUSES: CauseRules<SupplyWait> = {
     summary: 'the provider is destroying the machine',
     actor: 'either',
     remedy: "Read the provider agent's log.",
-    advise: ({ request }, snapshot) =>
-      tellTenant(runnerOf(snapshot, request), "Wait, or contact the provider's operator."),
+    advise: ({ request }, snapshot) => tellTenant(runnerOf(snapshot, request), WAIT_OR_CONTACT),
     stuck: { ...AT_PROVIDER, text: () => 'the provider is slow; waiting to destroy the machine' },
     notifyAfterMs: 0,
   },
@@ -149,14 +149,25 @@ export const SUPPLY_CAUSES: CauseRules<SupplyWait> = {
 const runnerOf = (snapshot: ClusterSnapshot, request: MachineRequestView): Remedy['actor'] =>
   isRunByPlatform(snapshot, request) ? 'platform' : 'tenant';
 
+function describeDelay({ lacksCapacity, phase }: MachineRequestView): string {
+  if (lacksCapacity === true) {
+    return 'has no room';
+  }
+  return phase === 'Failed' ? 'failed and will try again' : 'is slow';
+}
+
 function adviseOnCreation(snapshot: ClusterSnapshot, request: MachineRequestView): Remedy {
-  const remedy = tellTenant(
-    runnerOf(snapshot, request),
-    request.lacksCapacity === true && !isProviderOffline(request)
-      ? "Provisioning resumes when the provider has room. Contact the provider's operator, or choose a smaller size."
-      : 'Provisioning resumes when the provider reconnects.',
-  );
+  const remedy = tellTenant(runnerOf(snapshot, request), describeWayOut(request));
   return withMove(snapshot, request, remedy, "Check the provider's agent and its capacity.");
+}
+
+function describeWayOut(request: MachineRequestView): string {
+  if (isProviderOffline(request)) {
+    return 'Provisioning resumes when the provider reconnects.';
+  }
+  return request.lacksCapacity === true
+    ? "Provisioning resumes when the provider has room. Contact the provider's operator, or choose a smaller size."
+    : WAIT_OR_CONTACT;
 }
 
 /** Adds the advice for operators if the provider is theirs. They can move only a managed control plane. */
