@@ -41,6 +41,7 @@ export const REPAIR_CAUSES: CauseRules<RepairWait> = {
   ReplacementQueued: {
     summary: 'machines are replaced one at a time',
     text: (wait, snapshot) => `${describeProblem(wait, snapshot)}; one machine at a time`,
+    tenantText: (wait, snapshot) => `${describeToTenant(wait, snapshot)}; one machine at a time`,
     covers: repeatsOfProblem,
     actor: 'nobody',
   },
@@ -50,7 +51,8 @@ export const REPAIR_CAUSES: CauseRules<RepairWait> = {
       const isTenantsReason = wait.refusal === 'Kept' && !isManaged(snapshot, wait.problem.machine);
       return `${describeProblem(wait, snapshot)}; replacement is blocked: ${isTenantsReason ? REFUSALS.Kept.summary : wait.why}`;
     },
-    tenantText: (wait, snapshot) => `${describeProblem(wait, snapshot)}; replacement is blocked: ${wait.why}`,
+    tenantText: (wait, snapshot) =>
+      `${describeToTenant(wait, snapshot)}; replacement is blocked: ${wait.why}`,
     covers: repeatsOfProblem,
     actor: 'either',
     remedy: 'The remedy is that of the refusal.',
@@ -84,6 +86,9 @@ function describeProblem(wait: OfProblem, snapshot: ClusterSnapshot): string {
   }
   return isBooting(wait, snapshot) ? describeStage(wait.problem, snapshot) : wait.problem.message;
 }
+
+const describeToTenant = (wait: OfProblem, snapshot: ClusterSnapshot): string =>
+  wait.problem.reason === ASKED_FOR ? wait.problem.message : describeProblem(wait, snapshot);
 
 function repeatsOfProblem(wait: OfProblem, snapshot: ClusterSnapshot): readonly WaitCause[] {
   return isBooting(wait, snapshot) ? ['MachineNotReady'] : ['MachineUnreachable', 'InstallInterrupted'];
