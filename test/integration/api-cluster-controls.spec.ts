@@ -264,7 +264,14 @@ describe('actions on a cluster', () => {
         ]);
       await become(false);
       // As 0.6.0 stored it, without an actor.
-      const shown = { cluster: 'stuck', ...stuck, actor: 'unknown', command: null, forceable: false };
+      const shown = {
+        cluster: 'stuck',
+        ...stuck,
+        cause: null,
+        actor: 'unknown',
+        command: null,
+        forceable: false,
+      };
       expect((await get('stuck')).body.items).toEqual([shown]);
       expect((await get('stuck?cluster=stuck')).body.items).toHaveLength(1);
       expect((await get('stuck?cluster=none')).body.code).toBe('CLUSTER_NOT_FOUND');
@@ -276,7 +283,13 @@ describe('actions on a cluster', () => {
       const everywhere = await api.send('GET', 'stuck', { token: staff });
       expect(everywhere.body.items).toEqual([
         expect.objectContaining({ tenant: null, cluster: null, name: 'vm-left', waitsFor: 'Owner' }),
-        { tenant: 'acme', managed: true, ...shown },
+        {
+          tenant: 'acme',
+          managed: true,
+          ...shown,
+          message: 'Waiting for provider',
+          action: 'Advice follows after the next reconcile.',
+        },
       ]);
       expect((await api.send('GET', 'stuck', { token: operator })).status).toBe(403);
 

@@ -227,6 +227,7 @@ test('each role reads advice for itself in the list of stuck objects', async () 
   const item = {
     kind: 'Cluster',
     name: 'demo',
+    cause: 'Restore',
     waitsFor: 'Restore',
     since: word.at,
     message: '',

@@ -16,3 +16,9 @@ interface StoredMember {
 
 export const storedCauseOf = ({ cause, message }: StoredMember): MemberCause | undefined =>
   MEMBER_CAUSES.find((one) => (cause === null ? OLDER_WORDS[one].test(message) : one === cause));
+
+/** Those releases also quoted a tenant's hold, with its user and reason, and its budgets. Both end the message. */
+export const withoutTenantNames = (message: string): string =>
+  message
+    .replace(/\b(paused|aborted) by (?:token|user|support):[^]*/, '$1 by the tenant')
+    .replace(/\bblocked by PodDisruptionBudget [^]*/, 'blocked by a PodDisruptionBudget');

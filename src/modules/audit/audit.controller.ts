@@ -19,6 +19,7 @@ import {
   verifyAudit,
 } from './audit.schemas';
 import { ExportAudit, type AuditExport } from './export-audit.command';
+import { auditDetailForOperators } from '../../domain/operator-view/audit-entries';
 
 @Controller()
 export class AuditController {
@@ -38,7 +39,12 @@ export class AuditController {
     const filter = { from: timeFrom(from), to: timeFrom(to), actors, action, object, outcome };
     const query = new ListAudit(call.tenant.id, filter, this.pages.read(scope, call.query));
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentAudit) });
+    const entries = page.items.map(presentAudit);
+    const items =
+      call.principal.isPlatform && !isPlatformLog
+        ? entries.map((entry) => ({ ...entry, detail: auditDetailForOperators(entry.actor, entry.detail) }))
+        : entries;
+    return this.pages.write(scope, { ...page, items });
   }
 
   /** Streams the audit log, which may not fit in memory. */

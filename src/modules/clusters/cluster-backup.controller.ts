@@ -43,7 +43,7 @@ export class ClusterBackupController {
     const target = { tenant: tenant.name, cluster: params.cluster };
     const command = new RestoreCluster(invocationOf(call), callerOf(call), principal.tenantId, target, body);
     const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

@@ -71,7 +71,7 @@ export class ClusterControlController {
   ): Promise<HttpResponse<ResponseOf<typeof terminateCluster>>> {
     const command = new TerminateCluster(invocationOf(call), callerOf(call), call.params.cluster, call.body);
     const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }
@@ -90,7 +90,7 @@ export class ClusterControlController {
     }
     const command = new RotateCa(invocationOf(call), call.params.cluster, call.body);
     const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

@@ -83,7 +83,7 @@ export class ClustersController {
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), call.params.cluster, call.ifMatch),
     );
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

@@ -25,6 +25,7 @@ import {
 import { presentVerdict, VerdictFilter, VerdictView } from './verdict.schemas';
 import { withReadableSpec } from './with-readable-spec';
 import type { RunningVersions } from '../../domain/version/running-versions';
+import { visibleMachine, visibleOverview } from './visible-rows';
 
 export const ConditionView = z
   .strictObject({
@@ -173,7 +174,7 @@ export const followed = (spec: Versions, part: VersionPart): string | null =>
   spec.follows?.includes(part) === true ? namedVersion(spec, part) : null;
 
 export function presentCluster(stored: ClusterOverview, viewer: Viewer): ClusterView {
-  const row = withReadableSpec(stored);
+  const row = withReadableSpec(visibleOverview(stored, viewer.principal));
   const { spec, conditions } = row;
   const source = spec.controlPlane.source.kind === 'managed' ? spec.controlPlane.source : undefined;
   return {
@@ -235,9 +236,10 @@ export const ClusterMachineView = z
 
 /** Converts a cluster's machine to its API form, which does not reveal where a managed machine runs. */
 export function presentClusterMachine(
-  row: ClusterMachineRow,
+  stored: ClusterMachineRow,
   viewer: Viewer,
 ): z.output<typeof ClusterMachineView> {
+  const row = visibleMachine(stored, viewer.principal);
   const { id, name, role, managed, state, ready, talosVersion, kubernetesVersion, message } = row;
   return {
     id,

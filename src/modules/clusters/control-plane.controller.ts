@@ -38,7 +38,7 @@ export class ControlPlaneController {
     }
     const command = new DefragmentEtcd(invocationOf(call), callerOf(call), cluster, call.body.reason);
     const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

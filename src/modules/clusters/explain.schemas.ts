@@ -13,6 +13,7 @@ import { refuseRole, seesSuspension, type Viewer } from './evaluate-cluster-acti
 import type { ExplainedCluster } from './queries/clusters.query';
 import { RemedyFields, Cause } from './remedy.schemas';
 import { presentVerdict, VerdictView } from './verdict.schemas';
+import { visibleCluster, visibleReplacement } from './visible-rows';
 
 const Replacement = z
   .strictObject({
@@ -64,9 +65,10 @@ export const Explain = z
   .meta({ id: 'Explain' });
 
 export function presentExplain(
-  { row, replacements, maintenance }: ExplainedCluster,
+  { row: stored, replacements, maintenance }: ExplainedCluster,
   viewer: Viewer,
 ): z.output<typeof Explain> {
+  const row = visibleCluster(stored, viewer.principal);
   const { summary = 'not reconciled yet', next = [], waiting = [], refused = [] } = row.explain;
   const conditions = row.conditions.map(presentCondition);
   return {
@@ -83,7 +85,7 @@ export function presentExplain(
       reason,
       ...(arithmetic === undefined ? {} : { arithmetic: { ...arithmetic } }),
     })),
-    replacements: replacements.map(presentReplacement),
+    replacements: replacements.map((one) => presentReplacement(visibleReplacement(one, viewer.principal))),
     conditions,
     maintenance: presentMaintenance(maintenance, viewer),
   };
@@ -122,7 +124,8 @@ export const explainCluster = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}/explain',
   tag: 'Clusters',
   summary: 'Shows the next steps, pending waits and blocked actions, with their safety calculations',
-  description: 'A platform operator can read it for a managed control plane, which is audited.',
+  description:
+    "A platform operator can read it for a managed control plane, without the tenant's names and reasons. That is audited.",
   access: { resource: 'cluster', verb: 'explain' },
   params: ClusterParams,
   status: 200,

@@ -55,7 +55,7 @@ export function presentControlPlane(state: ControlPlaneState, viewer: Viewer): C
     etcd: presentEtcd(snapshot),
     move: presentMove(snapshot),
     explain: presentExplain(state, viewer),
-    operations: operations.filter(isVisibleToStaff).map(presentOperation),
+    operations: operations.filter(isVisibleToStaff).map((one) => presentOperation(one, viewer.principal)),
     backups: backups.map(presentBackup),
     waysOut: presentWaysOut(snapshot, viewer),
     ...judged(

@@ -6,8 +6,25 @@ import { CLUSTER_STATES } from '../../domain/planner/model/cluster-plan';
 import { HALTS } from '../../domain/planner/status/condition-queries';
 import { VERDICT_EVENTS } from '../../domain/planner/status/verdict/record-verdict';
 import type { OperationKind } from '../../domain/operations/step-table';
+import { describeReason } from '../../domain/operator-view/conditions';
+
+/** Their messages can quote a patch or the reason for a replacement, so operators get a text for the event's reason. */
+const WITHOUT_MESSAGE: readonly string[] = [
+  'ConfigRejected',
+  'ConfigRolledBack',
+  'RollingBackConfig',
+  'RollbackFailed',
+  'Remediating',
+];
+
+export function eventForOperators<E extends { readonly reason: string; readonly message: string }>(
+  event: E,
+): E {
+  return WITHOUT_MESSAGE.includes(event.reason) ? { ...event, message: describeReason(event.reason) } : event;
+}
 
 export const OPERATOR_EVENTS: readonly string[] = [
+  ...WITHOUT_MESSAGE,
   ...CLUSTER_STATES,
   ...Object.values(VERDICT_EVENTS),
   ...HALTS,
@@ -23,13 +40,8 @@ export const OPERATOR_EVENTS: readonly string[] = [
   'KubernetesUpToDate',
   'ImagesMissing',
   'ConfigApplied',
-  'ConfigRejected',
-  'ConfigRolledBack',
-  'RollingBackConfig',
-  'RollbackFailed',
   'RetryingInstall',
   'Repairing',
-  'Remediating',
   'LeavingEtcd',
   'RemovingMember',
   'Rebuilding',

@@ -3,7 +3,7 @@ import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { Prisma } from '../../generated/prisma/client';
-import { OPERATOR_EVENTS, OPERATOR_OPERATIONS } from './operator-events';
+import { eventForOperators, OPERATOR_EVENTS, OPERATOR_OPERATIONS } from './operator-events';
 
 export const TIMELINE_KINDS = ['event', 'operation'] as const;
 
@@ -79,6 +79,6 @@ export class TimelineRepository {
       WHERE (at, key) < (${at}::timestamptz, ${key})
       ORDER BY at DESC, key DESC
       LIMIT ${size + 1}`;
-    return cutPage(rows, size, (row) => [row.cursor, row.key]);
+    return cutPage(isAll ? rows : rows.map(eventForOperators), size, (row) => [row.cursor, row.key]);
   }
 }

@@ -16,6 +16,8 @@ import { moveClusters } from '../../database/statements/move-clusters';
 import { rolloutFrom } from '../../database/statements/rollout-row';
 import { keepGoodPatches } from '../../database/statements/write-cluster-parts';
 import type { NewMember } from './fleet-upgrade.repository';
+import { holdForOperators } from '../../domain/operator-view/holds';
+import { memberConditionsForOperators } from '../../domain/operator-view/rollout-members';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {
   readonly tenantId: string;
@@ -49,7 +51,10 @@ interface MemberRow extends Omit<FleetMember, 'cluster' | 'cause' | 'endedAt' | 
   readonly cluster: MemberClusterRow | null;
 }
 
-/** A fleet upgrade treats a cluster that is on hold after a platform restore as paused. */
+/**
+ * A fleet upgrade treats a cluster that is on hold after a platform restore as paused. Operators read its messages, which
+ * quote the cluster's holds and conditions.
+ */
 export function memberCluster({
   pause,
   upgradeHold,
@@ -61,8 +66,14 @@ export function memberCluster({
     ...(upgradeHold === null ? [] : [upgradeHoldFrom(upgradeHold)]),
   ];
   const paused = holds.find(({ kind }) => kind === 'paused');
-  const held = isRecovering ? 'on hold after a platform restore' : paused && describeHold(paused);
-  return { ...cluster, ...(held !== undefined && { held }) };
+  const held = isRecovering
+    ? 'on hold after a platform restore'
+    : paused && describeHold(holdForOperators(paused));
+  return {
+    ...cluster,
+    conditions: memberConditionsForOperators(cluster),
+    ...(held !== undefined && { held }),
+  };
 }
 
 @Injectable()

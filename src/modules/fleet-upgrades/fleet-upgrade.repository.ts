@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { storedCauseOf } from '../../domain/fleet-upgrades/older-members';
+import { storedCauseOf, withoutTenantNames } from '../../domain/fleet-upgrades/older-members';
 import {
   countTenants,
   type LostWrites,
@@ -129,7 +129,11 @@ export class FleetUpgradeRepository {
       ...page,
       items: page.items.map(
         ({ position: _, ...row }) =>
-          ({ ...row, cause: storedCauseOf(row) }) as unknown as FleetUpgradeClusterRow,
+          ({
+            ...row,
+            cause: storedCauseOf(row),
+            message: withoutTenantNames(row.message),
+          }) as unknown as FleetUpgradeClusterRow,
       ),
     };
   }
@@ -223,7 +227,7 @@ async function withCounts(tx: TenantTx, rows: readonly FleetUpgrade[]): Promise<
     stopAfter: row.stopAfter,
     reason: row.reason,
     by: row.by,
-    message: row.message,
+    message: withoutTenantNames(row.message),
     startedAt: row.startedAt,
     endedAt: row.endedAt,
     state: row.state as FleetUpgradeState,

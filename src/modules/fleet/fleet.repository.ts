@@ -15,6 +15,9 @@ import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/state
 import { BOOT_BLOCKED } from '../../domain/planner/observe/health/unhealthy-machines';
 import { VOLUME_FAILED, VOLUMES_UNKNOWN } from '../../domain/planner/status/volume-status';
 import { BULK_WAITS_SINCE, URGENT_WAITS_SINCE } from '../../database/statements/queue-classes';
+import type { OperationOutcome } from '../../domain/operator-view/operations';
+import type { Condition } from '../../domain/shared/condition';
+import type { StoredStuck } from '../clusters/cluster-rows';
 
 /** A JSON path filter for the stuck objects that do not wait for their tenant. */
 const CONCERNS_OPERATOR = [
@@ -82,7 +85,9 @@ export interface FleetCluster {
   /** What the cluster is waiting for, or null. */
   readonly waitsFor: string | null;
   readonly waitsSince: Date | null;
-  readonly message: string;
+  readonly firstStuck: StoredStuck | null;
+  /** The condition Ready, unless it is true. */
+  readonly unready: Condition | null;
   /** When the last reconcile ended, if any. */
   readonly passedAt: Date | null;
   /** When each of the cluster's attention signals, such as `stuck`, began. */
@@ -119,14 +124,11 @@ export interface FleetFilter extends RunningFilter {
   readonly failureDomain?: string | undefined;
 }
 
-export interface FleetOperation {
+export interface FleetOperation extends OperationOutcome {
   readonly id: string;
   readonly tenant: string;
   readonly cluster: string | null;
-  readonly kind: string;
-  readonly state: string;
   readonly seconds: number;
-  readonly message: string;
   readonly finishedAt: Date;
 }
 
@@ -173,7 +175,7 @@ const FLEET = Prisma.sql`
          c.spec->>'talosVersion' AS "talosVersion", c.spec->>'kubernetesVersion' AS "kubernetesVersion",
          coalesce(c.stuck->0->>'waitsFor', unready->>'reason') AS "waitsFor",
          coalesce(c.stuck->0->>'since', unready->>'lastTransitionTime')::timestamptz AS "waitsSince",
-         coalesce(c.stuck->0->>'message', unready->>'message', '') AS message,
+         c.stuck->0 AS "firstStuck", unready,
          k.finished_at AS "passedAt",
          jsonb_strip_nulls(jsonb_build_object(
            'inquorate', CASE WHEN ${MUST_SERVE} THEN ${since('@.type == "EtcdHealthy" && (@.reason == "QuorumLost" || @.reason == "Lost" || @.reason == "MembershipUnknown")')} END,
@@ -273,7 +275,7 @@ export class FleetRepository {
   async operations({ size, after }: PageRequest, kind: string | undefined): Promise<Page<FleetOperation>> {
     const rows = await this.prisma.$queryRaw<Keyed<FleetOperation>[]>`
       SELECT o.id, t.name AS tenant, o.cluster_name AS cluster, o.kind, o.state, o.finished_at AS "finishedAt",
-             ${SECONDS} AS seconds, (${SECONDS})::text AS key, coalesce(o.error->>'message', o.message) AS message
+             ${SECONDS} AS seconds, (${SECONDS})::text AS key, o.message, o.error, o.requested_by AS "requestedBy"
       FROM operations o JOIN tenants t ON t.id = o.tenant_id
       WHERE ${LAST_DAY} AND (${kind ?? null}::text IS NULL OR o.kind = ${kind ?? null})
         AND ${beyond(SECONDS, true, after, Prisma.sql`o.id`)}

@@ -14,6 +14,9 @@ import {
   type FleetOperation,
 } from './fleet.repository';
 import { presentVerdict, VerdictFilter, VerdictView } from '../clusters/verdict.schemas';
+import { conditionForOperators } from '../../domain/operator-view/conditions';
+import { stuckForOperators } from '../../domain/operator-view/explanation';
+import { outcomeForOperators } from '../../domain/operator-view/operations';
 
 const access = { resource: 'fleet', verb: 'get' } as const;
 const Seconds = z.number().min(0);
@@ -95,6 +98,13 @@ export const FleetClusterView = z
   })
   .meta({ id: 'FleetCluster' });
 
+function describeWait({ firstStuck, unready }: FleetCluster): string {
+  if (firstStuck !== null) {
+    return stuckForOperators(firstStuck).message;
+  }
+  return unready === null ? '' : conditionForOperators(unready).message;
+}
+
 export const presentFleetCluster = (row: FleetCluster): z.output<typeof FleetClusterView> => ({
   id: row.id,
   tenant: row.tenant,
@@ -107,7 +117,7 @@ export const presentFleetCluster = (row: FleetCluster): z.output<typeof FleetClu
   kubernetesVersion: row.kubernetesVersion,
   waitsFor: row.waitsFor,
   waitsSince: optionalTimeOf(row.waitsSince),
-  message: row.message,
+  message: describeWait(row),
   passedAt: optionalTimeOf(row.passedAt),
   signals: FLEET_SIGNALS.filter((signal) => row.signals[signal] !== undefined),
   placements: [...row.placements],
@@ -128,7 +138,8 @@ export const FleetOperationView = z
   .meta({ id: 'FleetOperation' });
 
 export const presentFleetOperation = (row: FleetOperation): z.output<typeof FleetOperationView> => {
-  const { id, tenant, cluster, kind, state, seconds, message, finishedAt } = row;
+  const { id, tenant, cluster, kind, state, seconds, finishedAt } = row;
+  const message = outcomeForOperators(row);
   return { id, tenant, cluster, kind, state, seconds, message, finishedAt: timeOf(finishedAt) };
 };
 

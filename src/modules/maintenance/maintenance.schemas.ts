@@ -11,6 +11,8 @@ import { actionsOf, ClusterParams, followed } from '../clusters/clusters.schemas
 import { judged, refuseRole, type Viewer } from '../clusters/evaluate-cluster-actions';
 import type { ClusterMaintenance } from './get-maintenance.query';
 import { refusePostponement, refuseStart } from './maintenance-actions';
+import { awaitingWindow } from '../clusters/upgrade-run';
+import { visibleOverview } from '../clusters/visible-rows';
 
 const ACTIONS = ['start-upgrade', 'postpone-upgrade'] as const;
 
@@ -85,7 +87,7 @@ function presentWindow({ cluster, context: { now } }: ClusterMaintenance): Maint
 }
 
 export function presentMaintenance(maintenance: ClusterMaintenance, viewer: Viewer): MaintenanceView {
-  const { cluster, context, planned, waiting } = maintenance;
+  const { cluster, context, planned } = maintenance;
   const { spec } = cluster;
   const versionOf = (part: VersionPart): z.output<typeof VersionView> => ({
     version: spec[part],
@@ -107,7 +109,7 @@ export function presentMaintenance(maintenance: ClusterMaintenance, viewer: View
         describeUpgrade(one.rollout.versions, one.notBefore, context.now) +
         (one.onHold ? '; it is on hold' : ''),
     })),
-    waiting: [...waiting],
+    waiting: awaitingWindow(visibleOverview(cluster, viewer.principal)),
     warnings: warnOfSupport(spec, context).map(({ message }) => message),
     postponedUntil: cluster.maintenance.postponedUntil ?? null,
     override: cluster.maintenance.override ?? null,

@@ -21,7 +21,10 @@ export class OperationsController {
     const scope = [call.tenant.id, 'operations', cluster, state];
     const query = new ListOperations(call.tenant.id, { cluster, state }, this.pages.read(scope, call.query));
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentOperation) });
+    return this.pages.write(scope, {
+      ...page,
+      items: page.items.map((row) => presentOperation(row, call.principal)),
+    });
   }
 
   @Route(getOperation)
@@ -29,6 +32,7 @@ export class OperationsController {
     const forStaff = isPlatformRole(call.principal.role);
     return presentOperation(
       await this.queries.execute(new GetOperation(call.tenant.id, call.params.operation, forStaff)),
+      call.principal,
     );
   }
 
@@ -38,6 +42,7 @@ export class OperationsController {
   ): Promise<ResponseOf<typeof acknowledgeOperation>> {
     return presentOperation(
       await this.commands.execute(new AcknowledgeOperation(call.tenant.id, call.params.operation)),
+      call.principal,
     );
   }
 }

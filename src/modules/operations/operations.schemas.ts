@@ -6,6 +6,9 @@ import { PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../plat
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { OPERATION_STATES, type OperationRow } from './operation.repository';
+import type { Principal } from '../../domain/access/principal';
+import { isPlatformRole } from '../../domain/access/roles';
+import { operationForOperators } from '../../domain/operator-view/operations';
 
 export const OperationView = z
   .strictObject({
@@ -66,7 +69,8 @@ function stepsOf(row: OperationRow): readonly OperationStep[] {
   return row.finishedAt === null ? steps : endSteps({ ...row, steps }, row.finishedAt);
 }
 
-export function presentOperation(row: OperationRow): OperationView {
+export function presentOperation(stored: OperationRow, { role }: Pick<Principal, 'role'>): OperationView {
+  const row = isPlatformRole(role) ? operationForOperators(stored) : stored;
   return {
     id: row.id,
     kind: row.kind,

@@ -4,6 +4,7 @@ import { inMs } from '../../database/statements/machine-request-statements';
 import { RETURN_VALID_MS } from '../../domain/link/removed-machine';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { StoredStuck } from '../clusters/cluster-rows';
+import { stuckForOperators } from '../../domain/operator-view/explanation';
 
 export interface StuckCluster {
   readonly tenantName: string;
@@ -39,7 +40,8 @@ export class StuckRepository {
       WHERE c.stuck <> '[]'::jsonb AND (t.kind <> 'standby' OR c.stuck @> '[{"forceable": true}]') AND
         (${after?.[0] ?? null}::uuid IS NULL OR c.id > ${after?.[0] ?? null}::uuid)
       ORDER BY c.id LIMIT ${size + 1}`;
-    return cutPage(rows, size, (row) => [row.id]);
+    const seen = rows.map((row) => ({ ...row, stuck: row.stuck.map(stuckForOperators) }));
+    return cutPage(seen, size, (row) => [row.id]);
   }
 
   /** Unowned machines of platform providers, oldest first, at most 100. */

@@ -100,7 +100,7 @@ export class GetClusterBundleHandler implements IQueryHandler<GetClusterBundle> 
         read: async () =>
           listed(
             await queries.execute(new ListOperations(tenantId, { clusterId: row.id }, FIRST_PAGE)),
-            presentOperation,
+            (operation) => presentOperation(operation, context.principal),
           ),
       },
       timeline: {

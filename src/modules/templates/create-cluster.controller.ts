@@ -47,7 +47,9 @@ export class CreateClusterController {
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
     const synced = await syncInRequestTerms(inputsOf(body), this.sync(call, source));
-    return new HttpResponse(presentSynced(synced), { headers: operationHeaders(tenant, synced.operation) });
+    return new HttpResponse(presentSynced(synced, call), {
+      headers: operationHeaders(tenant, synced.operation),
+    });
   }
 
   private async sync(call: Call<typeof createCluster>, source: TemplateSource): Promise<SyncedTemplate> {

@@ -53,7 +53,7 @@ export class ScaleClusterController {
     }
     const command = new ScaleCluster(invocationOf(call), params.cluster, revise, query.previewToken);
     const synced = await this.commands.execute(command);
-    return new HttpResponse(presentSynced(synced), {
+    return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),
     });
   }

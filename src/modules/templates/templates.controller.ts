@@ -90,7 +90,7 @@ export class TemplatesController {
         call.query.previewToken,
       ),
     );
-    return new HttpResponse(presentSynced(synced), {
+    return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),
     });
   }
@@ -136,7 +136,7 @@ export class TemplatesController {
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), spec.name, undefined),
     );
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

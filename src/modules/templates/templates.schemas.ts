@@ -158,7 +158,7 @@ export function presentStatus(
     inSync,
     lastWriter: presentWriter(cluster?.writers?.last),
     status: cluster === undefined ? null : presentCluster(cluster, viewer),
-    operation: operation === undefined ? null : presentOperation(operation),
+    operation: operation === undefined ? null : presentOperation(operation, viewer.principal),
   };
 }
 
@@ -174,13 +174,11 @@ export const SyncedView = OperationView.extend({
   warnings: z.array(ViolationView),
 }).meta({ id: 'SyncedTemplate' });
 
-export const presentSynced = ({
-  operation,
-  unchanged,
-  halts,
-  warnings,
-}: SyncedTemplate): z.output<typeof SyncedView> => ({
-  ...presentOperation(operation),
+export const presentSynced = (
+  { operation, unchanged, halts, warnings }: SyncedTemplate,
+  viewer: Viewer,
+): z.output<typeof SyncedView> => ({
+  ...presentOperation(operation, viewer.principal),
   unchanged,
   halts: [...halts],
   warnings: [...warnings],

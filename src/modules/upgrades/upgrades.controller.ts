@@ -47,7 +47,7 @@ export class UpgradesController {
   ): Promise<HttpResponse<ResponseOf<typeof startUpgrade>>> {
     const command = new StartUpgrade(invocationOf(call), call.params.cluster, call.body, call.body);
     const synced = await this.commands.execute(command);
-    return new HttpResponse(presentSynced(synced), {
+    return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),
     });
   }
@@ -77,7 +77,7 @@ export class UpgradesController {
   ): Promise<HttpResponse<ResponseOf<typeof retryUpgrade>>> {
     const command = new RetryUpgrade(invocationOf(call), callerOf(call), call.params.cluster);
     const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

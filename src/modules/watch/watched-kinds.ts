@@ -81,7 +81,7 @@ export class WatchedObjects {
       case 'ClusterMachine':
         return as(await this.clusterMachines.find(tx, id), (row) => presentClusterMachine(row, viewer));
       case 'Operation':
-        return as(await this.operations.find(tx, id), presentOperation);
+        return as(await this.operations.find(tx, id), (row) => presentOperation(row, viewer.principal));
       case 'Event':
         return as(await this.events.findById(tx, id), presentEvent);
       case 'Machine':
@@ -111,7 +111,10 @@ export class WatchedObjects {
       : [];
     return [
       ...clusters.map((row) => ({ kind: 'Cluster' as const, object: presentCluster(row, viewer) })),
-      ...operations.map((row) => ({ kind: 'Operation' as const, object: presentOperation(row) })),
+      ...operations.map((row) => ({
+        kind: 'Operation' as const,
+        object: presentOperation(row, viewer.principal),
+      })),
     ];
   }
 

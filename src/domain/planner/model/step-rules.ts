@@ -34,6 +34,11 @@ export interface StepRules {
   readonly givesUpMachine: 'never' | 'always' | 'ifLeaving';
   /** Tells the person who ends a hold that the step leads to a wipe. Null if it does not. */
   readonly wipeWarning: string | null;
+  /**
+   * What platform operators read of the step without a support session. With `target`, its `because` can name the
+   * tenant's objects or quote a user's reason. With `type`, its target is such a name too.
+   */
+  readonly operatorsSee: 'all' | 'target' | 'type';
 }
 
 export const STEP_RULES = {
@@ -48,6 +53,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   AssignGatewayPort: {
     deadlineMs: 30 * SECOND_MS,
@@ -59,6 +65,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RegisterSchematic: {
     deadlineMs: 30 * SECOND_MS,
@@ -70,6 +77,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   CreateRequestSet: {
     deadlineMs: 10 * SECOND_MS,
@@ -81,6 +89,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ResizeRequestSet: {
     deadlineMs: 10 * SECOND_MS,
@@ -92,6 +101,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   CreateRequests: {
     deadlineMs: 10 * SECOND_MS,
@@ -103,6 +113,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   AllocateMachine: {
     deadlineMs: 10 * SECOND_MS,
@@ -114,6 +125,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   PinBootstrap: {
     deadlineMs: 10 * SECOND_MS,
@@ -125,6 +137,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   Bootstrap: {
     deadlineMs: 4 * MINUTE_MS,
@@ -136,6 +149,7 @@ export const STEP_RULES = {
     effect: 'startsEtcd',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RecordBootstrapped: {
     deadlineMs: 10 * SECOND_MS,
@@ -147,6 +161,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Machine configs
@@ -160,6 +175,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndConfigChange: {
     deadlineMs: 10 * SECOND_MS,
@@ -171,6 +187,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   RollBackConfig: {
     deadlineMs: 5 * MINUTE_MS,
@@ -182,6 +199,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   RevertPatches: {
     deadlineMs: 10 * SECOND_MS,
@@ -193,6 +211,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   RecordFailedInstall: {
     deadlineMs: 10 * SECOND_MS,
@@ -204,6 +223,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RejoinMachine: {
     deadlineMs: 10 * SECOND_MS,
@@ -215,6 +235,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ReplaceImage: {
     deadlineMs: 15 * MINUTE_MS,
@@ -226,6 +247,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RebootIntoConfig: {
     deadlineMs: 5 * MINUTE_MS,
@@ -237,6 +259,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Certificates
@@ -250,6 +273,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RecordWorkersSwitched: {
     deadlineMs: 10 * SECOND_MS,
@@ -261,6 +285,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RecordLeavingRecipients: {
     deadlineMs: 10 * SECOND_MS,
@@ -272,6 +297,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   SyncNodeCredentials: {
     deadlineMs: 60 * SECOND_MS,
@@ -283,6 +309,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   DropReplacedCas: {
     deadlineMs: 60 * SECOND_MS,
@@ -294,6 +321,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   TurnAuthorities: {
     deadlineMs: 10 * SECOND_MS,
@@ -305,6 +333,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RestartSystemWorkloads: {
     deadlineMs: 60 * SECOND_MS,
@@ -316,6 +345,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndCaRotation: {
     deadlineMs: 10 * SECOND_MS,
@@ -327,6 +357,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ApproveServingCertificates: {
     deadlineMs: 2 * MINUTE_MS,
@@ -338,6 +369,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Upgrades
@@ -351,6 +383,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   BeginUpgradeReplacement: {
     deadlineMs: 10 * SECOND_MS,
@@ -362,6 +395,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: 'the machine is then replaced and wiped',
+    operatorsSee: 'all',
   },
   EndUpgradeReplacement: {
     deadlineMs: 10 * SECOND_MS,
@@ -373,6 +407,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   UpgradeTalos: {
     // The machine pulls the installer image before it answers.
@@ -385,6 +420,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndUpgrade: {
     deadlineMs: 10 * SECOND_MS,
@@ -396,6 +432,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   PullImages: {
     deadlineMs: 12 * MINUTE_MS,
@@ -407,6 +444,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   UpgradeComponent: {
     deadlineMs: 3 * MINUTE_MS,
@@ -418,6 +456,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   UpgradeKubeProxy: {
     deadlineMs: 10 * SECOND_MS,
@@ -429,6 +468,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndComponent: {
     deadlineMs: 10 * SECOND_MS,
@@ -440,6 +480,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Backups and restores
@@ -453,6 +494,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   BeginRestore: {
     // Before a restore begins, the whole backup is read and verified.
@@ -465,6 +507,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: 'all control-plane machines are then wiped',
+    operatorsSee: 'all',
   },
   Recover: {
     // Restoring etcd uploads a snapshot of up to several gigabytes.
@@ -477,6 +520,7 @@ export const STEP_RULES = {
     effect: 'startsEtcd',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndRestore: {
     deadlineMs: 60 * SECOND_MS,
@@ -488,6 +532,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   AbandonRestore: {
     deadlineMs: 10 * SECOND_MS,
@@ -499,6 +544,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   WithdrawRestore: {
     deadlineMs: 10 * SECOND_MS,
@@ -510,6 +556,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Moves and lost sites
@@ -523,6 +570,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   TimeMove: {
     deadlineMs: 10 * SECOND_MS,
@@ -534,6 +582,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ReissueRequest: {
     deadlineMs: 10 * SECOND_MS,
@@ -545,6 +594,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'always',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ShutDownMachine: {
     deadlineMs: 2 * MINUTE_MS,
@@ -556,6 +606,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'always',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   AbandonMachines: {
     deadlineMs: 60 * SECOND_MS,
@@ -567,6 +618,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // etcd membership
@@ -580,6 +632,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   MarkRemoval: {
     deadlineMs: 10 * SECOND_MS,
@@ -591,6 +644,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'always',
     wipeWarning: 'the machine is then wiped',
+    operatorsSee: 'all',
   },
   GiveUpSuccessor: {
     deadlineMs: 10 * SECOND_MS,
@@ -602,6 +656,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'always',
     wipeWarning: 'the new machine is then wiped and destroyed, unless it is protected',
+    operatorsSee: 'all',
   },
   RecordFailedChanges: {
     deadlineMs: 10 * SECOND_MS,
@@ -613,6 +668,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   MarkStrays: {
     deadlineMs: 10 * SECOND_MS,
@@ -624,6 +680,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   LeaveEtcd: {
     // Leaving etcd includes a leadership transfer.
@@ -636,6 +693,7 @@ export const STEP_RULES = {
     effect: 'discardsData',
     givesUpMachine: 'always',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RemoveMember: {
     deadlineMs: 2 * MINUTE_MS,
@@ -647,6 +705,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'always',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RecordLeft: {
     deadlineMs: 10 * SECOND_MS,
@@ -658,6 +717,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // etcd maintenance
@@ -671,6 +731,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   CompactEtcd: {
     deadlineMs: 6 * MINUTE_MS,
@@ -682,6 +743,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   DefragmentEtcd: {
     deadlineMs: 6 * MINUTE_MS,
@@ -693,6 +755,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   DisarmEtcdAlarm: {
     deadlineMs: 60 * SECOND_MS,
@@ -704,6 +767,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndEtcdUpkeep: {
     deadlineMs: 10 * SECOND_MS,
@@ -715,6 +779,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Remediation
@@ -728,6 +793,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ProbeMachine: {
     deadlineMs: 5 * MINUTE_MS,
@@ -739,6 +805,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RepairMachine: {
     deadlineMs: 4 * MINUTE_MS,
@@ -750,6 +817,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RenewPowerCycle: {
     deadlineMs: 10 * SECOND_MS,
@@ -761,6 +829,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   WithdrawPowerCycle: {
     deadlineMs: 10 * SECOND_MS,
@@ -772,6 +841,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RestartKubelet: {
     deadlineMs: 4 * MINUTE_MS,
@@ -783,6 +853,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   Remediate: {
     deadlineMs: 30 * SECOND_MS,
@@ -794,6 +865,7 @@ export const STEP_RULES = {
     effect: 'discardsData',
     givesUpMachine: 'never',
     wipeWarning: 'the machine is then wiped and replaced',
+    operatorsSee: 'target',
   },
   RebuildFromSurvivor: {
     deadlineMs: 30 * SECOND_MS,
@@ -805,6 +877,7 @@ export const STEP_RULES = {
     effect: 'discardsData',
     givesUpMachine: 'never',
     wipeWarning: 'the control plane is then wiped and restored',
+    operatorsSee: 'all',
   },
   RefuseReplacement: {
     deadlineMs: 10 * SECOND_MS,
@@ -816,6 +889,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   CancelRebuild: {
     deadlineMs: 10 * SECOND_MS,
@@ -827,6 +901,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndRemediation: {
     deadlineMs: 10 * SECOND_MS,
@@ -838,6 +913,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   EndRequest: {
     deadlineMs: 10 * SECOND_MS,
@@ -849,6 +925,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Drains
@@ -862,6 +939,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'ifLeaving',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   GiveUpDrain: {
     deadlineMs: 10 * SECOND_MS,
@@ -873,6 +951,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   DeferDrain: {
     deadlineMs: 10 * SECOND_MS,
@@ -884,6 +963,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   EndBlockedDrain: {
     deadlineMs: 10 * SECOND_MS,
@@ -895,6 +975,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   UncordonNode: {
     deadlineMs: 30 * SECOND_MS,
@@ -906,6 +987,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
 
   // Machine removal
@@ -919,6 +1001,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'always',
     wipeWarning: 'the machine is then wiped and destroyed',
+    operatorsSee: 'all',
   },
   ListClaims: {
     deadlineMs: 30 * SECOND_MS,
@@ -930,6 +1013,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: 'a worker of the pool is then wiped',
+    operatorsSee: 'all',
   },
   RecordDeparture: {
     deadlineMs: 10 * SECOND_MS,
@@ -941,6 +1025,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   WithdrawRemoval: {
     deadlineMs: 10 * SECOND_MS,
@@ -952,6 +1037,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   ReturnToService: {
     deadlineMs: 30 * SECOND_MS,
@@ -963,6 +1049,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ResetMachine: {
     deadlineMs: 2 * MINUTE_MS,
@@ -974,6 +1061,7 @@ export const STEP_RULES = {
     effect: 'discardsData',
     givesUpMachine: 'always',
     wipeWarning: 'this wipes the machine',
+    operatorsSee: 'all',
   },
   OpenGate: {
     deadlineMs: 30 * SECOND_MS,
@@ -985,6 +1073,7 @@ export const STEP_RULES = {
     effect: 'discardsData',
     givesUpMachine: 'always',
     wipeWarning: 'the provider then destroys the machine',
+    operatorsSee: 'all',
   },
   RemoveTraces: {
     deadlineMs: 30 * SECOND_MS,
@@ -996,6 +1085,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   CleanUpNode: {
     deadlineMs: 30 * SECOND_MS,
@@ -1007,6 +1097,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ForgetRequest: {
     deadlineMs: 10 * SECOND_MS,
@@ -1018,6 +1109,7 @@ export const STEP_RULES = {
     effect: 'forgetsMachine',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'target',
   },
   ReleaseMachine: {
     deadlineMs: 30 * SECOND_MS,
@@ -1029,6 +1121,7 @@ export const STEP_RULES = {
     effect: 'forgetsMachine',
     givesUpMachine: 'always',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   ForgetMachineSet: {
     deadlineMs: 10 * SECOND_MS,
@@ -1040,6 +1133,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Objects in Kubernetes
@@ -1054,6 +1148,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'type',
   },
   RemoveManifest: {
     deadlineMs: 60 * SECOND_MS,
@@ -1065,6 +1160,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'type',
   },
   SyncBootstrapManifests: {
     // The bootstrap manifests have about thirty objects, with a few API calls each.
@@ -1077,6 +1173,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   RestoreNodeLocalDns: {
     deadlineMs: MINUTE_MS,
@@ -1088,6 +1185,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   SyncPoolNodes: {
     deadlineMs: 2 * MINUTE_MS,
@@ -1099,6 +1197,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Discovery records
@@ -1112,6 +1211,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   DeleteAffiliates: {
     deadlineMs: 30 * SECOND_MS,
@@ -1123,6 +1223,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
   CleanAffiliates: {
     deadlineMs: 30 * SECOND_MS,
@@ -1134,6 +1235,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 
   // Cluster deletion
@@ -1147,6 +1249,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: 'all machines are then wiped',
+    operatorsSee: 'all',
   },
   DeleteCluster: {
     deadlineMs: 20 * SECOND_MS,
@@ -1158,6 +1261,7 @@ export const STEP_RULES = {
     effect: 'none',
     givesUpMachine: 'never',
     wipeWarning: null,
+    operatorsSee: 'all',
   },
 } as const satisfies Record<string, StepRules>;
 

@@ -1,6 +1,6 @@
 /** Builds what `quorate cluster explain` shows. */
 import { firstFew } from '../../shared/first-few';
-import type { ClusterState, Contribution } from '../model/cluster-plan';
+import type { ClusterState } from '../model/cluster-plan';
 import type { ClusterStep } from '../model/cluster-step';
 import type { Explain } from '../model/plan';
 import type { ConditionDraft } from '../../shared/condition';
@@ -18,7 +18,7 @@ const UNDER_WAY: Partial<Record<ClusterState, readonly ConditionType[]>> = {
 export function summaryOf(
   state: ClusterState,
   conditions: readonly ConditionDraft[],
-  waiting: Contribution['waiting'],
+  waiting: readonly { readonly on: string }[],
 ): string {
   if (state !== 'Ready') {
     const ready = conditions.find((c) => c.type === 'Ready')?.message ?? state;

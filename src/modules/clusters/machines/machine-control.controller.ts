@@ -103,7 +103,7 @@ export class MachineControlController {
     const operation = await (verb === 'remediate'
       ? this.commands.execute(new ReplaceMachine(...target, reason))
       : this.commands.execute(new RepairMachine(...target, verb, reason, override)));
-    return new HttpResponse(presentOperation(operation), {
+    return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
   }

@@ -36,6 +36,7 @@ import { ClusterVolumes } from '../ports/cluster-volumes';
 import { refuseMaintenance } from '../../../domain/clusters/refuse-maintenance';
 import { awaitsDrain, refuseUnlessForceable } from '../../../domain/machines/refuse-forced-end';
 import { refuseUnlessReplaceable } from '../../../domain/machines/refuse-replacement';
+import { visibleCluster } from '../visible-rows';
 
 /** A page size large enough for all machines of a cluster. */
 const ALL = { size: 10_000, after: undefined };
@@ -68,7 +69,10 @@ export class PreviewResumeHandler implements IQueryHandler<PreviewResume> {
       const cluster = existing(await this.clusters.find(tx, name), name);
       admitToCluster(caller, { resource: 'cluster', verb: 'resume' }, cluster);
       admitToPause(caller, cluster);
-      return previewResume(cluster.explain.refused ?? [], cluster.deleteRequestedAt !== null);
+      return previewResume(
+        visibleCluster(cluster, caller).explain.refused ?? [],
+        cluster.deleteRequestedAt !== null,
+      );
     });
   }
 }
