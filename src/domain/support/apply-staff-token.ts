@@ -18,7 +18,10 @@ const TOKEN_CHANGE = 'token change';
 export function applyStaffToken(session: SessionTimes, token: StaffToken): SessionTimes {
   const expiresAt =
     token.expiresAt !== null && token.expiresAt < session.expiresAt ? token.expiresAt : session.expiresAt;
-  return token.endedAt !== null && token.endedAt < (session.endedAt ?? expiresAt)
+  // A platform restore or a failover marks every session as ended, also those that expired long before.
+  const hasEnded = session.endedAt !== null && session.endedAt < expiresAt;
+  const { endedAt, endedBy } = hasEnded ? session : { endedAt: null, endedBy: null };
+  return token.endedAt !== null && token.endedAt < (endedAt ?? expiresAt)
     ? { expiresAt, endedAt: token.endedAt, endedBy: TOKEN_CHANGE }
-    : { expiresAt, endedAt: session.endedAt, endedBy: session.endedBy };
+    : { expiresAt, endedAt, endedBy };
 }

@@ -1,4 +1,5 @@
 import { ACCESS_MATRIX, type AccessRow } from '../access/access-matrix';
+import { applyStaffToken } from './apply-staff-token';
 import { admitElevation, admitSupport } from './check-support';
 import { supportReach, supportRoleOn, type SupportGrant } from './support-grant';
 
@@ -140,5 +141,19 @@ describe('a support session', () => {
       { resource: 'operation', verb: 'get' },
       { resource: 'event', verb: 'list' },
     ]);
+  });
+});
+
+describe('a session that a platform restore has marked as ended', () => {
+  test.each([
+    ['was open', later, null, { endedAt: now, endedBy: 'restore' }],
+    ['had expired', earlier, null, { endedAt: null, endedBy: null }],
+    ["had ended with its operator's token", later, earlier, { endedAt: earlier, endedBy: 'token change' }],
+  ])('is listed with its first end, if it %s', (_title, expiresAt, tokenEndedAt, end) => {
+    const session = { expiresAt, endedAt: now, endedBy: 'restore' };
+    expect(applyStaffToken(session, { expiresAt: null, endedAt: tokenEndedAt })).toEqual({
+      expiresAt,
+      ...end,
+    });
   });
 });
