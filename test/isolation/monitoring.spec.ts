@@ -2,6 +2,7 @@
 import type { MachineReading } from '../../src/domain/monitoring/derive-sample';
 import { floorTo } from '../../src/domain/monitoring/samples';
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
+import { recordVerdict } from '../../src/domain/planner/status/verdict/record-verdict';
 import { HOUR_MS } from '../../src/domain/shared/units';
 import { CollectionRepository } from '../../src/modules/monitoring/collection.repository';
 import { ControlPlaneRepository } from '../../src/modules/monitoring/control-plane.repository';
@@ -150,6 +151,23 @@ describe('collection', () => {
     const { text } = await get('acme', body[0].labels.__metrics_path__ as string);
     expect(text).toContain('\nquorate_control_plane_memory_ratio 0.25\n');
     expect(text).not.toContain('cpu');
+  });
+
+  test('a control plane that a restore took down after its latest sample is listed first', async () => {
+    const restoring = {
+      status: 'restoring',
+      reason: 'Restoring',
+      message: '',
+      actor: 'nobody',
+      next: '',
+    } as const;
+    const { stored } = recordVerdict(undefined, { ...restoring, planned: true, isDown: true }, new Date());
+    const setVerdict = (verdict: string | null): Promise<number> =>
+      prisma.$executeRaw`UPDATE clusters SET verdict = ${verdict}::jsonb WHERE id = ${ids.acme}::uuid`;
+    await setVerdict(JSON.stringify(stored));
+    const { body } = await get('staff', 'fleet/metrics');
+    await setVerdict(null);
+    expect(body.items).toMatchObject([{ tenant: 'acme', concern: 'API unavailable' }, { tenant: 'globex' }]);
   });
 
   test('operators see managed control planes, worst first, and no others', async () => {

@@ -1,6 +1,7 @@
 /** Scores a control plane by its worst signal, so that operators see the worst clusters first. */
 import { availabilityOf, type MetricName, type Sample, type Uptime } from './samples';
 import { VERDICT_STATUSES, type Verdict } from '../planner/model/verdict';
+import type { RecordedDowntime } from './recorded-downtime';
 
 export interface HealthRank {
   /** The health score. Higher is worse; 1 means a signal is at its limit. */
@@ -21,13 +22,20 @@ const LIMITS: readonly (readonly [MetricName, number, string])[] = [
   ['diskRatio', 0.8, 'High disk use'],
 ];
 
-/** @param latest the most recent sample, if there is one. */
-export function rankHealth(latest: Sample | undefined, lastDay: Uptime): HealthRank {
+/**
+ * @param latest the most recent sample, if there is one.
+ * @param downtime what reconciles have recorded, which includes an outage that began after that sample.
+ */
+export function rankHealth(
+  latest: Sample | undefined,
+  lastDay: Uptime,
+  downtime: RecordedDowntime | undefined,
+): HealthRank {
+  if (latest?.upSeconds === 0 || downtime?.since !== undefined) {
+    return { score: MAX_SIGNAL_SCORE + 2, concern: 'API unavailable' };
+  }
   if (latest === undefined) {
     return { score: MAX_SIGNAL_SCORE + 1, concern: 'No recent data' };
-  }
-  if (latest.upSeconds === 0) {
-    return { score: MAX_SIGNAL_SCORE + 2, concern: 'API unavailable' };
   }
   const { errorsPerSecond = 0, requestsPerSecond = 0, certificateValidSeconds = Infinity } = latest.values;
   const { score, concern } = [

@@ -97,7 +97,7 @@ export class ListFleetMetricsHandler implements IQueryHandler<ListFleetMetrics> 
     const ranked = (await this.fleet.list(now - 24 * HOUR_MS))
       .map((monitor) => {
         const sample = currentSample(monitor, now, this.config.values.MONITORING_INTERVAL_SECONDS * 1000);
-        return { monitor, sample, ...rankHealth(sample, monitor) };
+        return { monitor, sample, ...rankHealth(sample, monitor, monitor.verdict?.downtime) };
       })
       .sort((a, b) => rankVerdict(b.monitor.verdict) - rankVerdict(a.monitor.verdict) || b.score - a.score);
     const items = ranked.slice(0, limit).map(({ monitor, sample, concern }) => ({
