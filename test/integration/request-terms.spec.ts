@@ -68,6 +68,7 @@ test.each([
   ['pool autoscale shop workers --min 5 --max 2', '--max: '],
   ['pool set shop workers --taint a=b:Never', '--taint a: '],
   ['pool set shop workers --label kubernetes.io/hostname=a', '--label kubernetes.io/hostname: '],
+  ['pool set shop workers --label node=a,node.kubernetes.io/role=b', '--label node.kubernetes.io/role: '],
   ['pool set shop workers --max-unhealthy many', '--max-unhealthy: '],
   ['set backups shop --interval 1s', '--interval: '],
   ['set authorized-networks shop nowhere', 'the networks: '],

@@ -27,9 +27,10 @@ const isWithin = (path: string, parent: string): boolean =>
 
 /** Removes each violation's place, which the user has never seen, and sets `field` if one of the inputs caused it. */
 export function nameInputs<T extends Located>(violations: readonly T[], inputs: readonly NamedInput[]): T[] {
+  // The longest path wins, because the label `tier` is also a prefix of the label `tier.example.com/zone`.
+  const given = inputs.filter(([, , value]) => value !== undefined).sort(([a], [b]) => b.length - a.length);
   return violations.map(({ file: _file, line: _line, column: _column, field: _field, ...violation }) => {
-    const [, field] =
-      inputs.find(([path, , value]) => value !== undefined && isWithin(violation.path, path)) ?? [];
+    const [, field] = given.find(([path]) => isWithin(violation.path, path)) ?? [];
     return { ...violation, ...(field !== undefined && { field }) } as T;
   });
 }
