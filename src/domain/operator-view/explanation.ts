@@ -96,7 +96,7 @@ const OF_PLATFORM: readonly RefusalReason[] = ['HeldBack', 'PlatformFrozen'];
 /** Replaces the fields of a refusal's arithmetic that are no numbers or times. */
 const HIDDEN_DETAILS: Readonly<Record<string, unknown>> = { by: THE_TENANT, why: NEEDS_SESSION, budgets: [] };
 
-export function refusalForOperators(refusal: Refusal): Refusal {
+function refusalForOperators(refusal: Refusal): Refusal {
   const { action, target, reason, arithmetic } = refusal;
   const seen = { ...refusal, target: targetOf(action, target) };
   if (arithmetic === undefined || OF_PLATFORM.includes(reason) || arithmetic['by'] === PLATFORM_OPERATOR) {
