@@ -33,10 +33,15 @@ const SHOWN_ERRORS: readonly string[] = [
 /** Only operators request these, and a step ends them with a message of its own. */
 const OPERATOR_KINDS: readonly string[] = ['repair', 'defragment'];
 
+const OUTCOMES: Readonly<Record<string, string>> = {
+  Succeeded: 'all of its work is done',
+  Superseded: 'a later change took over',
+};
+
 /** Describes how an operation has ended. */
 export function outcomeForOperators({ kind, state, message, error, requestedBy }: OperationOutcome): string {
   if (error === null) {
-    return OPERATOR_KINDS.includes(kind) ? message : state.toLowerCase();
+    return OPERATOR_KINDS.includes(kind) ? message : (OUTCOMES[state] ?? '');
   }
   const { code = 'FAILED' } = error;
   // An operator replaces only managed machines, which no tenant can protect with a reason.
@@ -48,9 +53,9 @@ export function outcomeForOperators({ kind, state, message, error, requestedBy }
   return reason === undefined ? `${code}; ${NEEDS_SESSION}` : describeReason(reason);
 }
 
-function describeProgress({ kind, state, steps }: OperationTexts): string {
+function describeProgress({ kind, steps }: OperationTexts): string {
   const running = steps.find((step) => step.state === 'running')?.name;
-  return running === undefined ? state.toLowerCase() : stepLabel(kind, running);
+  return running === undefined ? '' : stepLabel(kind, running);
 }
 
 export function operationForOperators<O extends OperationTexts>(operation: O): O {
