@@ -2,12 +2,14 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { FakeTerminal } from '../fakes/terminal';
+import { WebhookReceiver } from '../fakes/webhook-receiver';
 import { KubeconfigClient } from '../support/kubeconfig-client';
 import { Installation, READY_MS, until, type CloudMachine } from './support/installation';
 
 jest.setTimeout(READY_MS);
 const terminal = new FakeTerminal();
 let installation: Installation;
+let receiver: WebhookReceiver;
 
 const fixture = (name: string): string =>
   readFileSync(path.join(__dirname, `../fixtures/templates/steps/${name}.yaml`), 'utf8');
@@ -34,7 +36,8 @@ async function sync(template: string, machines: number): Promise<string> {
 }
 
 beforeAll(async () => {
-  installation = await Installation.start({ SIMULATOR_ETCD: 'modelled', SIMULATOR_LATENCY_MS: '0' });
+  installation = await Installation.start({ SIMULATOR_ETCD: 'modelled', SIMULATOR_LATENCY_MS: '0', TENANT_BUCKET_NETWORKS: '127.0.0.0/8' });
+  receiver = await WebhookReceiver.start();
   terminal.env['QUORATE_DATA_DIR'] = installation.dir;
   terminal.pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms).unref());
   await terminal.run(...'machine-class create small --provider simulated --cpus 2 --memory-gib 4'.split(' '));
@@ -43,6 +46,7 @@ beforeAll(async () => {
 afterAll(async () => {
   terminal.remove();
   await installation.remove();
+  await receiver.stop();
 });
 
 test('the service subnet cannot change', async () => {
@@ -98,6 +102,7 @@ test('a failing health check holds a reboot until it passes', async () => {
 });
 
 test('a rejected config stops at the first worker', async () => {
+  await terminal.run('webhook', 'create', 'pager', '--url', receiver.url);
   await sync(fixture('rollout-1'), 3);
   for (const { ref } of await workers()) {
     await installation.simulator('PUT', '/faults', { machine: ref, kind: 'reject-config' });
@@ -109,4 +114,17 @@ test('a rejected config stops at the first worker', async () => {
   const rejections = (await shown('events')).match(/orchard-workers-\w+ rejected its config/g);
   expect(new Set(rejections).size).toBe(1);
   expect(await run('sync --wait', fixture('rollout-2'))).toMatch(/^exit 8.*is halted \[CONFIG_REJECTED\]/s);
+});
+
+test('the rejected config notifies the tenant with its remedy, and the corrected template ends the incident', async () => {
+  const notified = (type: string): Promise<string> =>
+    until(type, READY_MS / 2, async () =>
+      Promise.resolve(receiver.requests.find(({ body }) => body.includes(`"type":"${type}"`))?.body),
+    );
+  expect(await notified('cluster.action_required')).toMatch(/rejected its config.*quorate cluster rollout retry/);
+  for (const { ref } of await workers()) {
+    await installation.simulator('PUT', '/faults', { machine: ref, kind: 'none' });
+  }
+  await sync(fixture('rollout-1'), 3);
+  expect(await notified('cluster.action_resolved')).toContain('"incident":"tenant-action"');
 });

@@ -1,6 +1,8 @@
 /** Every incident that a cluster opened has ended once it has recovered. */
 import { NOTIFICATION_TABLE } from '../../src/domain/notifications/notification-table';
 import { openIncidents } from '../../src/domain/notifications/open-incidents';
+import type { Explain } from '../../src/domain/planner/model/plan';
+import type { StoredVerdict } from '../../src/domain/planner/model/verdict';
 import type { Row } from './database/match-row';
 import type { World } from './universe/world';
 
@@ -11,15 +13,24 @@ const isEnd = (event: Row): boolean =>
 const byTime = (a: Row, b: Row): number =>
   Number(a['lastAt']) - Number(b['lastAt']) || Number(isEnd(a)) - Number(isEnd(b));
 
+export function incidentsOf({ database }: World, cluster: Row): string[] {
+  const events = database.table('event').find({ where: { clusterId: cluster['id'] } });
+  return openIncidents(events.toSorted(byTime).map((event) => event['reason'] as string));
+}
+
+/** A Ready cluster can still wait for a person, as when its template asks for a downgrade. `explain` then says so. */
+function awaitedActions({ verdict, explain }: Row): string[] {
+  const causes = (explain as Explain).waiting.map(({ cause }) => cause);
+  return ((verdict as StoredVerdict).openActions ?? [])
+    .filter(({ cause }) => causes.includes(cause))
+    .map(({ actor }) => (actor === 'tenant' ? 'tenant-action' : 'operator-action'));
+}
+
 /** Describes the first incident that is still open. */
-export function findOpenIncident({ database }: World): string | undefined {
-  for (const cluster of database.table('cluster').find({ where: { deleteRequestedAt: null } })) {
-    const reasons = database
-      .table('event')
-      .find({ where: { clusterId: cluster['id'] } })
-      .toSorted(byTime)
-      .map((event) => event['reason'] as string);
-    const [incident] = openIncidents(reasons);
+export function findOpenIncident(world: World): string | undefined {
+  for (const cluster of world.database.table('cluster').find({ where: { deleteRequestedAt: null } })) {
+    const awaited = awaitedActions(cluster);
+    const incident = incidentsOf(world, cluster).find((one) => !awaited.includes(one));
     if (incident !== undefined) {
       const state = JSON.stringify([cluster['verdict'], cluster['stuck']]);
       return `incidentsEnd: ${cluster['name'] as string} has recovered, and its incident ${incident} is open: ${state}`;

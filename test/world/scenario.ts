@@ -11,6 +11,7 @@ import { INCIDENTS, type IncidentKind } from './incidents';
 import { findOpenIncident } from './incident-invariant';
 import { watchAction } from './invariants';
 import { MISLEADING_FAULTS } from './misleading-faults';
+import { watchWaitsForPeople } from './notified-invariant';
 import { watchOperations } from './operation-invariants';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { startOver } from './support/numbered-ids';
@@ -121,6 +122,7 @@ export class Simulation {
       watchMoves(this.world),
       watchQuotas(this.world),
       watchOperations(this.world),
+      watchWaitsForPeople(this.world),
       () => noteHolds(this.world),
       () => this.world.withdrawals.update(),
     );

@@ -4,7 +4,7 @@ import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterStep } from './cluster-step';
 import type { Explain, Plan } from './plan';
 import type { Remedy } from './remedy';
-import type { Verdict } from './verdict';
+import type { OpenAction, Verdict } from './verdict';
 import type { Wait, DescribedWait } from './wait';
 
 export const CLUSTER_STATES = [
@@ -44,6 +44,14 @@ export interface ClusterPlan extends Plan<ClusterStep> {
   readonly progress: readonly Work[];
   readonly machines: readonly MachineProjection[];
   readonly stuck: readonly StuckObject[];
+  readonly neededActions: readonly NeededAction[];
+}
+
+/** A wait that only a person can end. */
+export interface NeededAction extends Pick<OpenAction, 'actor' | 'cause'> {
+  readonly notifyAfterMs: number;
+  /** The wait and its remedy, for the tenant. */
+  readonly message: string;
 }
 
 export interface Contribution {

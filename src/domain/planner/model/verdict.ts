@@ -1,5 +1,6 @@
 /** The one answer to "does this cluster work?" that the API, the console, the CLI, metrics and webhooks all give. */
 import type { RecordedDowntime } from '../../monitoring/recorded-downtime';
+import type { WaitCause } from './wait';
 
 /** Worst first. */
 export const VERDICT_STATUSES = ['unavailable', 'unknown', 'at-risk', 'restoring', 'available'] as const;
@@ -67,6 +68,17 @@ export interface StoredVerdict extends Verdict {
   /** When the status began, in ISO 8601. A fault dates from its first failed probe. */
   readonly since?: string;
   readonly downtime?: RecordedDowntime;
+  readonly openActions?: readonly OpenAction[];
+}
+
+/** Since when the cluster has waited for a person, for one cause. Times are in ISO 8601. */
+export interface OpenAction {
+  readonly actor: Exclude<Advice['actor'], 'nobody'>;
+  readonly cause: WaitCause;
+  readonly since: string;
+  readonly isNotified?: true;
+  /** Since when no plan has stated the wait. */
+  readonly absentSince?: string;
 }
 
 export const NOT_PROBED: StoredVerdict = {

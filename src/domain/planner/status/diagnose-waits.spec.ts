@@ -57,3 +57,27 @@ test.each<[string, string, SnapshotBuilder]>([
 test('explain names no command for a healthy cluster', () => {
   expect(planCluster(living(3).build()).explain.waiting).toEqual([]);
 });
+
+const ownMachines = (): SnapshotBuilder =>
+  living(3).set({ id: 'cps', name: 'control-planes', replicas: 3, sourceKind: 'class' });
+
+test.each<[string, string[], SnapshotBuilder]>([
+  [
+    "a config that the tenant's machine rejected",
+    ['tenant ConfigRejected'],
+    ownMachines().marked('a', { desiredConfigHash: 'new', configRejection: rejection }),
+  ],
+  [
+    'a failed Talos upgrade of a managed machine',
+    ['platform TalosUpgradeFailed'],
+    living(3).with({ spec }).marked('a', { upgrade: failed }),
+  ],
+  ['an aborted upgrade', [], held('aborted')],
+  ['a paused upgrade', [], held('paused')],
+  ['a paused cluster', [], living(3).with({ pause: word })],
+  ['a locked machine', [], living(3).marked('a', { desiredConfigHash: 'new', locked: true })],
+  ['an upgrade that goes on', [], living(3).with({ spec })],
+])('%s needs these actions: %j', (_wait, expected, given) => {
+  const { neededActions } = planCluster(given.build());
+  expect([...new Set(neededActions.map(({ actor, cause }) => `${actor} ${cause}`))]).toEqual(expected);
+});

@@ -1,17 +1,17 @@
-/** Derives the views of a cluster's waits: the lines of `explain`, and the stuck objects. */
+/** Derives the views of a cluster's waits: the lines of `explain`, the stuck objects, and what to notify about. */
 import type { ConditionDraft } from '../../shared/condition';
 import type { ClusterPlan, StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import type { DescribedWait, Wait, WaitCause } from '../model/wait';
 import { TENANT_COMMANDS } from './advised-commands';
 import { ruleOf } from './causes/cause-table';
-import { asStuck, describeWait } from './causes/read-wait';
-import { haltsInConditions, type Halt } from './condition-halts';
+import { asNeededAction, asStuck, describeWait } from './causes/read-wait';
+import { haltsInConditions, waitsInConditions, type Halt } from './condition-halts';
 import { withoutRefusedRetries } from './halt-advice';
 import { findLastingWaits } from './lasting-waits';
 import { followedBy } from './remedies';
 
-interface Diagnosis extends Pick<ClusterPlan, 'stuck'> {
+interface Diagnosis extends Pick<ClusterPlan, 'stuck' | 'neededActions'> {
   readonly waiting: readonly DescribedWait[];
 }
 
@@ -21,8 +21,9 @@ export function diagnoseWaits(
   planned: readonly Wait[],
 ): Diagnosis {
   const { name } = snapshot.cluster;
+  const waits = [...planned, ...findLastingWaits(snapshot, conditions)];
   const late = new Map<Wait, StuckObject>();
-  for (const wait of [...planned, ...findLastingWaits(snapshot, conditions)]) {
+  for (const wait of waits) {
     const object = asStuck(snapshot, wait);
     if (object !== undefined) {
       late.set(wait, object);
@@ -46,7 +47,10 @@ export function diagnoseWaits(
   const others = planned
     .filter(({ on, cause }) => !covered.has(keyOf(on, cause)))
     .map((wait) => describeWait(snapshot, wait));
-  return { stuck, waiting: distinct([...others, ...halts.map(withAction)]) };
+  const neededActions = [...waits, ...waitsInConditions(name, conditions)].flatMap(
+    (wait) => asNeededAction(snapshot, wait, late.get(wait)) ?? [],
+  );
+  return { stuck, neededActions, waiting: distinct([...others, ...halts.map(withAction)]) };
 }
 
 const keyOf = (on: string, cause: WaitCause): string => `${cause} ${on}`;

@@ -39,6 +39,7 @@ function plan(more: Partial<ClusterPlan>): ClusterPlan {
     progress: [],
     machines: [],
     stuck: [],
+    neededActions: [],
     verdict: NOT_PROBED,
     ...more,
   };

@@ -11,6 +11,8 @@ import { recordVerdict, workerEvents } from '../../../domain/planner/status/verd
 import { runningVersions } from '../../../domain/version/running-versions';
 import { conditionIncidentEvents, opensIncident } from '../../../domain/notifications/condition-incidents';
 import { talosVersionsOf } from './talos-versions';
+import { recordActions } from '../../../domain/planner/status/verdict/record-actions';
+import type { StoredVerdict } from '../../../domain/planner/model/verdict';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -22,7 +24,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const { requested = 0, settled = 0 } = cluster.maintenance ?? {};
   const settledChanges = isSettled(plan.conditions) ? requested : settled;
   const { reachedTalos, provenTalos } = talosVersionsOf(rows, plan);
-  const { stored: verdict, event } = recordVerdict(cluster.verdict, plan.verdict, now);
+  const { verdict, alerts } = recordAlerts(cluster, plan, now);
   const running = runningVersions(plan.machines, cluster.runningVersions);
   const isUnchanged =
     isDeepStrictEqual(verdict, cluster.verdict) &&
@@ -54,11 +56,21 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
     provenTalos,
     machines,
     operations,
-    events: [
-      ...events(cluster, plan, conditions),
-      ...(event === undefined ? [] : [event]),
-      ...workerEvents(cluster.verdict, plan.verdict),
-    ],
+    events: [...events(cluster, plan, conditions), ...alerts],
+  };
+}
+
+/** The stored verdict remembers what was announced. */
+function recordAlerts(
+  { verdict: before }: ClusterRow,
+  plan: ClusterPlan,
+  now: Date,
+): { readonly verdict: StoredVerdict; readonly alerts: readonly ClusterEvent[] } {
+  const { stored, event } = recordVerdict(before, plan.verdict, now);
+  const actions = recordActions(before?.openActions ?? [], plan, now);
+  return {
+    verdict: actions.open.length === 0 ? stored : { ...stored, openActions: actions.open },
+    alerts: [...(event ? [event] : []), ...workerEvents(before, plan.verdict), ...actions.events],
   };
 }
 

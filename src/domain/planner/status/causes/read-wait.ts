@@ -1,9 +1,9 @@
 /** Applies a cause's row to one wait. */
 import { drainLimitOf, DRAIN_LIMIT_MS } from '../../disruption/plan-drain';
-import type { StuckObject } from '../../model/cluster-plan';
+import type { NeededAction, StuckObject } from '../../model/cluster-plan';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import type { Wait, DescribedWait } from '../../model/wait';
-import { tellTenant } from '../remedies';
+import { followedBy, tellTenant } from '../remedies';
 import type { Advised } from './cause-rule';
 import { ruleOf } from './cause-table';
 
@@ -21,7 +21,7 @@ function textsOf(snapshot: ClusterSnapshot, wait: Wait): Pick<DescribedWait, 'me
 }
 
 /** Undefined if the wait ends by itself. */
-export function adviseOnWait(snapshot: ClusterSnapshot, wait: Wait): Advised | undefined {
+function adviseOnWait(snapshot: ClusterSnapshot, wait: Wait): Advised | undefined {
   const rule = ruleOf(wait);
   if (rule.remedy === undefined) {
     return undefined;
@@ -55,6 +55,29 @@ export function asStuck(snapshot: ClusterSnapshot, wait: Wait): StuckObject | un
       ...advice,
     }
   );
+}
+
+/** Undefined unless a person must act. A wait that can be stuck needs nobody before it is. */
+export function asNeededAction(
+  snapshot: ClusterSnapshot,
+  wait: Wait,
+  stuck: StuckObject | undefined,
+): NeededAction | undefined {
+  const rule = ruleOf(wait);
+  if (rule.remedy === undefined || rule.notifyAfterMs === 'never' || rule.isPassing?.(wait, snapshot)) {
+    return undefined;
+  }
+  const advice = rule.stuck === 'never' ? adviseOnWait(snapshot, wait) : stuck;
+  if (advice === undefined || advice.actor === 'nobody') {
+    return undefined;
+  }
+  const { message } = stuck ?? textsOf(snapshot, wait);
+  return {
+    actor: advice.actor,
+    cause: wait.cause,
+    notifyAfterMs: rule.notifyAfterMs,
+    message: followedBy(`${wait.on}: ${message}`, advice.action),
+  };
 }
 
 const drainTimeoutOf = (snapshot: ClusterSnapshot, wait: Wait): number =>

@@ -11,9 +11,15 @@ export const VERDICT_EVENTS = {
 
 export const WORKER_EVENTS = { lost: 'WorkersLost', recovered: 'WorkersRecovered' } as const;
 
+export interface StatusEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
+
 export interface RecordedVerdict {
   readonly stored: StoredVerdict;
-  readonly event?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
+  readonly event?: StatusEvent;
 }
 
 /** `unknown` is no worse than `at-risk`: both send the same notification. */
@@ -69,7 +75,7 @@ function startOf(before: StoredVerdict | undefined, verdict: Verdict, now: Date)
 export function workerEvents(
   before: Verdict | undefined,
   { workers }: Verdict,
-): NonNullable<RecordedVerdict['event']>[] {
+): StatusEvent[] {
   if (workers === undefined || (workers.loss === undefined) === (before?.workers?.loss === undefined)) {
     return [];
   }

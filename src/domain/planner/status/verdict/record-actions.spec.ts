@@ -1,0 +1,79 @@
+import { T0 } from '../../../../../test/support/a-cluster';
+import { step } from '../../model/cluster-step';
+import type { NeededAction } from '../../model/cluster-plan';
+import type { OpenAction } from '../../model/verdict';
+import { recordActions } from './record-actions';
+
+const MINUTE = 60_000;
+const halt: NeededAction = { actor: 'tenant', cause: 'ConfigRejected', notifyAfterMs: 0, message: 'halt' };
+const slow: NeededAction = { actor: 'tenant', cause: 'ManifestFailed', notifyAfterMs: 15 * MINUTE, message: 'slow' };
+const store: NeededAction = { actor: 'platform', cause: 'BackupStore', notifyAfterMs: 0, message: 'store' };
+
+const needs = (...neededActions: NeededAction[]) => ({ neededActions, steps: [], complete: false });
+const RETRIES = { ...needs(), steps: [step('CreateSecrets', 'demo', 'it has none', {})] };
+const COMPLETE = { ...needs(), complete: true };
+
+type Plans = Record<number, Parameters<typeof recordActions>[1]>;
+
+/** The events of plans at the given minutes. */
+function eventsOf(plans: Plans): string[] {
+  let open: readonly OpenAction[] = [];
+  return Object.entries(plans).flatMap(([minute, plan]) => {
+    const recorded = recordActions(open, plan, new Date(T0.getTime() + Number(minute) * MINUTE));
+    open = recorded.open;
+    return recorded.events.map(({ type, reason, message }) =>
+      type === 'Warning' ? `${minute} ${reason} ${message}` : `${minute} ${reason}`,
+    );
+  });
+}
+
+test.each<[string, Plans, string[]]>([
+  ['a halt notifies at once, and once', { 0: needs(halt), 60: needs(halt, halt) }, ['0 ActionRequired halt']],
+  [
+    'a wait with a delay notifies when that has passed',
+    { 0: needs(slow), 14: needs(slow), 15: needs(slow) },
+    ['15 ActionRequired slow'],
+  ],
+  [
+    'a wait that ends before its delay notifies nobody, and its next time counts from the start',
+    { 0: needs(slow), 14: needs(), 15: needs(slow), 29: needs(slow), 30: COMPLETE },
+    [],
+  ],
+  [
+    'an attempt between two waits does not restart the delay',
+    { 0: needs(slow), 14: RETRIES, 15: needs(slow) },
+    ['15 ActionRequired slow'],
+  ],
+  [
+    'an incident ends at once when all work is done',
+    { 0: needs(halt), 1: COMPLETE },
+    ['0 ActionRequired halt', '1 ActionResolved'],
+  ],
+  [
+    'an incident ends five minutes after its wait while other work goes on',
+    { 0: needs(halt), 1: needs(), 5: needs(), 6: needs() },
+    ['0 ActionRequired halt', '6 ActionResolved'],
+  ],
+  [
+    'a retry that soon fails again continues its incident',
+    { 0: needs(halt), 1: RETRIES, 4: needs(halt), 7: RETRIES, 11: needs(halt) },
+    ['0 ActionRequired halt'],
+  ],
+  [
+    'a second cause notifies again, and the incident ends with the last',
+    { 0: needs(halt, slow), 15: needs(halt, slow), 16: needs(slow), 30: needs(slow), 31: COMPLETE },
+    ['0 ActionRequired halt', '15 ActionRequired slow', '31 ActionResolved'],
+  ],
+  [
+    'the tenant and the operators each have their own incident',
+    { 0: needs(halt, store), 1: { ...needs(halt), complete: true } },
+    ['0 ActionRequired halt', '0 OperatorActionRequired store', '1 OperatorActionResolved'],
+  ],
+])('%s', (_, plans, events) => {
+  expect(eventsOf(plans)).toEqual(events);
+});
+
+test('a wait that lasts changes nothing that is stored', () => {
+  const { open } = recordActions([], needs(halt, slow), T0);
+  expect(recordActions(open, needs(halt, slow), new Date(T0.getTime() + MINUTE)).open).toEqual(open);
+});

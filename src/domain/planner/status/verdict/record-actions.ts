@@ -1,0 +1,66 @@
+/** Announces that a cluster has waited too long for a person, and that it no longer does. */
+import { ACTION_EVENTS } from '../../../notifications/action-events';
+import { MINUTE_MS } from '../../../shared/units';
+import type { ClusterPlan, NeededAction } from '../../model/cluster-plan';
+import type { OpenAction } from '../../model/verdict';
+import type { StatusEvent } from './record-verdict';
+
+/** A wait that returns within this time, as after a retry that fails again, continues its incident. */
+const RETURN_MS = 5 * MINUTE_MS;
+
+const ACTORS = ['tenant', 'platform'] as const;
+
+const RESOLVED = {
+  tenant: 'The cluster no longer waits for you.',
+  platform: 'The cluster no longer waits for a platform operator.',
+} as const;
+
+type Planned = Pick<ClusterPlan, 'neededActions' | 'steps' | 'complete'>;
+
+interface RecordedActions {
+  readonly open: readonly OpenAction[];
+  readonly events: readonly StatusEvent[];
+}
+
+export function recordActions(before: readonly OpenAction[], plan: Planned, now: Date): RecordedActions {
+  const needed = new Map(plan.neededActions.toReversed().map((one) => [keyOf(one), one]));
+  const known = new Map(before.map((one) => [keyOf(one), one]));
+  const open = [...new Set([...known.keys(), ...needed.keys()])].flatMap((key) => {
+    const [earlier, need] = [known.get(key), needed.get(key)];
+    return (need ? whileNeeded(earlier, need, now) : earlier && whileAbsent(earlier, plan, now)) ?? [];
+  });
+  const announced = open
+    .filter((one) => one.isNotified && !known.get(keyOf(one))?.isNotified)
+    .flatMap((one) => needed.get(keyOf(one)) ?? []);
+
+  const events = ACTORS.flatMap((actor): StatusEvent[] => {
+    const { required, resolved } = ACTION_EVENTS[actor];
+    const news = announced.find((one) => one.actor === actor);
+    if (news !== undefined) {
+      return [{ type: 'Warning', reason: required, message: news.message }];
+    }
+    const isIncident = (one: OpenAction): boolean => one.actor === actor && one.isNotified === true;
+    const hasEnded = before.some(isIncident) && !open.some(isIncident);
+    return hasEnded ? [{ type: 'Normal', reason: resolved, message: RESOLVED[actor] }] : [];
+  });
+  return { open, events };
+}
+
+/** Machines that wait for the same cause share one notification. */
+const keyOf = ({ actor, cause }: Pick<OpenAction, 'actor' | 'cause'>): string => `${actor} ${cause}`;
+
+function whileNeeded(earlier: OpenAction | undefined, need: NeededAction, now: Date): OpenAction {
+  const { actor, cause, notifyAfterMs } = need;
+  const since = earlier?.since ?? now.toISOString();
+  const isNotified = earlier?.isNotified === true || now.getTime() - Date.parse(since) >= notifyAfterMs;
+  return { actor, cause, since, ...(isNotified && { isNotified }) };
+}
+
+function whileAbsent(earlier: OpenAction, { steps, complete }: Planned, now: Date): OpenAction | undefined {
+  // A plan that tries the blocked step again does not state its wait.
+  const mayReturn = earlier.isNotified ? !complete : steps.length > 0;
+  const { absentSince = now.toISOString() } = earlier;
+  return mayReturn && now.getTime() - Date.parse(absentSince) < RETURN_MS
+    ? { ...earlier, absentSince }
+    : undefined;
+}
