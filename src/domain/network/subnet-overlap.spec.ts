@@ -81,7 +81,7 @@ describe('a new machine at 192.168.1.200', () => {
     const { steps, waiting } = planMachineConfigs(snapshotWith('192.168.0.0/16'));
     expect(steps).toEqual([]);
     expect(waiting).toMatchObject([
-      { message: expect.stringMatching(/pod subnet 192\.168\.0\.0\/16.*podSubnets$/) },
+      { cause: 'NotInstallable', why: expect.stringMatching(/pod subnet 192\.168\.0\.0\/16.*podSubnets$/) },
     ]);
     expect(JSON.stringify(waiting)).not.toContain('1.200');
   });
