@@ -78,7 +78,10 @@ test('a dry run lists the clusters of each stage and starts nothing', async () =
   expect([status, body]).toEqual([
     200,
     {
+      clusters: [1, 2, 3, 3].map((stage, index) => ({ name: order[index], talosVersion: '1.8.2', kubernetesVersion: '1.31.1', stage, minor: false })),
+      warnings: [],
       consequences: [
+        { what: 'Talos 1.8.2 to 1.8.3: 4 clusters', destructive: false },
         { what: `first 1 cluster: ${order[0]}`, destructive: false },
         { what: `then 1 cluster: ${order[1]}`, destructive: false },
         { what: `then 2 clusters: ${order[2]}, ${order[3]}`, destructive: false },
@@ -86,6 +89,68 @@ test('a dry run lists the clusters of each stage and starts nothing', async () =
     },
   ]);
   expect((await api.send('GET', 'fleet/upgrades', { token: staff })).body.items).toEqual([]);
+});
+
+describe('with a cluster of the previous minor version', () => {
+  const setTalos = (name: string | undefined, version: string): Promise<unknown> =>
+    api.sql.query(
+      `UPDATE clusters c SET spec = jsonb_set(spec, '{talosVersion}', $1)
+       FROM tenants t WHERE t.id = c.tenant_id AND t.name || '/' || c.name = $2`,
+      [JSON.stringify(version), name],
+    );
+  const members = async (id: string): Promise<Answered['body'][]> =>
+    (await api.send('GET', `fleet/upgrades/${id}/clusters`, { token: staff })).body.items;
+
+  beforeEach(() => setTalos(order[3], '1.7.6'));
+  afterEach(async () => {
+    await api.sql.query('DELETE FROM fleet_upgrade_clusters; DELETE FROM fleet_upgrades');
+    await Promise.all(order.map((name) => setTalos(name, '1.8.2')));
+  });
+
+  test('a request without patchOnly includes it, and warns that this cannot be undone', async () => {
+    const { body: preview } = await ask('?dryRun=true', WISH);
+    expect(preview.consequences.slice(0, 2)).toEqual([
+      { what: 'Talos 1.8.2 to 1.8.3: 3 clusters', destructive: false },
+      {
+        what: `Talos 1.7.6 to 1.8.3 is a minor upgrade, which cannot be undone: 1 cluster (${order[3]})`,
+        destructive: false,
+        irreversible: true,
+      },
+    ]);
+    const { body: run } = await ask('', WISH);
+    expect(run).toMatchObject({ patchOnly: false, warnings: [{ code: 'MINOR_UPGRADE' }] });
+    expect(preview.warnings).toEqual(run.warnings);
+    expect((await members(run.id)).at(-1)).toMatchObject({
+      name: order[3],
+      earlierVersions: { talosVersion: '1.7.6', kubernetesVersion: '1.31.1' },
+    });
+  });
+
+  test('patchOnly leaves it alone, and says so', async () => {
+    const { body: preview } = await ask('?dryRun=true', { ...WISH, patchOnly: true });
+    expect(preview.consequences[1].what).toBe(
+      `left alone, because Talos 1.7.6 to 1.8.3 would be a minor upgrade: 1 cluster (${order[3]})`,
+    );
+    expect(preview.clusters.at(-1)).toMatchObject({ name: order[3], stage: null, minor: true });
+    const { body: run } = await ask('', { ...WISH, patchOnly: true });
+    expect(run).toMatchObject({ patchOnly: true, warnings: [] });
+    expect((await members(run.id)).map(({ name }) => name)).toEqual(order.slice(0, 3));
+  });
+
+  test('patchOnly skips a cluster that has gone back to that version since the start', async () => {
+    const { body: run } = await ask('', { ...WISH, patchOnly: true, stages: ['1'] });
+    await setTalos(order[0], '1.7.6');
+    await until('the second is asked', run.id, has('Upgrading', 1));
+    expect((await members(run.id))[0]).toMatchObject({ state: 'Skipped' });
+    expect(await asked()).toEqual([order[1]]);
+    await settle();
+  });
+
+  test('patchOnly is refused if every cluster would need a minor upgrade', async () => {
+    await Promise.all(order.map((name) => setTalos(name, '1.7.6')));
+    const { body } = await ask('', { ...WISH, patchOnly: true });
+    expect(body).toMatchObject({ code: 'FLEET_UPGRADE_EMPTY', detail: expect.stringContaining('4 clusters would need a minor upgrade') });
+  });
 });
 
 test('single-machine clusters do not block a fleet upgrade of the others', async () => {

@@ -13,6 +13,7 @@ const COLUMN_DEFAULTS: StoredRollout = {
   kubernetesVersion: null,
   automatic: false,
   overridesWindow: false,
+  patchOnly: false,
   platformConfigId: null,
   drain: null,
 };

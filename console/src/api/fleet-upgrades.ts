@@ -39,17 +39,16 @@ export const fleetUpgradeClustersQuery = (
     POLLED,
   );
 
-/** Previews the stages with a dry run. */
 export const upgradePreviewQuery = (request: FleetUpgradeRequest) =>
   queryOptions({
     // Not under PLATFORM: starting the upgrade refetches those queries, and this one would then be refused.
     queryKey: ['DryRun', 'FleetUpgrade', request],
     gcTime: 0,
-    queryFn: async ({ signal }) => {
+    queryFn: async ({ signal }): Promise<Schemas['Foreseen']> => {
       const preview = await unwrap(
         api.POST(UPGRADES, { params: { query: { dryRun: 'true' } }, body: request, signal }),
       );
-      return 'consequences' in preview ? preview.consequences : [];
+      return 'consequences' in preview ? preview : { consequences: [] };
     },
     retry: false,
   });

@@ -163,19 +163,21 @@ function declareFleetUpgradeCommands(fleet: Command): void {
     usage: 'start',
     about: 'Upgrade a few clusters first, then the rest if those stay healthy',
     examples: [
-      'quorate fleet upgrade start --talos v1.13.9 --reason "CVE-2026-1234" --dry-run',
+      'quorate fleet upgrade start --talos v1.13.9 --patch-only --reason "CVE-2026-1234" --dry-run',
       'quorate fleet upgrade start --kubernetes v1.36.4 --stages 2,5%,25% --soak 1d --reason "monthly"',
     ],
     options: [
       option('--talos <version>', 'target Talos version'),
       option('--kubernetes <version>', 'target Kubernetes version'),
       option('--only <tenants>', 'only clusters of these tenants (comma-separated)'),
+      option('--patch-only', 'leave out the clusters that would get a minor upgrade, which cannot be undone'),
       ...ROLLOUT(),
       option(
         '--override-windows',
         'for a security fix: ignore maintenance windows, and show tenants the reason',
       ),
-      option('--dry-run', 'only show which clusters would be upgraded, and when'),
+      option('--dry-run', 'only count the clusters by version and stage; -o wide lists each'),
+      option('--yes', 'do not ask before minor upgrades'),
     ],
     asOperator: true,
     run: () => load().start,

@@ -12,11 +12,12 @@ import {
   type MemberCluster,
   type Outcome,
 } from './fleet-member';
+import type { VersionsRollout } from './rollout';
+import { isMinorUpgrade } from './version-changes';
 
 /** Undefined if the cluster still waits for its turn. */
 export function evaluateVersionMember(
-  versions: AskedVersions,
-  overridesWindow: boolean,
+  { versions, overridesWindow, patchOnly }: Omit<VersionsRollout, 'kind'>,
   { state, cause, cluster, isParked, isAborted, now }: MemberCheck,
 ): Outcome | undefined {
   const awaitsOverride = state === 'Waiting' && overridesWindow && isOutsideWindow(cluster);
@@ -38,6 +39,10 @@ export function evaluateVersionMember(
   }
   if (cluster.isNotDue === true) {
     return { state: 'Skipped', cause: 'NotDue', message: 'the cluster no longer needs this release' };
+  }
+  // Its tenant can take back a Kubernetes version that no machine has yet.
+  if (patchOnly && isMinorUpgrade(versions, cluster)) {
+    return { state: 'Skipped', message: 'the cluster would now need a minor upgrade' };
   }
   return isAborted ? { state: 'Skipped', message: 'the upgrade had not started' } : undefined;
 }

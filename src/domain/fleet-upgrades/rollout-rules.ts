@@ -119,8 +119,8 @@ function labelLostMember(member: Labelled): string {
 type RolloutOfKind = { readonly [K in RolloutKind]: Extract<Rollout, { kind: K }> };
 
 const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => RolloutRules } = {
-  versions: ({ versions, overridesWindow }) => ({
-    evaluate: (check) => evaluateVersionMember(versions, overridesWindow, check),
+  versions: ({ versions, overridesWindow, patchOnly }) => ({
+    evaluate: (check) => evaluateVersionMember({ versions, overridesWindow, patchOnly }, check),
     whyWaits: (cluster, now) => whyChangeWaits(overridesWindow, cluster, now),
     earliestStart: (timing, now) => (overridesWindow ? now : earliestStart(timing, now)),
     beginsEarly: () => false,
@@ -136,7 +136,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
   }),
 
   patch: ({ versions }) => ({
-    evaluate: (check) => evaluateVersionMember(versions, false, check),
+    evaluate: (check) => evaluateVersionMember({ versions, overridesWindow: false, patchOnly: false }, check),
     whyWaits: whyPatchWaits,
     earliestStart: earliestPatchStart,
     beginsEarly: () => false,

@@ -38,8 +38,15 @@ export function stageOf(
   return { number: stages.length + 1, limit: total };
 }
 
+/** Splits clusters that are in rollout order into their stages. A stage can be empty. */
+export function splitIntoStages<T>(stages: readonly string[], members: readonly T[]): T[][] {
+  const total = members.length;
+  const limits = [...stages.map((share) => Math.min(total, limitOf(share, total))), total];
+  return limits.map((limit, index) => members.slice(Math.max(0, ...limits.slice(0, index)), limit));
+}
+
 /** Converts a rollout stage, `3` or `10%`, to a number of clusters, at least one. */
-export function limitOf(share: string, total: number): number {
+function limitOf(share: string, total: number): number {
   const number = parseInt(share, 10);
   return Math.max(1, share.endsWith('%') ? Math.ceil((total * number) / 100) : number);
 }

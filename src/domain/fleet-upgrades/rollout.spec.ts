@@ -5,6 +5,7 @@ const UNSET = {
   kubernetesVersion: null,
   automatic: false,
   overridesWindow: false,
+  patchOnly: false,
   platformConfigId: null,
   drain: null,
 };
@@ -12,6 +13,7 @@ const drain = { from: 'old', to: 'new' };
 
 test.each<[Partial<StoredRollout>, RolloutKind]>([
   [{ talosVersion: '1.13.9', kubernetesVersion: '1.36.4', overridesWindow: true }, 'versions'],
+  [{ talosVersion: '1.13.9', patchOnly: true }, 'versions'],
   [{ kubernetesVersion: '1.36.4', automatic: true }, 'patch'],
   [{ platformConfigId: 'next', automatic: true }, 'config'],
   [{ drain }, 'drain'],

@@ -10,6 +10,8 @@ export interface VersionsRollout {
   readonly kind: 'versions';
   readonly versions: AskedVersions;
   readonly overridesWindow: boolean;
+  /** It leaves out every cluster for which one of the versions would be a minor upgrade. */
+  readonly patchOnly: boolean;
 }
 
 /** The platform patches the clusters that follow a minor version (ADR 35). */
@@ -50,12 +52,13 @@ export interface StoredRollout {
   readonly kubernetesVersion: string | null;
   readonly automatic: boolean;
   readonly overridesWindow: boolean;
+  readonly patchOnly: boolean;
   readonly platformConfigId: string | null;
   readonly drain: StoredDrain | null;
 }
 
 export function rolloutOf(stored: StoredRollout): Rollout {
-  const { talosVersion, kubernetesVersion, automatic, overridesWindow, platformConfigId } = stored;
+  const { talosVersion, kubernetesVersion, automatic, overridesWindow, patchOnly, platformConfigId } = stored;
   if (platformConfigId !== null) {
     return { kind: 'config', platformConfigId };
   }
@@ -67,7 +70,7 @@ export function rolloutOf(stored: StoredRollout): Rollout {
     ...(talosVersion !== null && { talosVersion }),
     ...(kubernetesVersion !== null && { kubernetesVersion }),
   };
-  return automatic ? { kind: 'patch', versions } : { kind: 'versions', versions, overridesWindow };
+  return automatic ? { kind: 'patch', versions } : { kind: 'versions', versions, overridesWindow, patchOnly };
 }
 
 const UNSET: StoredRollout = {
@@ -75,6 +78,7 @@ const UNSET: StoredRollout = {
   kubernetesVersion: null,
   automatic: false,
   overridesWindow: false,
+  patchOnly: false,
   platformConfigId: null,
   drain: null,
 };
@@ -83,7 +87,7 @@ const UNSET: StoredRollout = {
 export function storedRollout(rollout: Rollout): StoredRollout {
   switch (rollout.kind) {
     case 'versions':
-      return { ...UNSET, ...rollout.versions, overridesWindow: rollout.overridesWindow };
+      return { ...UNSET, ...rollout.versions, overridesWindow: rollout.overridesWindow, patchOnly: rollout.patchOnly };
     case 'patch':
       return { ...UNSET, ...rollout.versions, automatic: true };
     case 'config':

@@ -8,6 +8,7 @@ import { describeRollout } from './describe-rollout';
 import type { PreviewedChange, PreviewedMachine } from './machine-actions';
 import type { ConfigGroup } from './preview-configs';
 import { hasAutoscaledPool, rangeOf } from '../autoscaling/autoscale-range';
+import { minorUpgrades } from './minor-upgrades';
 
 export interface Consequence {
   /** What it concerns, in a word or two. A list whose items all have one can be shown as a table. */
@@ -15,6 +16,8 @@ export interface Consequence {
   readonly what: string;
   /** The change destroys machines, or Kubernetes objects that hold data. */
   readonly destructive: boolean;
+  /** It is a minor upgrade, which cannot be undone. */
+  readonly irreversible?: boolean;
 }
 
 export interface RunningMachine extends PreviewedMachine {
@@ -53,6 +56,7 @@ export function listConsequences(
     ...autoscalings(before, after),
     ...reshapings(before, after),
     ...describeRollout({ ...traits, before, after, machines }, groups).map(harmless),
+    ...minorUpgrades(before, after),
   ];
 }
 

@@ -177,3 +177,21 @@ describe('the consequences of a change', () => {
     expect(said).toEqual(expected);
   });
 });
+
+test.each<[string, string, Partial<ClusterSpec>, string[]]>([
+  ['managed', 'patch releases', { talosVersion: '1.13.10', kubernetesVersion: '1.36.3' }, []],
+  ['managed', 'the next Talos', { talosVersion: '1.14.1' }, ['Talos 1.13 to 1.14']],
+  ['managed', 'an earlier Kubernetes', { kubernetesVersion: '1.35.3' }, []],
+  ['self-hosted', 'the next Talos', { talosVersion: '1.14.1' }, []],
+  ['self-hosted', 'the next Kubernetes', { kubernetesVersion: '1.37.0' }, ['Kubernetes 1.36 to 1.37']],
+])('a change of a %s cluster to %s names these irreversible upgrades', (kind, _, versions, expected) => {
+  const before = spec(kind === 'managed' ? '---\nkind: ControlPlane\nmanaged: {enabled: true}\n' : OWN);
+  const consequences = listConsequences(before, { ...before, ...versions }, []);
+  expect(consequences.filter(({ irreversible }) => irreversible)).toEqual(
+    expected.map((upgrade) => ({
+      what: `${upgrade} is a minor upgrade, which cannot be undone`,
+      destructive: false,
+      irreversible: true,
+    })),
+  );
+});

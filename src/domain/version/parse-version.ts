@@ -79,6 +79,8 @@ export function minorsUp(a: string, b: string): number | undefined {
   return from.major === to.major ? to.minor - from.minor : undefined;
 }
 
+export const isMinorUp = (from: string, to: string): boolean => (minorsUp(from, to) ?? 0) > 0;
+
 function mustRead(version: string): ReadVersion {
   const read = readVersion(version);
   if (read === undefined) {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Objection } from '../../domain/planner/disruption/operator-requests';
 import type { Consequence } from '../../domain/preview/list-consequences';
+import { ViolationView } from '../../platform/http/problem';
 
 export const DryRun = z.strictObject({
   dryRun: z
@@ -14,6 +15,7 @@ export const Consequences = z.array(
     topic: z.string().optional().describe('What it concerns, in a word or two.'),
     what: z.string(),
     destructive: z.boolean(),
+    irreversible: z.boolean().optional().describe('Set for a minor upgrade, which cannot be undone.'),
   }),
 );
 
@@ -28,6 +30,19 @@ export const DryRunView = z
       })
       .optional()
       .describe('Set if a safety check would refuse a replacement, repair or defragmentation now.'),
+    clusters: z
+      .array(
+        z.strictObject({
+          name: z.string().describe('TENANT/CLUSTER'),
+          talosVersion: z.string(),
+          kubernetesVersion: z.string(),
+          stage: z.int().min(1).max(11).nullable().describe('Null if patchOnly leaves the cluster out.'),
+          minor: z.boolean().describe('One of the versions is a minor upgrade for it.'),
+        }),
+      )
+      .optional()
+      .describe('For a fleet upgrade: every eligible cluster with its current versions, in rollout order.'),
+    warnings: z.array(ViolationView).optional().describe('For a fleet upgrade.'),
   })
   .meta({ id: 'Foreseen' });
 

@@ -2,13 +2,18 @@ import { Injectable } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { hasVersions } from '../../domain/fleet-upgrades/evaluate-version-member';
+import type { AskedVersions } from '../../domain/fleet-upgrades/fleet-member';
+import { describeStages, listClusters, type PreviewedCluster } from '../../domain/fleet-upgrades/preview-rollout';
+import { describeVersionChanges, isMinorUpgrade, warnOfMinorUpgrades } from '../../domain/fleet-upgrades/version-changes';
+import type { Consequence } from '../../domain/preview/list-consequences';
 import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/moves/provider-drain';
-import { DomainError } from '../../domain/shared/errors';
+import { counted } from '../../domain/shared/counted';
+import { DomainError, type Violation } from '../../domain/shared/errors';
 import { PlacementRepository } from '../providers/placement.repository';
 import { PlanUpgrade } from '../upgrades/plan-upgrade.query';
-import { FleetUpgradeRunRepository } from './fleet-upgrade-run.repository';
+import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
 import type { FleetUpgradeRequest, NewMember } from './fleet-upgrade.repository';
 
 /** The platform never accepts risks on a tenant's behalf. */
@@ -20,6 +25,19 @@ const TRIED = 3;
 const OF_CLUSTER = 'BACKUP_REQUIRED';
 const MOST_TRIED = 50;
 
+export interface RolloutPreview {
+  readonly consequences: Consequence[];
+  /** A drain has neither of these. */
+  readonly clusters?: PreviewedCluster[];
+  readonly warnings?: Violation[];
+}
+
+interface Choice {
+  /** In rollout order. */
+  readonly members: readonly NewMember[];
+  readonly preview: RolloutPreview;
+}
+
 @Injectable()
 export class ClusterChoice {
   constructor(
@@ -29,14 +47,27 @@ export class ClusterChoice {
     private readonly placements: PlacementRepository,
   ) {}
 
-  /** Selects the clusters in rollout order. Throws FLEET_UPGRADE_EMPTY if there are none. */
-  choose(platformId: string, { rollout, tenants }: FleetUpgradeRequest): Promise<NewMember[]> {
-    switch (rollout.kind) {
-      case 'versions':
-        return this.toUpgrade(rollout, tenants);
-      case 'drain':
-        return this.toMove(platformId, rollout.drain);
+  /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY if there are none. */
+  async choose(platformId: string, { rollout, tenants, stages }: FleetUpgradeRequest): Promise<Choice> {
+    if (rollout.kind === 'drain') {
+      const members = await this.toMove(platformId, rollout.drain);
+      return { members, preview: { consequences: describeStages(stages, members) } };
     }
+    const { versions } = rollout;
+    const { chosen, leftOut } = await this.toUpgrade(rollout, tenants);
+    await this.checkVersions(versions, chosen);
+    return {
+      members: chosen.map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({
+        clusterId,
+        name,
+        earlierVersions: { talosVersion, kubernetesVersion },
+      })),
+      preview: {
+        consequences: [...describeVersionChanges(versions, chosen, leftOut), ...describeStages(stages, chosen)],
+        clusters: listClusters(versions, stages, chosen, leftOut),
+        warnings: warnOfMinorUpgrades(versions, chosen),
+      },
+    };
   }
 
   private async toMove(platformId: string, { from, to }: ProviderDrain): Promise<NewMember[]> {
@@ -52,23 +83,30 @@ export class ClusterChoice {
     return chosen;
   }
 
-  /** Throws the refusal of the first clusters tried, if all of them refuse the versions. */
   private async toUpgrade(
-    { versions, overridesWindow }: VersionsRollout,
+    { versions, overridesWindow, patchOnly }: VersionsRollout,
     tenants: readonly string[],
-  ): Promise<NewMember[]> {
-    const chosen = (await this.repository.candidates(tenants)).filter(
+  ): Promise<Record<'chosen' | 'leftOut', Candidate[]>> {
+    const eligible = (await this.repository.candidates(tenants)).filter(
       (one) => isBehind(versions, one) || (overridesWindow && one.awaitsWindow && hasVersions(versions, one)),
     );
+    const isLeftOut = (one: Candidate): boolean => patchOnly && isMinorUpgrade(versions, one);
+    const chosen = eligible.filter((one) => !isLeftOut(one));
     if (chosen.length === 0) {
-      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no cluster is eligible for these versions');
+      const why = eligible.length === 0 ? '' : ` as a patch release; ${counted(eligible.length, 'cluster')} would need a minor upgrade`;
+      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', `no cluster is eligible for these versions${why}`);
     }
+    return { chosen, leftOut: eligible.filter(isLeftOut) };
+  }
+
+  /** Throws the refusal of the first clusters tried, if all of them refuse the versions. */
+  private async checkVersions(versions: AskedVersions, chosen: readonly Candidate[]): Promise<void> {
     const refusals: string[] = [];
     let tried = 0;
     for (const { tenantId, cluster, name } of chosen.slice(0, MOST_TRIED)) {
       const { preview } = await this.queries.execute(new PlanUpgrade(tenantId, cluster, versions, NO_TERMS));
       if (preview.refusal === undefined) {
-        return chosen;
+        return;
       }
       refusals.push(`cannot upgrade ${name}: ${whyRefused(preview.refusal)}`);
       tried += preview.refusal.violations[0]?.code === OF_CLUSTER ? 0 : 1;

@@ -166,7 +166,9 @@ export class FleetUpgradeRunRepository {
   async markBegun(id: string, clusterId: string, now: Date): Promise<void> {
     // The upgrade itself raises the generation by one.
     await this.prisma.$executeRaw`
-      UPDATE fleet_upgrade_clusters m SET begun_at = ${now}, begun_generation = c.generation + 1
+      UPDATE fleet_upgrade_clusters m SET begun_at = ${now}, begun_generation = c.generation + 1,
+        earlier_versions = CASE WHEN m.earlier_versions IS NOT NULL THEN jsonb_build_object(
+          'talosVersion', c.spec -> 'talosVersion', 'kubernetesVersion', c.spec -> 'kubernetesVersion') END
       FROM clusters c WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = ${clusterId}::uuid AND c.id = m.cluster_id`;
   }
 

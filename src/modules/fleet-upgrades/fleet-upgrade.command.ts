@@ -4,15 +4,17 @@ import { storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../tenancy/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { ClusterChoice } from './choose-clusters';
+import { ClusterChoice, type RolloutPreview } from './choose-clusters';
 import {
   FleetUpgradeRepository,
   type FleetUpgradeRequest,
   type FleetUpgradeRow,
 } from './fleet-upgrade.repository';
 
+type StartedRollout = Pick<RolloutPreview, 'warnings'> & { readonly upgrade: FleetUpgradeRow };
+
 /** Fleet upgrade commands run in the platform tenant. */
-export class StartFleetUpgrade extends Command<FleetUpgradeRow> {
+export class StartFleetUpgrade extends Command<StartedRollout> {
   constructor(
     readonly invocation: Invocation,
     readonly input: FleetUpgradeRequest,
@@ -30,12 +32,12 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, input }: StartFleetUpgrade): Promise<FleetUpgradeRow> {
-    const members = await this.choice.choose(invocation.tenantId, input);
+  async execute({ invocation, input }: StartFleetUpgrade): Promise<StartedRollout> {
+    const { members, preview: { warnings } } = await this.choice.choose(invocation.tenantId, input);
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { talosVersion, kubernetesVersion, overridesWindow, drain } = storedRollout(input.rollout);
+      const { talosVersion, kubernetesVersion, overridesWindow, patchOnly, drain } = storedRollout(input.rollout);
       await this.audit.allowed(tx, invocation, 'fleet-upgrade.start', `fleet-upgrade/${id}`, {
         reason: input.reason,
         talosVersion,
@@ -43,8 +45,9 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
         clusters: members.length,
         ...drain,
         ...(overridesWindow && { overridesWindow }),
+        ...(patchOnly && { patchOnly }),
       });
-      return this.upgrades.get(tx, id);
+      return { upgrade: await this.upgrades.get(tx, id), ...(warnings && { warnings }) };
     });
   }
 }

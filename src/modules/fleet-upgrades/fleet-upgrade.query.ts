@@ -1,13 +1,9 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { MemberState } from '../../domain/fleet-upgrades/fleet-member';
-import { limitOf } from '../../domain/fleet-upgrades/rollout-stages';
-import type { Consequence } from '../../domain/preview/list-consequences';
-import { counted } from '../../domain/shared/counted';
-import { firstFew } from '../../domain/shared/first-few';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
-import { ClusterChoice } from './choose-clusters';
+import { ClusterChoice, type RolloutPreview } from './choose-clusters';
 import {
   FleetUpgradeRepository,
   type FleetUpgradeClusterRow,
@@ -16,7 +12,7 @@ import {
   type RolloutGroup,
 } from './fleet-upgrade.repository';
 
-export class PreviewFleetUpgrade extends Query<Consequence[]> {
+export class PreviewFleetUpgrade extends Query<RolloutPreview> {
   constructor(
     readonly tenantId: string,
     readonly input: FleetUpgradeRequest,
@@ -29,18 +25,8 @@ export class PreviewFleetUpgrade extends Query<Consequence[]> {
 export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpgrade> {
   constructor(private readonly choice: ClusterChoice) {}
 
-  async execute({ tenantId, input }: PreviewFleetUpgrade): Promise<Consequence[]> {
-    const members = await this.choice.choose(tenantId, input);
-    const total = members.length;
-    const limits = [...input.stages.map((share) => Math.min(total, limitOf(share, total))), total];
-    return limits.flatMap((limit, index) => {
-      const before = Math.max(0, ...limits.slice(0, index));
-      const some = members.slice(before, limit).map(({ name }) => name);
-      const when = index === 0 ? 'first' : 'then';
-      return some.length === 0
-        ? []
-        : [{ what: `${when} ${counted(some.length, 'cluster')}: ${firstFew(some)}`, destructive: false }];
-    });
+  async execute({ tenantId, input }: PreviewFleetUpgrade): Promise<RolloutPreview> {
+    return (await this.choice.choose(tenantId, input)).preview;
   }
 }
 

@@ -14,6 +14,7 @@ import {
   type Rollout,
   type VersionsRollout,
 } from '../../domain/fleet-upgrades/rollout';
+import type { ClusterVersions } from '../../domain/fleet-upgrades/version-changes';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma, type FleetUpgrade } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -63,6 +64,7 @@ export interface FleetUpgradeClusterRow {
   readonly message: string;
   readonly endedAt: Date | null;
   readonly lostWrites: LostWrites | null;
+  readonly earlierVersions: ClusterVersions | null;
 }
 
 /** `providers` stands for drains and lost sites, and `upgrades` for all other kinds. */
@@ -71,6 +73,7 @@ export type RolloutGroup = 'upgrades' | 'providers';
 export interface NewMember {
   readonly clusterId: string;
   readonly name: string;
+  readonly earlierVersions?: ClusterVersions;
 }
 
 @Injectable()
@@ -115,6 +118,7 @@ export class FleetUpgradeRepository {
         message: true,
         endedAt: true,
         lostWrites: true,
+        earlierVersions: true,
       },
       where: {
         fleetUpgradeId,
@@ -167,12 +171,13 @@ export class FleetUpgradeRepository {
         new DomainError('refused', 'FLEET_UPGRADE_OPEN', describeConflict(rollout)),
     });
     await clientOf(tx).fleetUpgradeCluster.createMany({
-      data: members.map(({ clusterId, name }, position) => ({
+      data: members.map(({ clusterId, name, earlierVersions }, position) => ({
         tenantId,
         fleetUpgradeId: id,
         position,
         clusterId,
         name,
+        ...(earlierVersions && { earlierVersions }),
       })),
     });
     return id;

@@ -5,6 +5,7 @@ import { FLEET_UPGRADE_STATES } from '../../domain/fleet-upgrades/plan-fleet-upg
 import { ROLLOUT_KINDS, storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
+import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
@@ -47,6 +48,10 @@ const StartBody = z
       .max(1000)
       .default([])
       .describe('Only clusters of these tenants. Empty means all tenants.'),
+    patchOnly: z
+      .boolean()
+      .default(false)
+      .describe('Leaves out every cluster for which one of the versions would be a minor upgrade.'),
     ...ROLLOUT_TERMS,
     overridesWindow: z
       .boolean()
@@ -61,12 +66,12 @@ const StartBody = z
   });
 
 export function toRequest(body: z.output<typeof StartBody>): FleetUpgradeRequest {
-  const { talosVersion, kubernetesVersion, overridesWindow, ...terms } = body;
+  const { talosVersion, kubernetesVersion, overridesWindow, patchOnly, ...terms } = body;
   const versions = {
     ...(talosVersion !== undefined && { talosVersion }),
     ...(kubernetesVersion !== undefined && { kubernetesVersion }),
   };
-  return { ...terms, rollout: { kind: 'versions', versions, overridesWindow } };
+  return { ...terms, rollout: { kind: 'versions', versions, overridesWindow, patchOnly } };
 }
 
 export const FleetUpgradeModel = z
@@ -108,6 +113,7 @@ export const FleetUpgradeModel = z
       .nullable()
       .describe('It moves the control planes of one provider to another, and rolls out no versions.'),
     overridesWindow: z.boolean(),
+    patchOnly: z.boolean().describe('An operator limited it to patch releases.'),
     state: z
       .enum(FLEET_UPGRADE_STATES)
       .describe('Halted: too many clusters failed; no more start until the upgrade is resumed.'),
@@ -115,6 +121,7 @@ export const FleetUpgradeModel = z
     startedAt: Time,
     endedAt: Time.nullable(),
     clusters: z.array(z.strictObject({ state: z.enum(MEMBER_STATES), label: z.string(), count: Count })),
+    warnings: z.array(ViolationView).optional().describe('Only in the response that starts an upgrade.'),
   })
   .meta({ id: 'FleetUpgrade' });
 
@@ -151,6 +158,10 @@ export const FleetUpgradeClusterModel = z
       .nullable()
       .describe('Why it has that state. Null for any other cause, which only the message gives.'),
     message: z.string(),
+    earlierVersions: z
+      .strictObject({ talosVersion: z.string(), kubernetesVersion: z.string() })
+      .nullable()
+      .describe('Its versions before the upgrade. Null in other rollouts, and in those from before 0.8.0.'),
     lostWrites: z
       .strictObject({ from: Time, until: Time })
       .nullable()
@@ -197,7 +208,7 @@ export const startFleetUpgrade = declareRoute({
   tag,
   summary: 'Upgrades the managed clusters of all tenants in stages',
   description:
-    "Includes clusters at most one minor version behind. Each is upgraded under its tenant's rules, when it is Ready, not paused and in its maintenance window. Use dryRun to preview the clusters and their order.",
+    "Includes clusters at most one minor version behind, or with patchOnly those of the same minor version. A minor upgrade cannot be undone, and gets the warning MINOR_UPGRADE. Each is upgraded under its tenant's rules, when it is Ready, not paused and in its maintenance window. Use dryRun to preview the clusters and their order.",
   access: { resource: 'fleet-upgrade', verb: 'start' },
   query: DryRun,
   body: StartBody,

@@ -10,7 +10,7 @@ import { presentFleetUpgrade, type startFleetUpgrade } from './fleet-upgrades.sc
 
 export type Started = HttpResponse<ResponseOf<typeof startFleetUpgrade>>;
 
-/** Answers a route that starts an operator's rollout. With `dryRun`, it only lists the stages. */
+/** Answers a route that starts an operator's rollout. With `dryRun`, it only previews it. */
 export async function startOrPreview(
   commands: CommandBus,
   queries: QueryBus,
@@ -18,9 +18,9 @@ export async function startOrPreview(
   input: FleetUpgradeRequest,
 ): Promise<Started> {
   if (call.query.dryRun === 'true') {
-    const foreseen = await queries.execute(new PreviewFleetUpgrade(call.tenant.id, input));
-    return new HttpResponse(presentDryRun(foreseen), { status: 200 });
+    const { consequences, ...details } = await queries.execute(new PreviewFleetUpgrade(call.tenant.id, input));
+    return new HttpResponse({ ...presentDryRun(consequences), ...details }, { status: 200 });
   }
-  const started = await commands.execute(new StartFleetUpgrade(invocationOf(call), input));
-  return new HttpResponse(presentFleetUpgrade(started), {});
+  const { upgrade, ...warned } = await commands.execute(new StartFleetUpgrade(invocationOf(call), input));
+  return new HttpResponse({ ...presentFleetUpgrade(upgrade), ...warned }, {});
 }

@@ -142,12 +142,13 @@ export class MaintenanceRepository {
         where: { fleetUpgradeId: id, clusterId: { in: fresh.map(({ clusterId }) => clusterId) } },
       });
       await tx.fleetUpgradeCluster.createMany({
-        data: fresh.map(({ clusterId, name }, index) => ({
+        data: fresh.map(({ clusterId, name, earlierVersions }, index) => ({
           tenantId,
           fleetUpgradeId: id,
           position: last + 1 + index,
           clusterId,
           name,
+          ...(earlierVersions && { earlierVersions }),
           noticeUntil,
           announced: told.has(clusterId),
         })),

@@ -37,7 +37,9 @@ export class PatchUpgrades {
         version: duePatch(cluster, part, context),
       }));
       for (const version of new Set(due.flatMap((one) => one.version ?? []))) {
-        const members = due.filter((one) => one.version === version);
+        const members = due
+          .filter((one) => one.version === version)
+          .map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({ clusterId, name, earlierVersions: { talosVersion, kubernetesVersion } }));
         await this.repository.enrol({ ...terms, target: { [part]: version }, members }, now);
       }
     }

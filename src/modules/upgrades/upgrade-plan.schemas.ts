@@ -3,6 +3,7 @@ import { UPGRADE_ACTIONS } from '../../domain/preview/machine-actions';
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
+import { Consequences } from '../clusters/dry-run.schemas';
 import { OPERATION_KINDS } from '../../domain/operations/step-table';
 import { SyncedView } from '../templates/templates.schemas';
 import type { UpgradePlan } from './plan-upgrade.query';
@@ -55,7 +56,7 @@ export const UpgradePlanView = z
       .describe(
         'In rollout order. Whichever machine is the etcd leader at the time is upgraded last in the control plane.',
       ),
-    consequences: z.array(z.strictObject({ what: z.string(), destructive: z.boolean() })),
+    consequences: Consequences,
   })
   .meta({ id: 'UpgradePlan' });
 

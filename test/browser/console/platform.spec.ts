@@ -293,23 +293,28 @@ describe('the platform in the console', () => {
     expect((await order('in-time')).status).toBe(202);
   });
 
-  test('previews and starts a fleet upgrade', async () => {
-    await installation.api('/tenants/demo/templates:sync', {
-      method: 'POST',
-      body: JSON.stringify({
-        template:
-          'kind: Cluster\nname: older\nkubernetes:\n  version: v1.36.3\ntalos:\n  version: v1.13.8\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n',
-      }),
-    });
-    await until('older is ready', READY_MS, async () => {
-      const { body } = await installation.api('/tenants/demo/clusters/older');
-      return (body as { state: string }).state === 'Ready' ? true : undefined;
-    });
+  test('a default fleet upgrade leaves a cluster of the previous minor version alone, and says so', async () => {
+    const clusters = { older: ['v1.13.8', 'v1.36.3'], legacy: ['v1.12', 'v1.34'] };
+    for (const [name, [talos, kubernetes]] of Object.entries(clusters)) {
+      const template = `kind: Cluster\nname: ${name}\nkubernetes: {version: ${kubernetes}}\ntalos: {version: ${talos}}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: ${name === 'older' ? 'm' : 'xs'}}\n`;
+      await installation.api('/tenants/demo/templates:sync', { method: 'POST', body: JSON.stringify({ template }) });
+    }
+    const read = async (name: string) =>
+      (await installation.api(`/tenants/demo/clusters/${name}`)).body as { state: string; talosVersion: string };
+    for (const name of Object.keys(clusters)) {
+      await until(`${name} is ready`, READY_MS, async () => (await read(name)).state === 'Ready');
+    }
     const page = await enter(installation.quickstart.operatorToken);
     await page.getByRole('link', { name: 'Upgrades' }).click();
     await page.getByRole('button', { name: 'New upgrade' }).click();
     await page.getByLabel('Talos').selectOption('1.13.9');
     await page.getByText('first 1 cluster: demo/older').waitFor();
+    await page.getByText(/^left alone, because Talos 1\.12.*demo\/legacy/).waitFor();
+    await page.getByLabel('Patch releases only').uncheck();
+    await page.getByText(/is a minor upgrade, which cannot be undone.*demo\/legacy/).waitFor();
+    await page.getByLabel('Patch releases only').check();
+    await page.getByText('List 2 clusters').click();
+    await page.getByRole('row', { name: /demo\/legacy.*minor.*left alone/ }).waitFor();
     expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
     // The old preview disappears even though the new one is never answered.
     let previews = 0;
@@ -332,6 +337,9 @@ describe('the platform in the console', () => {
     // Another preview would be refused, because the upgrade is now in progress.
     expect(previews).toBe(previewsBeforeStart);
     await page.getByText('Succeeded').waitFor();
+    await page.getByRole('row', { name: /older.*1\.13\.8 → 1\.13\.9/ }).waitFor();
+    expect((await read('legacy')).talosVersion).toMatch(/^v?1\.12\./);
+    await installation.api('/tenants/demo/clusters/legacy', { method: 'DELETE' });
   });
 
   test('shows a planned patch upgrade, postpones it once, and starts it', async () => {

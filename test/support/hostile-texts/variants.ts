@@ -155,7 +155,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     afterCall('createOfferedClass', OFFER, { params: { name: 'offered' } }),
   ),
   startFleetUpgrade: [
-    { body: { ...STAGES, tenants: ['acme'] } },
+    { body: { ...STAGES, tenants: ['acme'], patchOnly: true } },
     { body: { kubernetesVersion: undefined, talosVersion: '1.13.9' } },
   ],
   ...each(

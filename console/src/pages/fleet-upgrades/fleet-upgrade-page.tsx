@@ -39,7 +39,24 @@ const NOUNS: Readonly<Record<Kind, readonly [rollout: string, changes: string]>>
 const toneOfMember = ({ state, cause, lostWrites }: Cluster): Tone =>
   state !== 'Failed' && (lostWrites !== null || cause === 'NotRestored') ? 'warn' : toneOf(state);
 
-const columns: readonly Column<Cluster>[] = [
+const PARTS = [
+  { title: 'Talos', key: 'talosVersion' },
+  { title: 'Kubernetes', key: 'kubernetesVersion' },
+] as const;
+
+/** A column for each version that the rollout changes. */
+const versionColumns = (upgrade: FleetUpgrade): Column<Cluster>[] =>
+  PARTS.filter(({ key }) => upgrade[key] !== null).map(({ title, key }) => ({
+    title,
+    width: '170px',
+    cell: ({ state, earlierVersions }) => {
+      const from = earlierVersions?.[key];
+      const changes = from !== upgrade[key] && state !== 'Skipped';
+      return from !== undefined && changes ? `${from} → ${upgrade[key]}` : from;
+    },
+  }));
+
+const columnsOf = (upgrade: FleetUpgrade): readonly Column<Cluster>[] => [
   {
     title: 'Cluster',
     width: '24%',
@@ -48,6 +65,7 @@ const columns: readonly Column<Cluster>[] = [
       return <ClusterLink tenant={tenant} cluster={cluster} />;
     },
   },
+  ...versionColumns(upgrade),
   {
     title: 'State',
     width: '180px',
@@ -83,6 +101,7 @@ export function FleetUpgradePage() {
   // A lost site's clusters are all restored at once, whatever fails.
   const terms = kind !== 'lost-site' && {
     Tenants: kind === 'drain' ? null : tenants.join(', ') || 'all',
+    Scope: upgrade.patchOnly ? 'Patch releases only' : null,
     Stages: [...stages, 'all'].join(', '),
     'Soak time': formatDuration(upgrade.soakSeconds * 1000),
     Concurrency: upgrade.atOnce,
@@ -91,7 +110,7 @@ export function FleetUpgradePage() {
   return (
     <Page
       title={rolloutTitle(upgrade)}
-      lead={upgrade.message}
+      lead={<><State state={upgrade.state} /> {upgrade.message}</>}
       back={back}
       actions={<Actions upgrade={upgrade} />}
     >
@@ -100,10 +119,10 @@ export function FleetUpgradePage() {
         by="state"
         shares={clusters.map(({ state, label, count }) => ({ value: state, label, count }))}
       />
+      <Clusters upgrade={upgrade} />
       <Section title="Details">
         <Facts
           facts={{
-            State: <State state={upgrade.state} />,
             Reason: upgrade.reason,
             'Started by': upgrade.by,
             Started: <Moment at={upgrade.startedAt} />,
@@ -112,7 +131,6 @@ export function FleetUpgradePage() {
           }}
         />
       </Section>
-      <Clusters upgrade={upgrade} />
     </Page>
   );
 }
@@ -131,7 +149,7 @@ function Clusters({ upgrade }: { upgrade: FleetUpgrade }) {
     >
       <DataTable
         caption={`Clusters in this ${NOUNS[upgrade.kind][0]}`}
-        columns={columns}
+        columns={columnsOf(upgrade)}
         query={found}
         empty={<Empty title="No clusters match the filters" />}
         idOf={({ name }) => name}

@@ -1,20 +1,19 @@
 import { useNavigate } from 'react-router';
-import { TextInput, Checkbox, type MultiSelectProps, MultiSelect } from '@mantine/core';
-import { useDebouncedValue } from '@mantine/hooks';
-import { useQuery, useInfiniteQuery } from '@tanstack/react-query';
-import { type FleetUpgradeRequest, startFleetUpgrade, upgradePreviewQuery } from '../../api/fleet-upgrades';
+import { TextInput, Checkbox, type MultiSelectProps, MultiSelect, SimpleGrid } from '@mantine/core';
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { type FleetUpgradeRequest, startFleetUpgrade } from '../../api/fleet-upgrades';
 import { useAllRows } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, tenantsQuery } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { Consequences } from '../../ui/forms/consequences';
 import { namesIn } from '../../ui/forms/fields';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { VersionSelect } from '../releases/version-select';
+import { FleetUpgradePreview } from './fleet-upgrade-preview';
 
 const INITIAL = {
   talosVersion: '',
   kubernetesVersion: '',
+  patchOnly: true,
   tenants: [] as string[],
   stages: '1, 10%',
   hours: '1',
@@ -25,6 +24,7 @@ const KEEP = 'Keep the current version';
 const toRequest = (values: typeof INITIAL, reason: string): FleetUpgradeRequest => ({
   talosVersion: values.talosVersion || undefined,
   kubernetesVersion: values.kubernetesVersion || undefined,
+  patchOnly: values.patchOnly,
   tenants: values.tenants,
   stages: namesIn(values.stages),
   soakSeconds: Math.round(Number(values.hours.replace(',', '.')) * 3600),
@@ -41,6 +41,7 @@ export function NewFleetUpgrade() {
       title="New upgrade"
       label="Start"
       needsReason
+      isWide
       initial={INITIAL}
       act={async ({ values, reason }) =>
         navigate(`/platform/upgrades/${await startFleetUpgrade(toRequest(values, reason))}`)
@@ -48,41 +49,38 @@ export function NewFleetUpgrade() {
     >
       {({ field, values }) => (
         <>
-          <VersionSelect part="talos" label="Talos" none={KEEP} {...field('talosVersion')} />
-          <VersionSelect part="kubernetes" label="Kubernetes" none={KEEP} {...field('kubernetesVersion')} />
+          <SimpleGrid cols={{ base: 1, xs: 2 }}>
+            <VersionSelect part="talos" label="Talos" none={KEEP} {...field('talosVersion')} />
+            <VersionSelect part="kubernetes" label="Kubernetes" none={KEEP} {...field('kubernetesVersion')} />
+          </SimpleGrid>
+          <Checkbox
+            label="Patch releases only"
+            description="Leaves out clusters of the previous minor version. A minor upgrade cannot be undone."
+            {...field('patchOnly')}
+          />
           <TenantsSelect {...field('tenants')} />
-          <TextInput
-            label="Stages"
-            description="Number or percentage of clusters for each stage. A final stage upgrades the rest."
-            {...field('stages')}
-          />
-          <TextInput
-            label="Hours between stages"
-            description="Soak time to detect delayed failures."
-            {...field('hours')}
-          />
+          <SimpleGrid cols={{ base: 1, xs: 2 }}>
+            <TextInput
+              label="Stages"
+              description="Numbers or percentages. The rest follow."
+              {...field('stages')}
+            />
+            <TextInput
+              label="Hours between stages"
+              description="Soak time to detect delayed failures."
+              {...field('hours')}
+            />
+          </SimpleGrid>
           <Checkbox
             label="Ignore maintenance windows"
             description="For a security fix. Tenants who have a window see your reason."
             {...field('overridesWindow')}
           />
-          <Stages typed={JSON.stringify(toRequest(values, '-'))} />
+          <FleetUpgradePreview typed={JSON.stringify(toRequest(values, '-'))} />
         </>
       )}
     </ConfirmButton>
   );
-}
-
-/** Takes the request as JSON, so that only a change of its content starts another preview. */
-function Stages({ typed }: { typed: string }) {
-  const [settled] = useDebouncedValue(typed, 400);
-  const request = JSON.parse(settled) as FleetUpgradeRequest;
-  const isComplete = (request.talosVersion ?? request.kubernetesVersion) !== undefined;
-  const { data, error } = useQuery({ ...upgradePreviewQuery(request), enabled: isComplete });
-  if (!isComplete || settled !== typed) {
-    return null;
-  }
-  return error === null ? data && <Consequences consequences={data} /> : <ProblemNotice error={error} />;
 }
 
 function TenantsSelect(select: MultiSelectProps) {

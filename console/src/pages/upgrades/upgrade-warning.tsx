@@ -3,13 +3,16 @@ import { Consequences } from '../../ui/forms/consequences';
 import { Notice } from '../../ui/notice';
 
 /** What the user confirms before an upgrade starts. */
-export const UpgradeWarning = ({ managed, consequences }: Pick<Preview, 'managed' | 'consequences'>) => (
-  <>
-    <Consequences consequences={consequences} />
-    <Notice tone="warn">
-      {managed
-        ? 'This cannot be undone: a managed cluster is never downgraded.'
-        : 'An upgrade to another minor version of Kubernetes cannot be undone.'}
-    </Notice>
-  </>
-);
+export function UpgradeWarning({ managed, consequences }: Pick<Preview, 'managed' | 'consequences'>) {
+  const minor = consequences.filter(({ irreversible }) => irreversible);
+  return (
+    <>
+      <Consequences consequences={consequences.filter((one) => !minor.includes(one))} />
+      {minor.length > 0 ? (
+        <Notice tone="warn">{minor.map(({ what }) => `${what}.`).join(' ')}</Notice>
+      ) : (
+        managed && <Notice tone="warn">This cannot be undone: a managed cluster is never downgraded.</Notice>
+      )}
+    </>
+  );
+}

@@ -1,25 +1,34 @@
 import type { ReactNode } from 'react';
 import type { Schemas } from '../../api/client';
-import { Glyph } from '../state';
+import { Glyph, type Tone } from '../state';
 import classes from './consequences.module.css';
 
-/** Lists a change's effects in order and marks the destructive ones. Effects with topics form a table. */
+type Consequence = Schemas['Foreseen']['consequences'][number];
+
+function toneOf({ destructive, irreversible }: Consequence): Tone {
+  if (destructive) {
+    return 'bad';
+  }
+  return irreversible === true ? 'warn' : 'idle';
+}
+
+/** Lists a change's effects in order and marks the destructive and irreversible ones. Effects with topics form a table. */
 export function Consequences({
   consequences,
   children,
 }: {
-  consequences: Schemas['Foreseen']['consequences'];
+  consequences: readonly Consequence[];
   children?: ReactNode;
 }) {
   if (consequences.length > 0 && consequences.every(({ topic }) => topic !== undefined)) {
     return (
       <dl className={classes.topics}>
-        {consequences.map(({ topic, what, destructive }) => (
-          <div key={what}>
+        {consequences.map((one) => (
+          <div key={one.what}>
             <dt>
-              <Glyph tone={destructive ? 'bad' : 'idle'} /> {topic}
+              <Glyph tone={toneOf(one)} /> {one.topic}
             </dt>
-            <dd>{what}</dd>
+            <dd>{one.what}</dd>
           </div>
         ))}
       </dl>
@@ -27,9 +36,9 @@ export function Consequences({
   }
   return (
     <ul className={classes.consequences}>
-      {consequences.map(({ what, destructive }) => (
-        <li key={what}>
-          <Glyph tone={destructive ? 'bad' : 'idle'} /> {what}
+      {consequences.map((one) => (
+        <li key={one.what}>
+          <Glyph tone={toneOf(one)} /> {one.what}
         </li>
       ))}
       {children}

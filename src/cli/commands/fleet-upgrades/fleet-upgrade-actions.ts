@@ -2,8 +2,10 @@ import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { namesFlag, type Session } from '../session';
-import type { FleetUpgradeCluster } from '../../api/api-types';
-import { printForeseen } from '../templates/run-change';
+import type { FleetUpgradeCluster, Foreseen } from '../../api/api-types';
+import { shouldAsk } from '../../terminal/confirm';
+import { warn } from '../templates/template-views';
+import { confirmMinorUpgrades, printPreview } from './fleet-upgrade-preview';
 import { termsOf, type RolloutFlags } from './rollout-flags';
 import { rolloutShape } from './rollout-shape';
 
@@ -11,11 +13,13 @@ export interface StartFlags extends RolloutFlags {
   readonly talos?: string;
   readonly kubernetes?: string;
   readonly only?: string;
+  readonly patchOnly?: boolean;
+  readonly yes?: boolean;
 }
 
 export async function start(
   session: Session,
-  { talos, kubernetes, only, dryRun, ...flags }: StartFlags,
+  { talos, kubernetes, only, patchOnly, dryRun, ...flags }: StartFlags,
 ): Promise<void> {
   if (talos === undefined && kubernetes === undefined) {
     throw usageError('no version specified', 'add --talos VERSION, --kubernetes VERSION or both');
@@ -28,12 +32,19 @@ export async function start(
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
     ...(only !== undefined && { tenants: namesFlag(only) }),
+    ...(patchOnly === true && { patchOnly }),
     ...termsOf(flags),
   };
+  const preview = (): Promise<Foreseen> => session.api.dryRun('/fleet/upgrades', { body });
   if (dryRun === true) {
-    return printForeseen(session, await session.api.dryRun('/fleet/upgrades', { body }));
+    return printPreview(session, await preview());
   }
-  const started = await session.api.post('/fleet/upgrades', { body });
+  const mayAsk = patchOnly !== true && shouldAsk(session.terminal, flags);
+  const agreed = mayAsk ? await confirmMinorUpgrades(session, await preview()) : {};
+  const started = await session.api.post('/fleet/upgrades', { body: { ...body, ...agreed } });
+  if (!mayAsk) {
+    warn(session.terminal, started.warnings ?? []);
+  }
   await printOne(session, started, rolloutShape(session.now));
 }
 
@@ -59,6 +70,8 @@ const clusterShape = (now: number): ListShape<FleetUpgradeCluster> => ({
     { title: 'STATE', cell: ({ state, label = state }: Partial<FleetUpgradeCluster>) => label },
     { title: 'ENDED', cell: ({ endedAt }) => relativeAge(endedAt, now) },
     { title: 'MESSAGE', cell: ({ message }) => message },
+    { title: 'EARLIER TALOS', cell: ({ earlierVersions }) => earlierVersions?.talosVersion, wide: true },
+    { title: 'EARLIER KUBERNETES', cell: ({ earlierVersions }) => earlierVersions?.kubernetesVersion, wide: true },
   ],
 });
 

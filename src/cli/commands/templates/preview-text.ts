@@ -52,12 +52,15 @@ export function changesText(preview: SyncPreview, terminal: Terminal): Verbatim 
 }
 
 const consequenceLines = (consequences: SyncPreview['consequences'], colors: Colors): string[] =>
-  consequences.map(({ what, destructive }, index) => {
+  consequences.map(({ what, destructive, irreversible }, index) => {
     const line = `  ${index + 1}. ${plain(what)}`;
-    return destructive ? colors.red(line) : line;
+    if (destructive) {
+      return colors.red(line);
+    }
+    return irreversible === true ? colors.yellow(line) : line;
   });
 
-export function dryRunText({ consequences }: Foreseen, terminal: Terminal): Verbatim {
+export function dryRunText({ consequences }: Pick<Foreseen, 'consequences'>, terminal: Terminal): Verbatim {
   const colors = createColors(wantsColor(terminal, terminal.stdoutIsTty));
   return { verbatim: `${['expected impact:', ...consequenceLines(consequences, colors)].join('\n')}\n` };
 }

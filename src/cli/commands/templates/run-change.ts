@@ -1,4 +1,4 @@
-/** Sends a cluster change: previews it with --dry-run, and asks for confirmation if it destroys or reverts something. */
+/** Sends a cluster change: previews it with --dry-run, and asks for confirmation if it cannot be undone or reverts another. */
 import type { SyncPreview, Foreseen } from '../../api/api-types';
 import { CliError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
@@ -23,7 +23,7 @@ export interface ChangeFlags extends DryRunFlags, WaitFlags {
   readonly destroy?: boolean;
 }
 
-export function printForeseen(session: Session, foreseen: Foreseen): Promise<void> {
+export function printForeseen(session: Session, foreseen: Pick<Foreseen, 'consequences'>): Promise<void> {
   const shape = { noun: 'foreseen', name: () => 'change', columns: [] };
   return printOne(session, foreseen, shape, () => dryRunText(foreseen, session.terminal));
 }
@@ -113,7 +113,7 @@ function printChanges({ terminal, format }: Session, preview: SyncPreview, flags
 }
 
 /**
- * Asks on a terminal before a change destroys or reverts something. The returned preview token limits the change to
+ * Asks on a terminal before a minor upgrade, or a change that destroys or reverts something. The returned preview token limits the change to
  * what was shown.
  */
 async function confirmChange(
@@ -129,7 +129,7 @@ async function confirmChange(
   lost.forEach(({ what }) => terminal.err(`Destroys: ${plain(what)}\n`));
   keptWorkers.forEach((name) => terminal.err(`Keeps: ${plain(name)}, whose removal is withdrawn\n`));
   const mayAsk = flags.previewToken === undefined && shouldAsk(terminal, flags);
-  if (mayAsk && (lost.length > 0 || isRevert)) {
+  if (mayAsk && (lost.length > 0 || isRevert || consequences.some(({ irreversible }) => irreversible))) {
     await confirmYes(terminal);
   }
   // With the token, a change fails if another write has since made it one to ask about or to refuse.

@@ -65,3 +65,25 @@ test('a sync that reverts nothing does not ask on a terminal, and is limited to 
   expect(await sync()).toBe(0);
   expect(syncs()).toEqual([`${SYNC}?previewToken=tok`]);
 });
+
+describe('a sync with a minor upgrade', () => {
+  const what = 'Kubernetes 1.34 to 1.35 is a minor upgrade, which cannot be undone';
+  beforeEach(() => {
+    answer([]);
+    const fields = [{ path: 'Cluster.kubernetes.version', change: 'changed', before: 'a', after: 'b' }];
+    const consequences = [{ what, destructive: false, irreversible: true }];
+    server.on('POST tenants/acme/templates:preview', { body: { ...PREVIEW, fields, consequences } });
+  });
+
+  test('in a script says so, and passes --no-destroy', async () => {
+    expect(await sync('--no-destroy')).toBe(0);
+    expect(terminal.stderr).toContain(what);
+  });
+
+  test('on a terminal says so, and changes nothing without a yes', async () => {
+    useTty();
+    expect(await sync()).toBe(1);
+    expect(terminal.stderr).toContain(what);
+    expect(syncs()).toEqual([]);
+  });
+});

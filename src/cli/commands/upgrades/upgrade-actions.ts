@@ -67,7 +67,9 @@ async function confirmMinorUpgrade(
   ) {
     const plan = await readPlan(api, cluster, flags);
     if (plan.allowed) {
-      terminal.err(`${planText(plan)}An upgrade to another minor version cannot be undone.\n`);
+      // The plan of an older server does not say it.
+      const isSaid = plan.consequences.some(({ irreversible }) => irreversible);
+      terminal.err(`${planText(plan)}${isSaid ? '' : 'An upgrade to another minor version cannot be undone.\n'}`);
       await confirmYes(terminal);
     }
   }
