@@ -54,6 +54,10 @@ test.each([
   ['cluster get-upgrades shop', 'cluster upgrades shop'],
   ['options sizes', 'options'],
   ['account get', 'whoami'],
+  ['auth status', 'whoami'],
+  ['logs shop', 'cluster logs shop'],
+  ['describe cluster shop', 'cluster describe shop'],
+  ['operation wait op-1', 'operation watch op-1'],
   ['apply -f shop.yaml', 'template sync -f shop.yaml'],
   ['apply -f shop.yaml --dry-run', 'template sync -f shop.yaml --dry-run'],
   ['apply --dry-run=server -f shop.yaml', 'template sync -f shop.yaml --dry-run'],
@@ -65,6 +69,33 @@ test.each([
   expect(terminal.stderr).toContain(`Next: quorate ${next}\n`);
   expect(server.asked).toEqual([]);
   expect(await requestsOf(next)).not.toEqual([]);
+});
+
+test.each(['cluster wait shop', 'wait shop', 'wait --for=condition=Ready cluster/shop'])(
+  'the guess "%s" suggests waiting for the exported template',
+  async (line) => {
+    expect(await terminal.run(...line.split(' '))).toBe(2);
+    expect(terminal.stderr).toContain('Next: quorate template export shop | quorate template status -f - --wait\n');
+  },
+);
+
+test.each([
+  ['cluster list --json', 'use --output json instead of --json'],
+  ['cluster list --format=json', 'use --output instead of --format'],
+  ['cluster delete shop --force', 'use --yes instead of --force'],
+  ['cluster list -n acme', 'use --tenant instead of -n'],
+  ['cluster create shop --cluster-version 1.36', 'use --kubernetes instead of --cluster-version'],
+  ['cluster list --force', 'quorate cluster list --help'],
+  ['cluster pause shop --reason --json --nonsense', 'quorate cluster pause --help'],
+])('the flag in "%s" changes nothing, and gets the hint "%s"', async (line, next) => {
+  expect(await terminal.run(...line.split(' '))).toBe(2);
+  expect(terminal.stderr).toContain(`Next: ${next}\n`);
+  expect(server.asked).toEqual([]);
+});
+
+test('a reason of "--version" reaches the server', async () => {
+  await requestsOf('cluster pause shop --reason --version');
+  expect(server.asked.at(-1)?.body).toMatchObject({ reason: '--version' });
 });
 
 describe.each(['--workers', '--count', '--size'])('a number of workers as %s', (flag) => {

@@ -1,4 +1,5 @@
 /** Hints for commands that users guess from other tools. A similar spelling, such as `create` for `update`, would mislead. */
+import type { Command } from 'commander';
 
 type Guess = readonly [typed: RegExp, next: string];
 
@@ -14,9 +15,22 @@ const NEAR_MISSES: readonly Guess[] = [
   [new RegExp(`^(?:cluster )?template (export|history) ${CLUSTER_FLAG}`), 'template $1 $2'],
 ];
 
+const WAIT_FOR = 'template export $1 | quorate template status -f - --wait';
+
 /** The first match wins. `$1` and `$2` in a hint stand for its groups. */
 const GUESSES: readonly Guess[] = [
-  [/^(?:account get|auth whoami)\b/, 'whoami'],
+  [/^(?:account get|auth (?:whoami|status))\b/, 'whoami'],
+  [/^auth (?:login|init)\b/, 'login --help'],
+  [/^auth (?:logout|revoke)\b/, 'logout'],
+  [/^(?:config use-context|auth switch(?: --context)?) (\w\S*)/, 'context use-context $1'],
+  [/^config (?:get-contexts|current-context|view|list)\b/, 'context get-contexts'],
+  [/^operations? wait (\w\S*)/, 'operation watch $1'],
+  [/^(?:cluster wait |wait (?:.* )?clusters?[ /])(\w\S*)/, WAIT_FOR],
+  [/^wait (\w\S*)$/, WAIT_FOR],
+  [/^(?:cluster )?wait\b/, 'template status --help'],
+  [/^(logs|status|describe) (?:clusters?[ /])?(\w\S*)$/, 'cluster $1 $2'],
+  [/^(logs|upgrade|rollout)\b/, 'cluster $1 --help'],
+  [/^top\b/, 'cluster metrics --help'],
   [/^auth list\b/, 'context get-contexts'],
   [/^cluster get-upgrades (\w\S*)/, 'cluster upgrades $1'],
   [/^(?:cluster )?(?:apply|create|sync) .*?(?:-f|--file|--filename)[ =](\S+)/, 'template sync -f $1'],
@@ -55,6 +69,46 @@ export function hintFor(args: readonly string[], isUnknownCommand: boolean): str
     const match = typed.exec(line);
     if (match !== null) {
       return `quorate ${next.replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? '')}`;
+    }
+  }
+  return undefined;
+}
+
+/** Flags of other tools, each with ours. */
+const FLAG_GUESSES: readonly (readonly [typed: RegExp, ours: string])[] = [
+  [/^--json$/, '--output json'],
+  [/^--(?:format|jq|template)$/, '--output'],
+  [/^(?:--force|--quiet|--assume-yes|-y|-q)$/, '--yes'],
+  [/^--(?:kubernetes|k8s|cluster)-version$/, '--kubernetes'],
+  [/^--talos-version$/, '--talos'],
+  [/^(?:--namespace|--project|-n)$/, '--tenant'],
+  [/^--(?:server|api-url|hostname)$/, '--endpoint'],
+  [/^--follow$/, '--watch'],
+  [/^--watch$/, '--follow'],
+  [/^--filename$/, '--file'],
+];
+
+const VERSION_HINT =
+  "use --talos or --kubernetes for a cluster's version; quorate --version prints that of this client";
+
+/** Finds the first flag that the command lacks, and that has an equivalent. */
+export function hintForFlag(
+  args: readonly string[],
+  command: Command,
+): { readonly flag: string; readonly next: string } | undefined {
+  const find = (flag = ''): Command['options'][number] | undefined =>
+    command.options.find(({ long, short }) => flag === long || flag === short);
+  const unknown = args
+    .filter((word, at) => word.startsWith('-') && find(args[at - 1])?.required !== true)
+    .map((word) => word.replace(/=.*/s, ''))
+    .filter((flag) => find(flag) === undefined);
+  for (const flag of unknown) {
+    if (flag === '--version' || flag === '-V') {
+      return { flag, next: VERSION_HINT };
+    }
+    const [, ours] = FLAG_GUESSES.find(([typed]) => typed.test(flag)) ?? [];
+    if (ours !== undefined && find(ours.split(' ')[0]) !== undefined) {
+      return { flag, next: `use ${ours} instead of ${flag}` };
     }
   }
   return undefined;

@@ -2,7 +2,7 @@ import { CommanderError, type Command } from 'commander';
 import { CliExit, CliError, usageError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { nameFullDisk } from './full-disk';
-import { hintFor } from './guesses';
+import { hintFor, hintForFlag } from './guesses';
 import { nameFlags } from './name-flags';
 import { buildProgram } from './program/build-program';
 import { type ProgramContext, pathOf } from './program/declare-leaf';
@@ -34,6 +34,21 @@ function inSingular(command: Command, [word, ...rest]: readonly string[]): strin
   return child === undefined || child.commands.length === 0
     ? [word, ...rest]
     : [child.name(), ...inSingular(child, rest)];
+}
+
+const isVersionFlag = (word: string): boolean => word === '--version' || word === '-V';
+
+/** Whether the line is only that flag, or the name of a command and then that flag. */
+function asksForVersion(program: Command, args: readonly string[]): boolean {
+  const depth = pathOf(commandOf(program, args)).split(' ').length - 1;
+  return args.length === depth + 1 && isVersionFlag(args[depth] ?? '');
+}
+
+/** Refuses the version flag before a command, which would not run. */
+function refuseLeadingVersion([first = '', ...rest]: readonly string[]): void {
+  if ((isVersionFlag(first) && rest.length > 0) || /^-V./.test(first)) {
+    throw usageError('--version prints the version of this client, and takes no command or value', 'quorate version');
+  }
 }
 
 /** Suggests `cluster list` for kubectl-style `get clusters`. */
@@ -85,6 +100,10 @@ function reportUsage(
     return EXIT.usage; // a command group without a subcommand: its help is already on stderr
   }
   const [what = '', ...why] = error.message.replace(/^error: /, '').split('\n');
+  const ofFlag = hintForFlag(args, command);
+  if (ofFlag !== undefined) {
+    return report(context, usageError(`unknown option '${ofFlag.flag}'`, ofFlag.next), command);
+  }
   const missing = command.options.find(
     ({ flags }) => error.code === 'commander.missingMandatoryOptionValue' && what.includes(`'${flags}'`),
   );
@@ -110,7 +129,8 @@ export async function runCli(typed: readonly string[], context: ProgramContext):
   const program = buildProgram(context);
   const args = inSingular(program, typed);
   try {
-    await program.parseAsync([...args], { from: 'user' });
+    refuseLeadingVersion(args);
+    await program.parseAsync(asksForVersion(program, args) ? ['--version'] : [...args], { from: 'user' });
     return EXIT.ok;
   } catch (thrown) {
     const error = nameFullDisk(thrown);

@@ -137,13 +137,12 @@ describe('with a cluster of the previous minor version', () => {
     expect((await members(run.id)).map(({ name }) => name)).toEqual(order.slice(0, 3));
   });
 
-  test('patchOnly skips a cluster that has gone back to that version since the start', async () => {
+  test('patchOnly skips the clusters that have gone back to that version since the start', async () => {
     const { body: run } = await ask('', { ...WISH, patchOnly: true, stages: ['1'] });
-    await setTalos(order[0], '1.7.6');
-    await until('the second is asked', run.id, has('Upgrading', 1));
-    expect((await members(run.id))[0]).toMatchObject({ state: 'Skipped' });
-    expect(await asked()).toEqual([order[1]]);
-    await settle();
+    await Promise.all(order.map((name) => setTalos(name, '1.7.6')));
+    await until('all are skipped', run.id, has('Skipped', 3));
+    expect((await members(run.id))[0]).toMatchObject({ message: 'the cluster would now need a minor upgrade' });
+    expect(await asked()).toEqual([]);
   });
 
   test('patchOnly is refused if every cluster would need a minor upgrade', async () => {

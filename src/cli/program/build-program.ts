@@ -59,6 +59,8 @@ function configure(program: Command, { terminal, version }: ProgramContext): voi
     .name('quorate')
     .description('Create and manage Talos Kubernetes control planes from templates.')
     .version(version, '-V, --version', 'print the client version')
+    // Otherwise `--version` would end any command line that has it, even as the value of another flag.
+    .enablePositionalOptions()
     .helpOption('-h, --help', 'show help')
     .commandsGroup(OWN)
     .helpCommand('help [command]', 'show help for a command')

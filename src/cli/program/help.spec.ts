@@ -37,8 +37,32 @@ function isGroup(path: readonly string[]): boolean {
   return (find(path)?.commands.length ?? 0) > 0;
 }
 
-test('--version prints the version', async () => {
-  expect([await terminal.run('--version'), terminal.stdout]).toEqual([0, '1.2.3\n']);
+test.each(['--version', '-V', 'cluster --version', 'cluster list -V'])('"%s" prints the version', async (line) => {
+  expect([await terminal.run(...line.split(' ')), terminal.stdout]).toEqual([0, '1.2.3\n']);
+});
+
+test('the only global flag besides help is --version', () => {
+  const ofGroups = paths(program).filter(isGroup).flatMap((path) => find(path)?.options ?? []);
+  expect(ofGroups.map(({ long }) => long)).toEqual(['--version']);
+});
+
+test('--version with a value after any command is a usage error that names --talos and --kubernetes', async () => {
+  const forms = [['--version', 'v1.36.8'], ['--version=v1.36.8'], ['-V', 'v1.36.8']];
+  for (const [index, path] of paths(program).slice(1).entries()) {
+    const line = [...path, ...(forms[index % forms.length] ?? [])];
+    expect([line, await terminal.run(...line), terminal.stdout]).toEqual([line, 2, '']);
+    expect([line, terminal.stderr]).toEqual([line, expect.stringContaining('--talos or --kubernetes')]);
+  }
+});
+
+test.each([
+  'cluster upgrade web --version v1.36.8 --wait',
+  'cluster upgrade web --wait --version',
+  'cluster delete web -Vx',
+  '--version cluster delete web',
+  '-Vx cluster delete web',
+])('"%s" is a usage error', async (line) => {
+  expect([await terminal.run(...line.split(' ')), terminal.stdout]).toEqual([2, '']);
 });
 
 test('cluster --help has at most 45 lines of 80 columns', async () => {

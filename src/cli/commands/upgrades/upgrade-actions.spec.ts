@@ -82,7 +82,7 @@ test.each([
   server
     .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
     .on('POST tenants/acme/clusters/shop/upgrade:plan', {
-      body: { cluster: 'shop', allowed: true, operations: [], warnings: [] },
+      body: { cluster: 'shop', allowed: true, operations: [], warnings: [], consequences: [] },
     })
     .on('POST tenants/acme/clusters/shop/upgrade:start', { body: { ...fakeOperation(), warnings: [] } });
   await terminal.run('cluster', 'upgrade', 'shop', ...flags.split(' '));
