@@ -8,7 +8,7 @@ import { useBlocking } from '../../ui/forms/use-blocking';
 import { PlainTable, type PlainTableProps } from '../../ui/lists/plain-table';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Tag } from '../../ui/state';
-import { Fold } from '../templates/fold';
+import { Fold } from '../../ui/fold';
 
 type Cluster = NonNullable<Schemas['Foreseen']['clusters']>[number];
 

@@ -5,7 +5,7 @@ import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { Fold } from '../templates/fold';
+import { Fold } from '../../ui/fold';
 import { useServiceAddresses } from './use-service-addresses';
 
 export function ServiceAddresses() {

@@ -18,7 +18,7 @@ import { SupportWarnings } from '../releases/support-ends';
 import { beginFrom } from './backup-field';
 import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
-import { Fold } from './fold';
+import { Fold } from '../../ui/fold';
 import { Missing } from './missing';
 import { STARTERS } from './starters';
 import { SyncButton, useSync, type Sync } from './sync-button';

@@ -7,7 +7,7 @@ import { loadChunk } from '../../ui/load-chunk';
 import { Loading } from '../../ui/page';
 import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Tag, type Tone } from '../../ui/state';
-import { Fold } from './fold';
+import { Fold } from '../../ui/fold';
 import { splitDiff } from './split-diff';
 import type { Validation } from './use-preview';
 import classes from './template.module.css';

@@ -7,7 +7,7 @@ import { optionsQuery } from '../../api/templates';
 import { bytes, counted } from '../../ui/format';
 import { CountInput } from '../../ui/forms/fields';
 import { BACKUP, BackupField } from './backup-field';
-import { Fold } from './fold';
+import { Fold } from '../../ui/fold';
 import { NETWORKS, NetworksField } from './settings/setting-fields';
 import { hasField, minorName, readField, readList, writeField, type Place } from './template-text';
 import { faultIn } from './use-preview';

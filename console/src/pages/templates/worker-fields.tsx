@@ -8,7 +8,7 @@ import { classesQuery } from '../../api/templates';
 import { PoolSizeFields, type PoolSize } from '../clusters/machines/pool-size';
 import { labelsOf, pairsOf } from '../machines/labels';
 import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-classes';
-import { Fold } from './fold';
+import { Fold } from '../../ui/fold';
 import { readPoolSize, writePoolSize } from './pool-text';
 import {
   addWorkers,

@@ -1,22 +1,18 @@
-/** Lists target versions, explains blocked ones and previews the upgrade plan. */
+/** Offers target versions, and says why the others are refused. */
 import { Radio } from '@mantine/core';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { api, type Schemas } from '../../api/client';
-import { useRefusals } from '../../api/permissions';
-import { upgradePlanQuery, upgradesQuery, type UpgradeTarget } from '../../api/upgrades';
-import { Command } from '../../ui/copy';
-import { displayLabel } from '../../ui/format';
-import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { useQuery } from '@tanstack/react-query';
+import type { Schemas } from '../../api/client';
+import { upgradesQuery, type UpgradeTarget } from '../../api/upgrades';
+import { Fold } from '../../ui/fold';
+import { counted } from '../../ui/format';
 import { Loading, Section } from '../../ui/page';
-import { ProblemNotice, Violations } from '../../ui/problem-notice';
-import { Glyph } from '../../ui/state';
+import { ProblemNotice } from '../../ui/problem-notice';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
-import { UndoNotice } from '../templates/undo-notice';
-import { UpgradeWarning } from './upgrade-warning';
-import classes from '../clusters/cluster.module.css';
+import { groupByRefusal, offersOf, type Target } from './arrange-targets';
+import { UpgradePlan } from './upgrade-plan';
 import upgrade from './upgrade.module.css';
-import { formatViolation, UPGRADE_ACTION_LABELS } from '../../../../src/domain/shared/display-labels';
+import { formatViolation } from '../../../../src/domain/shared/display-labels';
 
 export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   const context = useCluster();
@@ -29,50 +25,59 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
   };
+  const hasChosen = Object.keys(request).length > 0;
+  const showProgress = (): void => {
+    choose({ talos: undefined, kubernetes: undefined });
+    scrollTo({ top: 0 });
+  };
+  const paths = (
+    <div className={upgrade.paths}>
+      <Path
+        name="Talos"
+        path={data.talos}
+        chosen={talos}
+        isUnderWay={isUnderWay}
+        isPaired={kubernetes !== undefined}
+        choose={(version) => choose({ talos: version })}
+      />
+      <Path
+        name="Kubernetes"
+        path={data.kubernetes}
+        chosen={kubernetes}
+        isUnderWay={isUnderWay}
+        isPaired={talos !== undefined}
+        choose={(version) => choose({ kubernetes: version })}
+      />
+    </div>
+  );
   return (
     <>
-      <div className={upgrade.paths}>
-        <Path
-          name="Talos"
-          path={data.talos}
-          chosen={talos}
-          isUnderWay={isUnderWay}
-          isPaired={kubernetes !== undefined}
-          choose={(version) => choose({ talos: version })}
-        />
-        <Path
-          name="Kubernetes"
-          path={data.kubernetes}
-          chosen={kubernetes}
-          isUnderWay={isUnderWay}
-          isPaired={talos !== undefined}
-          choose={(version) => choose({ kubernetes: version })}
-        />
-      </div>
-      {Object.keys(request).length > 0 && (
-        <Plan request={request} done={() => choose({ talos: undefined, kubernetes: undefined })} />
+      {isUnderWay ? (
+        <Fold title="Choose other versions" opens={hasChosen}>
+          {paths}
+        </Fold>
+      ) : (
+        paths
       )}
+      {hasChosen && <UpgradePlan request={request} done={showProgress} />}
     </>
   );
 }
 
-function Path({
-  name,
-  path: { current, targets },
-  chosen = '',
-  isUnderWay,
-  isPaired,
-  choose,
-}: {
-  name: string;
-  path: Schemas['ClusterUpgrades']['talos'];
-  chosen: string | undefined;
+interface PathProps {
+  readonly name: string;
+  readonly path: Schemas['ClusterUpgrades']['talos'];
+  readonly chosen: string | undefined;
   /** Some machines may not have the current version yet. */
-  isUnderWay: boolean;
+  readonly isUnderWay: boolean;
   /** The other component also has a target selected, so the plan decides compatibility. */
-  isPaired: boolean;
-  choose: (version: string | undefined) => void;
-}) {
+  readonly isPaired: boolean;
+  readonly choose: (version: string | undefined) => void;
+}
+
+function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPaired, choose }: PathProps) {
+  const offers = offersOf(current, targets);
+  const others = targets.filter((one) => !offers.some(({ target }) => target === one));
   return (
     <Section title={name}>
       <Radio.Group
@@ -82,92 +87,42 @@ function Path({
       >
         <div className={upgrade.target}>
           <Radio value="" label={`${current} (${isUnderWay ? 'target' : 'current'})`} />
+          {targets.length === 0 && <p className="q-dim">No newer version is available.</p>}
         </div>
-        {targets.map(({ version, allowed, reason, remedy, warnings }) => (
-          <div key={version} className={upgrade.target}>
-            <Radio value={version} label={version} disabled={!allowed && !isPaired} />
-            {reason !== undefined && !isPaired && (
-              <p className="q-dim">{formatViolation({ reason, remedy: remedy ?? '' })}</p>
-            )}
-            {warnings.map((warning) => (
-              <p key={warning.code} className={upgrade.warning}>
-                <Glyph tone="warn" /> {warning.reason}
-              </p>
-            ))}
+        {offers.map(({ kind, target }) => (
+          <div key={kind} className={upgrade.target}>
+            <Targets targets={[target]} note={kind} isPaired={isPaired} />
           </div>
         ))}
+        {others.length > 0 && (
+          <div className={upgrade.target}>
+            <Fold
+              title={counted(others.length, 'other version')}
+              opens={others.some(({ version }) => version === chosen)}
+            >
+              {groupByRefusal(others).map((group) => (
+                <Targets key={group[0]?.version} targets={group} isPaired={isPaired} />
+              ))}
+            </Fold>
+          </div>
+        )}
       </Radio.Group>
-      {targets.length === 0 && (
-        <p className={`${classes.summary ?? ''} q-dim`}>No newer version is available.</p>
-      )}
     </Section>
   );
 }
 
-function Plan({ request, done }: { request: UpgradeTarget; done: () => void }) {
-  const { tenant, cluster, found } = useCluster();
-  const refused = useRefusals(tenant);
-  const plan = useQuery({
-    ...upgradePlanQuery({ tenant, cluster }, request),
-    placeholderData: keepPreviousData,
-  });
-  const start = () =>
-    api
-      .POST('/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade:start', {
-        params: { path: { tenant, cluster } },
-        body: request,
-      })
-      .then(done);
-  if (plan.data === undefined) {
-    return plan.error === null ? <Loading /> : <ProblemNotice error={plan.error} retry={plan.refetch} />;
-  }
-  const { allowed, violations, warnings, checks, machines, consequences } = plan.data;
-  const flags = Object.entries({ talos: request.talosVersion, kubernetes: request.kubernetesVersion })
-    .filter(([, version]) => version !== undefined)
-    .map(([name, version]) => `--${name} ${version ?? ''}`);
+/** Targets that are all allowed, or all refused in the same way. */
+function Targets({ targets, note, isPaired }: { targets: readonly Target[]; note?: string; isPaired: boolean }) {
+  const { reason, remedy = '' } = targets.at(-1) ?? {};
   return (
-    <Section title="Upgrade plan">
-      <ul className={classes.list}>
-        {consequences.map(({ what, destructive }) => (
-          <li key={what}>
-            <Glyph tone={destructive ? 'bad' : 'idle'} />
-            <span>{what}</span>
-          </li>
+    <div>
+      <div className={upgrade.versions}>
+        {targets.map(({ version, allowed }) => (
+          <Radio key={version} value={version} label={version} disabled={!allowed && !isPaired} />
         ))}
-        {checks.map(({ name, status, message }) => (
-          <li key={name}>
-            <Glyph tone={status === 'passed' ? 'ok' : 'warn'} />
-            <span>
-              {displayLabel(name)} <span className="q-dim">{message}</span>
-            </span>
-            <span className="q-dim">{status === 'waits' ? 'waiting' : status}</span>
-          </li>
-        ))}
-      </ul>
-      <div className={upgrade.end}>
-        <Violations violations={[...violations, ...warnings]} />
-        {machines.length > 0 && (
-          <p>
-            <span className="q-dim">Upgrade order (the etcd leader goes last in the control plane): </span>
-            {machines.map(({ name, action }) => `${name} ${UPGRADE_ACTION_LABELS[action]}`).join(', ')}
-          </p>
-        )}
-        <Command>{`quorate cluster upgrade ${cluster} ${flags.join(' ')}`}</Command>
-        <ConfirmButton
-          text="Start upgrade…"
-          // Placeholder data is the plan for the previous selection.
-          refused={
-            refused('cluster', 'start-upgrade') ??
-            (plan.isPlaceholderData ? 'The plan is loading' : allowed ? undefined : violations[0]?.reason)
-          }
-          title={`Upgrade ${cluster}`}
-          label="Upgrade"
-          act={start}
-        >
-          <UpgradeWarning managed={found.managed} consequences={consequences} />
-          <UndoNotice />
-        </ConfirmButton>
+        {note !== undefined && <span className="q-dim">{note}</span>}
       </div>
-    </Section>
+      {reason !== undefined && !isPaired && <p className="q-dim">{formatViolation({ reason, remedy })}</p>}
+    </div>
   );
 }

@@ -1,5 +1,5 @@
 import { type ReactNode, useState } from 'react';
-import classes from './template.module.css';
+import classes from './fold.module.css';
 
 interface FoldProps {
   readonly title: string;
@@ -29,7 +29,7 @@ export function Fold({ title, note, opens = false, onToggle, children }: FoldPro
       <summary>
         {title} {note !== undefined && <span className="q-dim">{note}</span>}
       </summary>
-      {state.isOpen && <div className={classes.form}>{children}</div>}
+      {state.isOpen && <div className={classes.content}>{children}</div>}
     </details>
   );
 }

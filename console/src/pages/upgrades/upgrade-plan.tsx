@@ -1,0 +1,99 @@
+/** Previews the upgrade to the chosen versions, and starts it. */
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { api, type Schemas } from '../../api/client';
+import { useRefusals } from '../../api/permissions';
+import { upgradePlanQuery, type UpgradeTarget } from '../../api/upgrades';
+import { Command } from '../../ui/copy';
+import { Fold } from '../../ui/fold';
+import { counted, displayLabel } from '../../ui/format';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { Consequences } from '../../ui/forms/consequences';
+import { Loading, Section } from '../../ui/page';
+import { ProblemNotice, Violations } from '../../ui/problem-notice';
+import { Glyph } from '../../ui/state';
+import { useCluster } from '../clusters/cluster-context';
+import { UndoNotice } from '../templates/undo-notice';
+import { UpgradeWarning } from './upgrade-warning';
+import upgrade from './upgrade.module.css';
+import { UPGRADE_ACTION_LABELS } from '../../../../src/domain/shared/display-labels';
+
+export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: () => void }) {
+  const { tenant, cluster, found } = useCluster();
+  const refused = useRefusals(tenant);
+  const plan = useQuery({
+    ...upgradePlanQuery({ tenant, cluster }, request),
+    placeholderData: keepPreviousData,
+  });
+  const start = () =>
+    api
+      .POST('/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade:start', {
+        params: { path: { tenant, cluster } },
+        body: request,
+      })
+      .then(done);
+  if (plan.data === undefined) {
+    return plan.error === null ? <Loading /> : <ProblemNotice error={plan.error} retry={plan.refetch} />;
+  }
+  const { allowed, violations, warnings, checks, machines, consequences } = plan.data;
+  const passed = checks.filter(({ status }) => status === 'passed');
+  const flags = Object.entries({ talos: request.talosVersion, kubernetes: request.kubernetesVersion })
+    .filter(([, version]) => version !== undefined)
+    .map(([name, version]) => `--${name} ${version ?? ''}`);
+  const button = (
+    <ConfirmButton
+      text="Start upgrade…"
+      look="primary"
+      // Placeholder data is the plan for the previous selection.
+      refused={
+        refused('cluster', 'start-upgrade') ??
+        (plan.isPlaceholderData ? 'The plan is loading' : allowed ? undefined : violations[0]?.reason)
+      }
+      title={`Upgrade ${cluster}`}
+      label="Upgrade"
+      act={start}
+    >
+      <UpgradeWarning managed={found.managed} consequences={consequences} />
+      <Violations violations={warnings} />
+      <UndoNotice />
+    </ConfirmButton>
+  );
+  return (
+    <Section title="Upgrade plan" aside={button}>
+      <div className={upgrade.plan}>
+        <Violations violations={[...violations, ...warnings]} />
+        <Consequences consequences={consequences}>
+          {checks
+            .filter((check) => !passed.includes(check))
+            .map((check) => (
+              <OpenCheck key={check.name} {...check} />
+            ))}
+        </Consequences>
+        <Fold title="Details" note={`${counted(passed.length, 'check')} passed`}>
+          <Consequences consequences={[]}>
+            {passed.map(({ name }) => (
+              <li key={name}>
+                <Glyph tone="ok" /> {displayLabel(name)}
+              </li>
+            ))}
+          </Consequences>
+          {machines.length > 0 && (
+            <p>
+              <span className="q-dim">Upgrade order (the etcd leader goes last in the control plane): </span>
+              {machines.map(({ name, action }) => `${name} ${UPGRADE_ACTION_LABELS[action]}`).join(', ')}
+            </p>
+          )}
+          <Command>{`quorate cluster upgrade ${cluster} ${flags.join(' ')}`}</Command>
+        </Fold>
+      </div>
+    </Section>
+  );
+}
+
+const OpenCheck = ({ name, status, message }: Schemas['UpgradePlan']['checks'][number]) => (
+  <li>
+    <Glyph tone="warn" />
+    <span>
+      {status === 'waits' ? 'Waits for the check' : 'Warning of the check'} “{displayLabel(name)}”: {message}
+    </span>
+  </li>
+);
