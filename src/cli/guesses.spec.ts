@@ -75,7 +75,9 @@ test.each(['cluster wait shop', 'wait shop', 'wait --for=condition=Ready cluster
   'the guess "%s" suggests waiting for the exported template',
   async (line) => {
     expect(await terminal.run(...line.split(' '))).toBe(2);
-    expect(terminal.stderr).toContain('Next: quorate template export shop | quorate template status -f - --wait\n');
+    expect(terminal.stderr).toContain(
+      'Next: quorate template export shop | quorate template status -f - --wait\n',
+    );
   },
 );
 

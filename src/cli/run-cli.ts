@@ -47,7 +47,10 @@ function asksForVersion(program: Command, args: readonly string[]): boolean {
 /** Refuses the version flag before a command, which would not run. */
 function refuseLeadingVersion([first = '', ...rest]: readonly string[]): void {
   if ((isVersionFlag(first) && rest.length > 0) || /^-V./.test(first)) {
-    throw usageError('--version prints the version of this client, and takes no command or value', 'quorate version');
+    throw usageError(
+      '--version prints the version of this client, and takes no command or value',
+      'quorate version',
+    );
   }
 }
 

@@ -36,7 +36,11 @@ async function sync(template: string, machines: number): Promise<string> {
 }
 
 beforeAll(async () => {
-  installation = await Installation.start({ SIMULATOR_ETCD: 'modelled', SIMULATOR_LATENCY_MS: '0', TENANT_BUCKET_NETWORKS: '127.0.0.0/8' });
+  installation = await Installation.start({
+    SIMULATOR_ETCD: 'modelled',
+    SIMULATOR_LATENCY_MS: '0',
+    TENANT_BUCKET_NETWORKS: '127.0.0.0/8',
+  });
   receiver = await WebhookReceiver.start();
   terminal.env['QUORATE_DATA_DIR'] = installation.dir;
   terminal.pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms).unref());
@@ -121,7 +125,9 @@ test('the rejected config notifies the tenant with its remedy, and the corrected
     until(type, READY_MS / 2, async () =>
       Promise.resolve(receiver.requests.find(({ body }) => body.includes(`"type":"${type}"`))?.body),
     );
-  expect(await notified('cluster.action_required')).toMatch(/rejected its config.*quorate cluster rollout retry/);
+  expect(await notified('cluster.action_required')).toMatch(
+    /rejected its config.*quorate cluster rollout retry/,
+  );
   for (const { ref } of await workers()) {
     await installation.simulator('PUT', '/faults', { machine: ref, kind: 'none' });
   }

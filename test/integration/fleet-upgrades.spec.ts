@@ -78,7 +78,13 @@ test('a dry run lists the clusters of each stage and starts nothing', async () =
   expect([status, body]).toEqual([
     200,
     {
-      clusters: [1, 2, 3, 3].map((stage, index) => ({ name: order[index], talosVersion: '1.8.2', kubernetesVersion: '1.31.1', stage, minor: false })),
+      clusters: [1, 2, 3, 3].map((stage, index) => ({
+        name: order[index],
+        talosVersion: '1.8.2',
+        kubernetesVersion: '1.31.1',
+        stage,
+        minor: false,
+      })),
       warnings: [],
       consequences: [
         { what: 'Talos 1.8.2 to 1.8.3: 4 clusters', destructive: false },
@@ -141,14 +147,19 @@ describe('with a cluster of the previous minor version', () => {
     const { body: run } = await ask('', { ...WISH, patchOnly: true, stages: ['1'] });
     await Promise.all(order.map((name) => setTalos(name, '1.7.6')));
     await until('all are skipped', run.id, has('Skipped', 3));
-    expect((await members(run.id))[0]).toMatchObject({ message: 'the cluster would now need a minor upgrade' });
+    expect((await members(run.id))[0]).toMatchObject({
+      message: 'the cluster would now need a minor upgrade',
+    });
     expect(await asked()).toEqual([]);
   });
 
   test('patchOnly is refused if every cluster would need a minor upgrade', async () => {
     await Promise.all(order.map((name) => setTalos(name, '1.7.6')));
     const { body } = await ask('', { ...WISH, patchOnly: true });
-    expect(body).toMatchObject({ code: 'FLEET_UPGRADE_EMPTY', detail: expect.stringContaining('4 clusters would need a minor upgrade') });
+    expect(body).toMatchObject({
+      code: 'FLEET_UPGRADE_EMPTY',
+      detail: expect.stringContaining('4 clusters would need a minor upgrade'),
+    });
   });
 });
 

@@ -37,12 +37,17 @@ function isGroup(path: readonly string[]): boolean {
   return (find(path)?.commands.length ?? 0) > 0;
 }
 
-test.each(['--version', '-V', 'cluster --version', 'cluster list -V'])('"%s" prints the version', async (line) => {
-  expect([await terminal.run(...line.split(' ')), terminal.stdout]).toEqual([0, '1.2.3\n']);
-});
+test.each(['--version', '-V', 'cluster --version', 'cluster list -V'])(
+  '"%s" prints the version',
+  async (line) => {
+    expect([await terminal.run(...line.split(' ')), terminal.stdout]).toEqual([0, '1.2.3\n']);
+  },
+);
 
 test('the only global flag besides help is --version', () => {
-  const ofGroups = paths(program).filter(isGroup).flatMap((path) => find(path)?.options ?? []);
+  const ofGroups = paths(program)
+    .filter(isGroup)
+    .flatMap((path) => find(path)?.options ?? []);
   expect(ofGroups.map(({ long }) => long)).toEqual(['--version']);
 });
 

@@ -87,7 +87,12 @@ const UNSET: StoredRollout = {
 export function storedRollout(rollout: Rollout): StoredRollout {
   switch (rollout.kind) {
     case 'versions':
-      return { ...UNSET, ...rollout.versions, overridesWindow: rollout.overridesWindow, patchOnly: rollout.patchOnly };
+      return {
+        ...UNSET,
+        ...rollout.versions,
+        overridesWindow: rollout.overridesWindow,
+        patchOnly: rollout.patchOnly,
+      };
     case 'patch':
       return { ...UNSET, ...rollout.versions, automatic: true };
     case 'config':

@@ -8,5 +8,8 @@ export function minorUpgrades(before: ClusterSpec, after: ClusterSpec): Conseque
     const what = `${product} ${minorOf(before[key])} to ${minorOf(after[key])} is a minor upgrade, which cannot be undone`;
     return isMinorUp(before[key], after[key]) ? [{ what, destructive: false, irreversible: true }] : [];
   };
-  return [...(isManaged(after) ? upgrade('Talos', 'talosVersion') : []), ...upgrade('Kubernetes', 'kubernetesVersion')];
+  return [
+    ...(isManaged(after) ? upgrade('Talos', 'talosVersion') : []),
+    ...upgrade('Kubernetes', 'kubernetesVersion'),
+  ];
 }

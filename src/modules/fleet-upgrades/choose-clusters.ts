@@ -3,8 +3,16 @@ import { QueryBus } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { hasVersions } from '../../domain/fleet-upgrades/evaluate-version-member';
 import type { AskedVersions } from '../../domain/fleet-upgrades/fleet-member';
-import { describeStages, listClusters, type PreviewedCluster } from '../../domain/fleet-upgrades/preview-rollout';
-import { describeVersionChanges, isMinorUpgrade, warnOfMinorUpgrades } from '../../domain/fleet-upgrades/version-changes';
+import {
+  describeStages,
+  listClusters,
+  type PreviewedCluster,
+} from '../../domain/fleet-upgrades/preview-rollout';
+import {
+  describeVersionChanges,
+  isMinorUpgrade,
+  warnOfMinorUpgrades,
+} from '../../domain/fleet-upgrades/version-changes';
 import type { Consequence } from '../../domain/preview/list-consequences';
 import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
@@ -63,7 +71,10 @@ export class ClusterChoice {
         earlierVersions: { talosVersion, kubernetesVersion },
       })),
       preview: {
-        consequences: [...describeVersionChanges(versions, chosen, leftOut), ...describeStages(stages, chosen)],
+        consequences: [
+          ...describeVersionChanges(versions, chosen, leftOut),
+          ...describeStages(stages, chosen),
+        ],
         clusters: listClusters(versions, stages, chosen, leftOut),
         warnings: warnOfMinorUpgrades(versions, chosen),
       },
@@ -93,8 +104,15 @@ export class ClusterChoice {
     const isLeftOut = (one: Candidate): boolean => patchOnly && isMinorUpgrade(versions, one);
     const chosen = eligible.filter((one) => !isLeftOut(one));
     if (chosen.length === 0) {
-      const why = eligible.length === 0 ? '' : ` as a patch release; ${counted(eligible.length, 'cluster')} would need a minor upgrade`;
-      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', `no cluster is eligible for these versions${why}`);
+      const why =
+        eligible.length === 0
+          ? ''
+          : ` as a patch release; ${counted(eligible.length, 'cluster')} would need a minor upgrade`;
+      throw new DomainError(
+        'refused',
+        'FLEET_UPGRADE_EMPTY',
+        `no cluster is eligible for these versions${why}`,
+      );
     }
     return { chosen, leftOut: eligible.filter(isLeftOut) };
   }

@@ -33,11 +33,16 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
   ) {}
 
   async execute({ invocation, input }: StartFleetUpgrade): Promise<StartedRollout> {
-    const { members, preview: { warnings } } = await this.choice.choose(invocation.tenantId, input);
+    const {
+      members,
+      preview: { warnings },
+    } = await this.choice.choose(invocation.tenantId, input);
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { talosVersion, kubernetesVersion, overridesWindow, patchOnly, drain } = storedRollout(input.rollout);
+      const { talosVersion, kubernetesVersion, overridesWindow, patchOnly, drain } = storedRollout(
+        input.rollout,
+      );
       await this.audit.allowed(tx, invocation, 'fleet-upgrade.start', `fleet-upgrade/${id}`, {
         reason: input.reason,
         talosVersion,

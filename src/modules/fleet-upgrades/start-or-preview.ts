@@ -18,7 +18,9 @@ export async function startOrPreview(
   input: FleetUpgradeRequest,
 ): Promise<Started> {
   if (call.query.dryRun === 'true') {
-    const { consequences, ...details } = await queries.execute(new PreviewFleetUpgrade(call.tenant.id, input));
+    const { consequences, ...details } = await queries.execute(
+      new PreviewFleetUpgrade(call.tenant.id, input),
+    );
     return new HttpResponse({ ...presentDryRun(consequences), ...details }, { status: 200 });
   }
   const { upgrade, ...warned } = await commands.execute(new StartFleetUpgrade(invocationOf(call), input));

@@ -39,7 +39,11 @@ export class PatchUpgrades {
       for (const version of new Set(due.flatMap((one) => one.version ?? []))) {
         const members = due
           .filter((one) => one.version === version)
-          .map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({ clusterId, name, earlierVersions: { talosVersion, kubernetesVersion } }));
+          .map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({
+            clusterId,
+            name,
+            earlierVersions: { talosVersion, kubernetesVersion },
+          }));
         await this.repository.enrol({ ...terms, target: { [part]: version }, members }, now);
       }
     }

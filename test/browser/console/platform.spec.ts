@@ -297,10 +297,16 @@ describe('the platform in the console', () => {
     const clusters = { older: ['v1.13.8', 'v1.36.3'], legacy: ['v1.12', 'v1.34'] };
     for (const [name, [talos, kubernetes]] of Object.entries(clusters)) {
       const template = `kind: Cluster\nname: ${name}\nkubernetes: {version: ${kubernetes}}\ntalos: {version: ${talos}}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: ${name === 'older' ? 'm' : 'xs'}}\n`;
-      await installation.api('/tenants/demo/templates:sync', { method: 'POST', body: JSON.stringify({ template }) });
+      await installation.api('/tenants/demo/templates:sync', {
+        method: 'POST',
+        body: JSON.stringify({ template }),
+      });
     }
     const read = async (name: string) =>
-      (await installation.api(`/tenants/demo/clusters/${name}`)).body as { state: string; talosVersion: string };
+      (await installation.api(`/tenants/demo/clusters/${name}`)).body as {
+        state: string;
+        talosVersion: string;
+      };
     for (const name of Object.keys(clusters)) {
       await until(`${name} is ready`, READY_MS, async () => (await read(name)).state === 'Ready');
     }

@@ -110,7 +110,11 @@ export function FleetUpgradePage() {
   return (
     <Page
       title={rolloutTitle(upgrade)}
-      lead={<><State state={upgrade.state} /> {upgrade.message}</>}
+      lead={
+        <>
+          <State state={upgrade.state} /> {upgrade.message}
+        </>
+      }
       back={back}
       actions={<Actions upgrade={upgrade} />}
     >

@@ -1,11 +1,24 @@
 import { groupByRefusal, offersOf, type Target } from './arrange-targets';
 
 const ok = (version: string): Target => ({ version, allowed: true, warnings: [] });
-const no = (version: string, code = 'MINOR_SKIPPED'): Target => ({ ...ok(version), allowed: false, code, remedy: code });
+const no = (version: string, code = 'MINOR_SKIPPED'): Target => ({
+  ...ok(version),
+  allowed: false,
+  code,
+  remedy: code,
+});
 
 test.each<[string, Target[], string[]]>([
-  ['allowed releases', [no('1.36.1'), ok('1.35.2'), ok('1.35.1'), ok('1.34.5'), ok('1.34.4')], ['1.34.5', '1.35.2']],
-  ['withdrawn newest releases', [no('1.35.2'), ok('1.35.1'), no('1.34.5'), ok('1.34.4')], ['1.34.4', '1.35.1']],
+  [
+    'allowed releases',
+    [no('1.36.1'), ok('1.35.2'), ok('1.35.1'), ok('1.34.5'), ok('1.34.4')],
+    ['1.34.5', '1.35.2'],
+  ],
+  [
+    'withdrawn newest releases',
+    [no('1.35.2'), ok('1.35.1'), no('1.34.5'), ok('1.34.4')],
+    ['1.34.4', '1.35.1'],
+  ],
   ['only refused releases', [no('1.35.2'), no('1.35.1'), no('1.34.5')], ['1.35.2']],
   ['no releases', [], []],
 ])('of %s, a cluster on 1.34.3 is offered the newest patch and minor version', (_, targets, offered) => {
@@ -14,5 +27,9 @@ test.each<[string, Target[], string[]]>([
 
 test('targets with the same refusal share a group, after the allowed ones', () => {
   const groups = groupByRefusal([no('1.37.1'), no('1.36.1'), no('1.35.2', 'WITHDRAWN'), ok('1.35.1')]);
-  expect(groups.map((group) => group.map(({ version }) => version))).toEqual([['1.35.1'], ['1.37.1', '1.36.1'], ['1.35.2']]);
+  expect(groups.map((group) => group.map(({ version }) => version))).toEqual([
+    ['1.35.1'],
+    ['1.37.1', '1.36.1'],
+    ['1.35.2'],
+  ]);
 });

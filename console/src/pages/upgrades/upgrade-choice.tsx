@@ -112,7 +112,15 @@ function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPai
 }
 
 /** Targets that are all allowed, or all refused in the same way. */
-function Targets({ targets, note, isPaired }: { targets: readonly Target[]; note?: string; isPaired: boolean }) {
+function Targets({
+  targets,
+  note,
+  isPaired,
+}: {
+  targets: readonly Target[];
+  note?: string;
+  isPaired: boolean;
+}) {
   const { reason, remedy = '' } = targets.at(-1) ?? {};
   return (
     <div>

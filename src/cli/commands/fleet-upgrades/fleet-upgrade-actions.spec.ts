@@ -38,8 +38,19 @@ test.each<[string, object, string]>([
 
 describe('starting a fleet upgrade', () => {
   const START = ['fleet', 'upgrade', 'start', '--talos', 'v1.13.9', '--reason', 'a fix'];
-  const WARNING = { path: '', code: 'MINOR_UPGRADE', reason: 'It cannot be undone.', remedy: 'Use --patch-only.' };
-  const cluster = (minor: boolean) => ({ name: 'acme/shop', talosVersion: '1.12.4', kubernetesVersion: '1.34.3', stage: 1, minor });
+  const WARNING = {
+    path: '',
+    code: 'MINOR_UPGRADE',
+    reason: 'It cannot be undone.',
+    remedy: 'Use --patch-only.',
+  };
+  const cluster = (minor: boolean) => ({
+    name: 'acme/shop',
+    talosVersion: '1.12.4',
+    kubernetesVersion: '1.34.3',
+    stage: 1,
+    minor,
+  });
   const starts = (): unknown[] =>
     server.asked.filter(({ path }) => !path.includes('dryRun')).map(({ body }) => body);
 

@@ -71,7 +71,11 @@ const clusterShape = (now: number): ListShape<FleetUpgradeCluster> => ({
     { title: 'ENDED', cell: ({ endedAt }) => relativeAge(endedAt, now) },
     { title: 'MESSAGE', cell: ({ message }) => message },
     { title: 'EARLIER TALOS', cell: ({ earlierVersions }) => earlierVersions?.talosVersion, wide: true },
-    { title: 'EARLIER KUBERNETES', cell: ({ earlierVersions }) => earlierVersions?.kubernetesVersion, wide: true },
+    {
+      title: 'EARLIER KUBERNETES',
+      cell: ({ earlierVersions }) => earlierVersions?.kubernetesVersion,
+      wide: true,
+    },
   ],
 });
 

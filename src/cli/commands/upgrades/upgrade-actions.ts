@@ -69,7 +69,9 @@ async function confirmMinorUpgrade(
     if (plan.allowed) {
       // The plan of an older server does not say it.
       const isSaid = plan.consequences.some(({ irreversible }) => irreversible);
-      terminal.err(`${planText(plan)}${isSaid ? '' : 'An upgrade to another minor version cannot be undone.\n'}`);
+      terminal.err(
+        `${planText(plan)}${isSaid ? '' : 'An upgrade to another minor version cannot be undone.\n'}`,
+      );
       await confirmYes(terminal);
     }
   }

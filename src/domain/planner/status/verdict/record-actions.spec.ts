@@ -6,7 +6,12 @@ import { recordActions } from './record-actions';
 
 const MINUTE = 60_000;
 const halt: NeededAction = { actor: 'tenant', cause: 'ConfigRejected', notifyAfterMs: 0, message: 'halt' };
-const slow: NeededAction = { actor: 'tenant', cause: 'ManifestFailed', notifyAfterMs: 15 * MINUTE, message: 'slow' };
+const slow: NeededAction = {
+  actor: 'tenant',
+  cause: 'ManifestFailed',
+  notifyAfterMs: 15 * MINUTE,
+  message: 'slow',
+};
 const store: NeededAction = { actor: 'platform', cause: 'BackupStore', notifyAfterMs: 0, message: 'store' };
 
 const needs = (...neededActions: NeededAction[]) => ({ neededActions, steps: [], complete: false });

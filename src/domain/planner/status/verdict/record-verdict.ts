@@ -72,10 +72,7 @@ function startOf(before: StoredVerdict | undefined, verdict: Verdict, now: Date)
 }
 
 /** Announces a loss of workers once, and then their recovery. A cluster that is being deleted has no count. */
-export function workerEvents(
-  before: Verdict | undefined,
-  { workers }: Verdict,
-): StatusEvent[] {
+export function workerEvents(before: Verdict | undefined, { workers }: Verdict): StatusEvent[] {
   if (workers === undefined || (workers.loss === undefined) === (before?.workers?.loss === undefined)) {
     return [];
   }
