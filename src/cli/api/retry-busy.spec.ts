@@ -78,13 +78,15 @@ test('a sync succeeds after a 502, with one idempotency key for all attempts', a
   expect(keys).toEqual([expect.any(String), keys[0], keys[0]]);
 });
 
-test.each([busy(503), IN_PROGRESS])(
-  'a sync with a 504 and then only $status has an unknown outcome',
-  async (reply) => {
-    expect(await sync(busy(504), reply)).toBe(9);
-    expect(terminal.stderr).toContain('the outcome of the request is unknown');
-  },
-);
+test.each<[string, Reply]>([
+  ["the proxy's 503", busy(503)],
+  ['a request in progress', IN_PROGRESS],
+  ["the server's own 503", { status: 503, body: problem(503, 'UNAVAILABLE', 'Not available') }],
+  ['a closed connection', { hangUp: true }],
+])('a sync with a 504 and then only %s has an unknown outcome', async (_, reply) => {
+  expect(await sync(busy(504), reply)).toBe(9);
+  expect(terminal.stderr).toContain('the outcome of the request is unknown');
+});
 
 test.each([
   [502, true],

@@ -1,7 +1,8 @@
 /** Repeats a request that a reverse proxy answered in place of a busy or restarting server. */
 import { pauseAskedBy } from '../../domain/shared/retry-after';
+import type { CliError } from '../cli-error';
 import type { Terminal } from '../terminal/terminal';
-import { ApiError, BusyProxyError } from './read-problem';
+import { ApiError, BusyProxyError, isTransient } from './read-problem';
 
 export type Clock = Pick<Terminal, 'now' | 'pause'>;
 
@@ -23,19 +24,20 @@ export async function retryWhileBusy<T>(
 ): Promise<T> {
   const pauses = kind === 'write' ? [] : [...PAUSES_MS];
   let deadline: number | undefined;
-  let mayHaveArrived = false;
+  let mayHaveWritten = false;
   for (;;) {
     try {
       return await send();
     } catch (error) {
       if (!isBusy(error)) {
-        throw error;
+        // The proxy or the server itself can fail a later attempt while it restarts.
+        throw mayHaveWritten && isTransient(error) ? withUnknownOutcome(error) : error;
       }
-      mayHaveArrived ||= error.status === 502 || error.status === 504;
+      mayHaveWritten ||= kind !== 'read' && (error.status === 502 || error.status === 504);
       deadline ??= clock.now() + forMs;
       const pauseMs = Math.max(pauses.shift() ?? Infinity, askedPauseMs(error, clock));
       if (clock.now() + pauseMs > deadline) {
-        throw mayHaveArrived && kind !== 'read' ? withUnknownOutcome(error) : error;
+        throw mayHaveWritten ? withUnknownOutcome(error) : error;
       }
       await clock.pause(pauseMs, signal);
     }
@@ -52,10 +54,10 @@ const askedPauseMs = (error: ApiError, clock: Clock): number =>
     ? pauseAskedBy(error.retryAfter, new Date(clock.now()))
     : error.problem.retryAfterMs) ?? 0;
 
-/** A request that is still in progress is no conflict, so it keeps the exit code of the proxy's answer. */
-const withUnknownOutcome = (error: ApiError): ApiError =>
-  new ApiError(error instanceof BusyProxyError ? error.status : 504, {
+/** A request that is still in progress is no conflict, so it gets the exit code of an unavailable server. */
+const withUnknownOutcome = (error: CliError): ApiError =>
+  new ApiError(isTransient(error) && error instanceof ApiError ? error.status : 504, {
     title: 'the server is unavailable, and the outcome of the request is unknown',
-    detail: error.problem.detail ?? error.message,
+    detail: (error instanceof ApiError ? error.problem.detail : undefined) ?? error.message,
     help: 'a change may have taken effect; check its result before you try again',
   });
