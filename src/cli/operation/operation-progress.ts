@@ -41,6 +41,19 @@ export function stepText(step: OperationStep, status?: string): string {
   return `  ${labelOf(step)}: ${status ?? `${plain(step.state)}${time}`}${message}`;
 }
 
+/** Why an open operation has no running step, or an empty text. A step that a pause or a window holds says so itself. */
+function describeWait(operation: Operation): string {
+  const { steps, queued, message } = operation;
+  if (queued) {
+    return message;
+  }
+  if (isFinal(operation) || steps.length === 0 || steps.some(({ state }) => state === 'running')) {
+    return '';
+  }
+  const held = steps.find((step) => !isBegun(step) && step.message !== '');
+  return held?.message ?? (steps.some(isBegun) ? '' : message);
+}
+
 export function headline(operation: Operation): string {
   const { kind, cluster, id, state } = operation;
   return `${kind}${cluster === null ? '' : ` ${cluster}`}: ${state} (operation ${id})`;
@@ -101,13 +114,12 @@ export class OperationProgress {
     if (!isFinal(operation)) {
       news('operation', headline(operation));
     }
-    const begun = operation.steps.filter(isBegun);
-    const isHeld = !isFinal(operation) && operation.steps.length > 0 && begun.length === 0;
-    if (operation.queued || isHeld) {
-      news('waiting', `  ${plain(operation.message)}`);
-    }
-    for (const step of begun) {
+    for (const step of operation.steps.filter(isBegun)) {
       this.logStep(step, wasFollowing);
+    }
+    const wait = describeWait(operation);
+    if (wait !== '') {
+      news('waiting', `  ${plain(wait)}`);
     }
   }
 

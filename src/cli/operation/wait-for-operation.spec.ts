@@ -175,6 +175,14 @@ test('without a terminal, a step prints its start, each new count and its end, b
   ]);
 });
 
+test('without a terminal, a step that a pause holds prints the reason once', async () => {
+  const steps = [step('machines', 'done'), step('talos', 'pending', 'paused by ada')];
+  const paused = { body: fakeOperation({ state: 'Running', message: 'the control plane is ready', steps }) };
+  replies(paused, paused, succeeded);
+  await terminal.run('operation', 'watch', 'op-1');
+  expect(terminal.stderr).toContain('  machines: done 9s\n  paused by ada\n  bootstrap');
+});
+
 test('a finished step that an older server starts again is printed once', async () => {
   replies(running, { body: { ...succeeded.body, state: 'Running' } }, running, succeeded);
   await terminal.run('operation', 'watch', 'op-1');

@@ -57,6 +57,12 @@ test.each<[string, string, Seen[], string[]]>([
     ['talos running 2'],
   ],
   [
+    'the retry of a config rollout shows no Talos upgrade',
+    'upgrade',
+    [{ talos: 'done', config: 'due' }],
+    ['config running 0'],
+  ],
+  [
     'a step whose condition turns false again stays done',
     'create',
     [{ api: 'due' }, { api: 'done' }, { api: 'due' }],

@@ -54,9 +54,10 @@ const STEPS: Readonly<Record<OperationKind, readonly StepRule[]>> = {
     ...ifNeeded(STEP.manifests),
     { name: STEP.removal, shown: 'ifNeeded', isConcurrent: true },
   ],
+  // The retry of a config rollout is of this kind too, and upgrades nothing.
   upgrade: [
     ...ifAwaited(...CONTROL_PLANE),
-    ...always(STEP.talos),
+    ...ifNeeded(STEP.talos),
     ...ifAwaited(STEP.config, STEP.kubernetes, ...REST),
   ],
   'upgrade-kubernetes': [

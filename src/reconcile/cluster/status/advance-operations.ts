@@ -159,7 +159,11 @@ function advance(
   const error = failureOf(operation, plan.conditions, cluster);
   if (error !== undefined) {
     const failed = { ...next, state: 'Failed', error };
-    return { ...failed, steps: endSteps(failed, now) };
+    // The step after the failed one may have got its turn in this very reconcile.
+    const own = endSteps(failed, now).filter(
+      ({ state, startedAt }) => state !== 'stopped' || startedAt !== now.toISOString(),
+    );
+    return { ...failed, steps: own };
   }
   if (!plan.complete) {
     return { ...next, state: plan.begun ? 'Running' : 'Pending' };

@@ -111,6 +111,18 @@ describe('the operation of an upgrade that was aborted', () => {
     expect(stateAfter(new Date(T0.getTime() + 1), true)).toEqual([['Succeeded', undefined]]);
   });
 
+  it('shows no step that would have started after the aborted one', () => {
+    const steps = [{ name: STEP.talos, state: 'running', message: '', startedAt: T0.toISOString() }] as const;
+    const operations = [anOperationRow('upgrade', { createdAt: T0, steps })];
+    const progress = [
+      { name: STEP.talos, state: 'held', message: '' },
+      { name: STEP.config, state: 'due', message: '' },
+    ] as const;
+    const given = rows([], { cluster: { upgradeHold: hold }, operations });
+    const written = statusWrite(given, plan({ conditions: [aborted], progress }), later(1));
+    expect(written?.operations).toMatchObject([{ steps: [{ name: STEP.talos, state: 'failed' }] }]);
+  });
+
   it('continues until the machine being upgraded is back', () => {
     const inFlight: ConditionDraft[] = [
       { ...aborted, reason: 'Upgrading' },
