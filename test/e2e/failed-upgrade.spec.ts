@@ -74,6 +74,14 @@ test.each(['template diff -f -', 'cluster upgrade shop --talos v1.13.9 --dry-run
   },
 );
 
+test('after a later change has succeeded, "template status --wait" still exits with 8', async () => {
+  terminal.stdin = template('v1.13.9').replace('name: shop', 'name: shop\nlabels: { team: web }');
+  expect(await terminal.run('template', 'sync', '-f', '-', '--wait')).toBe(0);
+  expect(await run('template status -f - --wait')).toBe(8);
+  expect(terminal.stderr).toContain(`Next: ${RETRY}`);
+  expect(await run('template sync -f - --wait')).toBe(0);
+});
+
 test('right after a retry, the same sync waits for the upgrade and succeeds', async () => {
   await setWorkerFault('none');
   expect(await run('cluster rollout retry shop')).toBe(0);

@@ -178,6 +178,9 @@ describe('a template sync', () => {
     const { halts, warnings } = (await sync(managed('halted'))).body;
     expect(halts).toMatchObject([{ code: 'ROLLED_BACK', requester: 'tenant' }]);
     expect(warnings).toContainEqual(expect.objectContaining({ code: 'CHANGE_HALTED' }));
+    const body = { template: managed('halted') };
+    const status = await api.send('POST', 'tenants/acme/templates:status', { token: operator, body });
+    expect(status.body.halts).toEqual(halts);
 
     const retry = await api.send('POST', 'tenants/acme/clusters/halted/upgrade:retry', {
       token: operator,

@@ -37,11 +37,12 @@ export function inferHalts({ error, requestedBy }: Operation, { name, conditions
   ];
 }
 
-export function refuseHalts(cluster: string, halts: readonly Halt[]): void {
+/** Fails with the message `headline` if a change of the tenant is halted. */
+export function refuseHalts(cluster: string, halts: readonly Halt[], headline: string): void {
   const own = halts.filter(({ requester }) => requester === 'tenant');
   const [first] = own;
   if (first !== undefined) {
-    throw new CliError(`nothing to change, but an earlier change to ${cluster} is halted [${first.code}]`, {
+    throw new CliError(`${headline} [${first.code}]`, {
       exitCode: EXIT.operationFailed,
       why: own.map(({ message }) => plain(message)),
       next: first.command ?? `quorate cluster explain ${cluster}`,

@@ -1,8 +1,7 @@
-/** Tells a sync that changes nothing about the halts that keep its template from being applied. */
+/** Lists the halts that keep a cluster's template from being applied, for its status and a sync that changes nothing. */
 import { Injectable } from '@nestjs/common';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { findHaltedChanges, isHalt, type HaltedChange } from '../../domain/operations/halted-changes';
-import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
 import { isRequested } from '../../domain/planner/observe/changes/observe-window';
 import { TENANT_COMMANDS } from '../../domain/planner/status/advised-commands';
 import { haltsInConditions } from '../../domain/planner/status/condition-halts';
@@ -11,6 +10,7 @@ import type { ConditionReason } from '../../domain/shared/condition-names';
 import type { Violation } from '../../domain/shared/errors';
 import { HALT_CODES } from '../../domain/shared/halt-codes';
 import type { ClusterRow } from '../clusters/cluster-rows';
+import { ClusterInspector } from '../clusters/ports/cluster-inspector';
 import { OperationRepository, TEMPLATE_KINDS } from '../operations/operation.repository';
 
 export type Halt = HaltedChange & Pick<ReadRemedy, 'action' | 'command'>;
@@ -19,13 +19,12 @@ const HISTORY = { size: 100, after: undefined } as const;
 
 @Injectable()
 export class HaltCheck {
-  constructor(private readonly operations: OperationRepository) {}
+  constructor(
+    private readonly operations: OperationRepository,
+    private readonly inspector: ClusterInspector,
+  ) {}
 
-  async list(
-    tx: TenantTx,
-    cluster: ClusterRow | undefined,
-    snapshot: ClusterSnapshot | undefined,
-  ): Promise<Halt[]> {
+  async list(tx: TenantTx, cluster: ClusterRow | undefined): Promise<Halt[]> {
     if (cluster?.conditions.some(isHalt) !== true) {
       return [];
     }
@@ -34,10 +33,11 @@ export class HaltCheck {
       { clusterId: cluster.id, kinds: TEMPLATE_KINDS },
       HISTORY,
     );
+    const inspected = await this.inspector.inspect(cluster.id);
     const halts = findHaltedChanges({
       conditions: cluster.conditions,
       maintenance: cluster.maintenance,
-      isRequested: snapshot !== undefined && isRequested(snapshot),
+      isRequested: inspected !== undefined && isRequested(inspected.snapshot),
       operations: items,
     });
     return halts.map((halt) => withRemedy(halt, cluster));

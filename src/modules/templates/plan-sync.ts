@@ -179,7 +179,7 @@ export class SyncPlanner {
       await this.ports.admit(tx.tenantId, compiled, existing);
     }
     const networks = [existing?.spec, spec].map((one) => one?.features.authorizedNetworks);
-    const halts = action === 'none' ? await this.halts.list(tx, existing, inspected?.snapshot) : [];
+    const halts = action === 'none' ? await this.halts.list(tx, existing) : [];
     const others = [
       ...checkWriters({ spec, existing, action }, options),
       ...placed(compiled, warnOfOpening(networks[0], networks[1])),

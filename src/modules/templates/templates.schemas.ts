@@ -145,11 +145,12 @@ const Status = z
     lastWriter: LastWriter,
     status: ClusterView.nullable(),
     operation: OperationView.nullable().describe('The newest operation of the cluster.'),
+    halts: z.array(HaltView).describe('The changes that are halted.'),
   })
   .meta({ id: 'TemplateStatus' });
 
 export function presentStatus(
-  { name, cluster, inSync, operation }: TemplateStatus,
+  { name, cluster, inSync, operation, halts }: TemplateStatus,
   viewer: Viewer,
 ): z.output<typeof Status> {
   return {
@@ -159,6 +160,7 @@ export function presentStatus(
     lastWriter: presentWriter(cluster?.writers?.last),
     status: cluster === undefined ? null : presentCluster(cluster, viewer),
     operation: operation === undefined ? null : presentOperation(operation, viewer.principal),
+    halts: [...halts],
   };
 }
 

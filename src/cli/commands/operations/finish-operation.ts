@@ -66,7 +66,7 @@ export async function finishUnchanged(
   const name = latest.cluster ?? '';
   const halts = latest.halts ?? (await warnOfUnlistedHalts(session, latest));
   if (flags.wait === true) {
-    refuseHalts(name, halts);
+    refuseHalts(name, halts, `nothing to change, but an earlier change to ${name} is halted`);
   }
   if (!isFinal(latest)) {
     terminal.err(`Unchanged: the template is already being applied to ${name}\n`);

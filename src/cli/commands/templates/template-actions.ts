@@ -1,6 +1,7 @@
 import { describeWriter } from '../../../domain/shared/display-labels';
 import type { CheckedTemplate, ClusterMachine, TemplateStatus } from '../../api/api-types';
 import { usageError } from '../../cli-error';
+import { refuseHalts } from '../../operation/report-halts';
 import { waitForOperation } from '../../operation/wait-for-operation';
 import { healthCell } from '../../output/verdict-text';
 import { plain } from '../../output/plain-text';
@@ -92,7 +93,12 @@ export async function status(session: Session, flags: FileFlags & WaitFlags): Pr
     await waitForOperation(session.api, session.terminal, first.operation, { timeoutMs });
   }
   const found = flags.wait === true ? await readStatus(session, body) : first;
-  return printOne(session, found, STATUS, () => statusText(found));
+  await printOne(session, found, STATUS, () => statusText(found));
+  if (flags.wait === true) {
+    // The newest operation can succeed beside a halted change. A server of an older release lists no halts.
+    const { halts = [] } = found as Partial<TemplateStatus>;
+    refuseHalts(found.cluster, halts, `an earlier change to ${found.cluster} is halted`);
+  }
 }
 
 export async function remove(session: Session, flags: FileFlags & WaitFlags & Confirmation): Promise<void> {

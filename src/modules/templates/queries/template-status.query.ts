@@ -5,6 +5,7 @@ import type { ClusterRow } from '../../clusters/cluster-rows';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { OperationRepository, type OperationRow } from '../../operations/operation.repository';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { HaltCheck, type Halt } from '../halt-check';
 import { TemplateCompiler, type TemplateSource } from '../ports/template-compiler';
 
 export interface TemplateStatus {
@@ -13,6 +14,7 @@ export interface TemplateStatus {
   /** Whether the cluster's spec matches the template. */
   readonly inSync: boolean;
   readonly operation: OperationRow | undefined;
+  readonly halts: readonly Halt[];
 }
 
 export class GetTemplateStatus extends Query<TemplateStatus> {
@@ -31,6 +33,7 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
     private readonly compiler: TemplateCompiler,
     private readonly clusters: ClusterRepository,
     private readonly operations: OperationRepository,
+    private readonly halts: HaltCheck,
   ) {}
 
   async execute({ tenantId, source }: GetTemplateStatus): Promise<TemplateStatus> {
@@ -41,7 +44,8 @@ export class GetTemplateStatusHandler implements IQueryHandler<GetTemplateStatus
       const { items } = await this.operations.list(tx, { cluster: spec.name }, { size: 1, after: undefined });
       const inSync =
         cluster !== undefined && diffClusterSpec(withActualProtection(cluster), spec).length === 0;
-      return { name: spec.name, cluster, inSync, operation: items[0] };
+      const halts = await this.halts.list(tx, cluster);
+      return { name: spec.name, cluster, inSync, operation: items[0], halts };
     });
   }
 }
