@@ -24,6 +24,7 @@ export interface SimulatedOptions {
   readonly kind: 'simulated';
   readonly url: string;
   readonly token: string;
+  readonly hosts?: number;
   readonly memoryGib?: number;
   readonly serviceRange?: { readonly first: string; readonly last: string };
 }
@@ -89,6 +90,8 @@ function readSimulated(reader: Reader): SimulatedOptions {
   const token = reader.required('SIMULATOR_TOKEN');
   const isAmount = (value: string): boolean => /^[1-9]\d{0,5}$/.test(value);
   const memory = reader.optional('SIMULATOR_HOST_GIB', '', isAmount, 'a whole number of GiB');
+  const isCount = (value: string): boolean => /^[1-9]\d?$/.test(value);
+  const hosts = reader.optional('SIMULATOR_HOSTS', '', isCount, 'a number from 1 to 99');
   const isRange = (value: string): boolean =>
     /^[^-]+-[^-]+$/.test(value) && value.split('-').every((one) => isIPv4(one));
   const range = reader.optional('SIMULATOR_SERVICE_ADDRESSES', '', isRange, 'IPv4 addresses as FIRST-LAST');
@@ -97,6 +100,7 @@ function readSimulated(reader: Reader): SimulatedOptions {
     kind: 'simulated',
     url,
     token,
+    ...(hosts !== '' && { hosts: Number(hosts) }),
     ...(memory !== '' && { memoryGib: Number(memory) }),
     ...(range !== '' && { serviceRange: { first, last } }),
   };

@@ -144,6 +144,8 @@ export function agentEnv(
     AGENT_JOIN_TOKEN: secrets.joinTokens[provider],
     AGENT_STATE_DIR: path.join(dir, 'agents', provider),
     AGENT_SITE: provider,
+    // With four hosts, three stay open when one is closed. A memory limit alone is that of a whole site.
+    SIMULATOR_HOSTS: process.env.SIMULATOR_HOSTS ?? (process.env.SIMULATOR_HOST_GIB ? '1' : '4'),
     SIMULATOR_HOST_GIB: process.env.SIMULATOR_HOST_GIB ?? '',
     SIMULATOR_SERVICE_ADDRESSES:
       provider === 'workers' ? (process.env.SIMULATOR_SERVICE_ADDRESSES ?? '192.0.2.200-192.0.2.249') : '',

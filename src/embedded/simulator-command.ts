@@ -8,11 +8,12 @@ import { errorMessage } from './messages';
 import { findDataDirectory } from './paths';
 
 const USAGE = `usage: quorate-simulator <command>
-  machines list [--site SITE]
+  machines list [--site SITE] [--host HOST]
   machines add [--uuid UUID] [--site SITE] [--talos-version X.Y.Z] [--schematic ID] [--cpus N] [--count N]
   machines remove REF
   faults set KIND [--machine REF] [--delay MS]    KIND: unreachable hang slow reject-config roll-back fail-pull fail-install break-install full-disk die none
                                                   without --machine: every machine
+  faults set KIND --site SITE [--host HOST]       every machine that is now in the site, or on its host
   partition [--site SITE]                         cuts a site off from the others; without --site: ends that
   info
 The simulator is found through simulator.json in QUORATE_DATA_DIR (default .data), which \`quorate start\` writes.`;
@@ -77,6 +78,7 @@ function printMachines(machines: readonly MachineView[]): void {
     'KUBERNETES API',
     'FAULT',
     'KUBERNETES',
+    'HOST',
   ];
   const rows = machines.map((m) => {
     const backend =
@@ -93,6 +95,7 @@ function printMachines(machines: readonly MachineView[]): void {
       ...apis,
       m.fault.kind,
       backend,
+      m.host,
     ];
   });
   printTable(head, rows);
@@ -126,6 +129,7 @@ function parse(args: string[]) {
   const text = { type: 'string' } as const;
   const options = {
     site: text,
+    host: text,
     uuid: text,
     'talos-version': text,
     schematic: text,
@@ -152,12 +156,35 @@ export async function runSimulatorCommand(args: string[]): Promise<void> {
   } else if (noun === 'machines') {
     await runMachinesCommand(verb, name, values);
   } else if (noun === 'faults' && verb === 'set' && name !== undefined) {
-    const delayMs = values.delay === undefined ? undefined : Number(values.delay);
-    await call('PUT', '/faults', { kind: name, machine: values.machine, delayMs });
+    await setFault(name, values);
   } else if (noun === 'partition' && verb === undefined) {
     await call('PUT', '/partition', { site: values.site });
   } else {
     fail(USAGE);
+  }
+}
+
+async function listMachines({ site, host }: ReturnType<typeof parse>['values']): Promise<MachineView[]> {
+  const query = site === undefined ? '' : `?site=${encodeURIComponent(site)}`;
+  const { machines } = await call<MachineList>('GET', `/machines${query}`);
+  return machines.filter((machine) => host === undefined || machine.host === host);
+}
+
+async function setFault(kind: string, values: ReturnType<typeof parse>['values']): Promise<void> {
+  const { site, host, machine, delay } = values;
+  const fault = { kind, delayMs: delay === undefined ? undefined : Number(delay) };
+  if (site === undefined && host === undefined) {
+    return call('PUT', '/faults', { ...fault, machine });
+  }
+  if (site === undefined || machine !== undefined) {
+    fail('simulator: give either --machine, or --site with an optional --host');
+  }
+  const machines = await listMachines(values);
+  if (machines.length === 0) {
+    fail('simulator: no machine is there; quorate-simulator machines list shows their sites and hosts');
+  }
+  for (const { ref } of machines) {
+    await call('PUT', '/faults', { ...fault, machine: ref });
   }
 }
 
@@ -167,8 +194,7 @@ async function runMachinesCommand(
   values: ReturnType<typeof parse>['values'],
 ): Promise<void> {
   if (verb === 'list') {
-    const site = values.site === undefined ? '' : `?site=${encodeURIComponent(values.site)}`;
-    printMachines((await call<MachineList>('GET', `/machines${site}`)).machines);
+    printMachines(await listMachines(values));
   } else if (verb === 'add') {
     await add(values);
   } else if (verb === 'remove' && name !== undefined) {

@@ -207,6 +207,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
         machineId: body.machineId ?? randomUUID(),
         requestId: body.requestId ?? '',
         site: body.site ?? 'default',
+        host: body.host,
         cpus: body.cpus ?? 2,
         memoryBytes: body.memoryBytes ?? 4 * GIB,
         diskBytes: body.diskBytes ?? 20 * GIB,

@@ -125,6 +125,11 @@ test('tools/simulator.mjs adds and lists machines and sets faults', async () => 
   };
   await run('machines', 'add', '--uuid', 'lab-1', '--site', 'demo-lab');
   expect(await run('machines', 'list', '--site', 'demo-lab')).toMatch(/lab-1 .*demo-lab/);
+  await request('PUT', '/machines/lab-2', { talosVersion: TALOS_VERSION, site: 'demo-lab', host: 'host-2' });
+  await run('faults', 'set', 'hang', '--site', 'demo-lab', '--host', 'host-2');
+  expect((await run('machines', 'list')).match(/^\S+(?= .* hang )/gm)).toEqual(['lab-2']);
+  await expect(run('faults', 'set', 'hang', '--host', 'host-2')).rejects.toThrow('--site');
+  await run('machines', 'remove', 'lab-2');
   await run('faults', 'set', 'die', '--machine', 'lab-1');
   expect(await run('machines', 'list')).toMatch(/lab-1 .*stopped/);
 });

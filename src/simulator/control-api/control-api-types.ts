@@ -23,6 +23,8 @@ export interface PutMachineBody {
   /** The machine's SMBIOS UUID; random if absent. */
   readonly machineId?: string;
   readonly site?: string;
+  /** The simulated host in its site; `host-1` if absent. */
+  readonly host?: string;
   readonly cpus?: number;
   readonly memoryBytes?: number;
   readonly diskBytes?: number;
@@ -76,6 +78,7 @@ export interface MachineView {
   readonly machineId: string;
   readonly requestId: string;
   readonly site: string;
+  readonly host: string;
   readonly state: MachineState;
   readonly stage: string;
   readonly hostname: string;

@@ -27,6 +27,7 @@ const MachineBody = z.strictObject({
   requestId: text.optional(),
   machineId: text.optional(),
   site: text.optional(),
+  host: text.optional(),
   cpus: size.optional(),
   memoryBytes: size.optional(),
   diskBytes: size.optional(),

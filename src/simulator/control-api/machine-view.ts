@@ -3,13 +3,14 @@ import { bootsLinked } from '../link/link-settings';
 import type { SimulatedMachine } from '../machine/simulated-machine';
 import type { MachineState, MachineView } from './control-api-types';
 
-export function viewOf(machine: SimulatedMachine, host: string): MachineView {
+export function viewOf(machine: SimulatedMachine, address: string): MachineView {
   const { record } = machine;
   return {
     ref: record.ref,
     machineId: record.machineId,
     requestId: record.requestId,
     site: record.site,
+    host: record.host ?? 'host-1',
     state: stateOf(machine),
     stage: machine.stage,
     hostname: machine.hostname,
@@ -19,9 +20,9 @@ export function viewOf(machine: SimulatedMachine, host: string): MachineView {
     ...(record.dataDiskBytes !== undefined && { dataDiskBytes: record.dataDiskBytes }),
     talosVersion: machine.talosVersion,
     schematicId: machine.schematicId,
-    addresses: [host],
-    talosEndpoint: `${host}:${record.ports.talos}`,
-    kubernetesEndpoint: `${host}:${record.ports.kubernetes}`,
+    addresses: [address],
+    talosEndpoint: `${address}:${record.ports.talos}`,
+    kubernetesEndpoint: `${address}:${record.ports.kubernetes}`,
     ...(machine.kube?.backend && { kubernetes: machine.kube.backend.choice }),
     ...(bootsLinked(record) && { linked: true }),
     fault: machine.fault,

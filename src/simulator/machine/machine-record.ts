@@ -23,6 +23,8 @@ export interface MachineRecord {
   readonly machineId: string;
   readonly requestId: string;
   readonly site: string;
+  /** If absent, the machine is on the first host of its site. */
+  readonly host?: string | undefined;
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;

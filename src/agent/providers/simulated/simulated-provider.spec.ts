@@ -175,3 +175,37 @@ it('with 6 GiB of memory, reports the 2 GiB that one machine leaves, adopts that
     code: 'CAPACITY_DEPLETED',
   });
 });
+
+describe('with three hosts', () => {
+  const { signal } = new AbortController();
+  const withHosts = (more = {}): SimulatedProvider =>
+    new SimulatedProvider({ url: cloud.url, token: 'token', site: 'lab', pollMs: 10, hosts: 3, ...more });
+  const hostOf = async (hosts: SimulatedProvider, name: string, changes: Partial<WorkRequest> = {}) =>
+    (await hosts.provision(workOf({ id: name, name, ...changes }))).failureDomain;
+
+  it('spreads a set over the hosts, and reports the room of each', async () => {
+    const hosts = withHosts();
+    expect(await hostOf(hosts, 'a', { peerFailureDomains: ['host-1', 'host-3'] })).toBe('host-2');
+    expect((await hosts.capacity(signal)).map(({ name, cpus }) => [name, cpus?.promised])).toEqual([
+      ['host-1', 0],
+      ['host-2', 2],
+      ['host-3', 0],
+    ]);
+  });
+
+  it('creates no machine on a closed or full host, and keeps one that exists there', async () => {
+    const hosts = withHosts({ memoryGib: 6 });
+    const closedFailureDomains = ['host-1', 'host-2'];
+    expect(await hostOf(hosts, 'a', { closedFailureDomains })).toBe('host-3');
+    await expect(hostOf(hosts, 'b', { closedFailureDomains })).rejects.toMatchObject({
+      code: 'CAPACITY_DEPLETED',
+    });
+    expect(await hostOf(hosts, 'a', { closedFailureDomains: ['host-3'] })).toBe('host-3');
+  });
+
+  it('keeps a machine from before it had hosts, on the first', async () => {
+    const { machineId, failureDomain } = await provider.provision(workOf());
+    expect(failureDomain).toBeUndefined();
+    expect(await withHosts().list(signal)).toMatchObject([{ machineId, failureDomain: 'host-1' }]);
+  });
+});

@@ -20,6 +20,7 @@ import {
   type Work,
   type WorkRequest,
 } from '../../sdk/infra-provider';
+import { leastUsedDomain } from '../../sdk/least-used-domain';
 import { pause, throwIfAborted } from '../../sdk/wait';
 import { ControlApiClient } from './control-api-client';
 import { requireJoin } from '../../sdk/require-join';
@@ -29,7 +30,7 @@ const STEPS = 2;
 const POLL_MS = 250;
 const BOOT_LIMIT_MS = 300_000;
 const GIB = 2 ** 30;
-/** The simulated host. Simulated machines take next to nothing of the real one. */
+/** Each simulated host. Simulated machines take next to nothing of the real one. */
 const HOST = { memoryGib: 1024, cpus: 256, diskBytes: 16_384 * GIB, addresses: 1024 };
 
 export interface SimulatedProviderOptions {
@@ -39,7 +40,9 @@ export interface SimulatedProviderOptions {
   readonly site: string;
   /** New machines connect by SideroLink. */
   readonly link?: boolean;
-  /** The memory of the site's one host. If it is set, machines that do not fit are refused. */
+  /** The number of hosts, which are the failure domains `host-1` and so on. Without it, the site has one without a name. */
+  readonly hosts?: number;
+  /** The memory of each host. If it is set, machines that do not fit are refused. */
   readonly memoryGib?: number;
   readonly serviceRange?: ServiceAddressControl['range'];
   readonly pollMs?: number;
@@ -48,6 +51,7 @@ export interface SimulatedProviderOptions {
 
 export class SimulatedProvider implements InfraProvider {
   readonly supportsDataDisks = true;
+  readonly supportsClosedDomains = true;
   readonly powerControl: PowerControl = {
     state: (machine, signal) => this.powerState(machine, signal),
     on: (machine, signal) => this.setPower(machine, 'on', signal),
@@ -58,25 +62,28 @@ export class SimulatedProvider implements InfraProvider {
   };
   readonly serviceAddresses: ServiceAddressControl | undefined;
   private readonly api: ControlApiClient;
+  private readonly hosts: readonly string[];
 
   constructor(private readonly options: SimulatedProviderOptions) {
     this.api = new ControlApiClient(options.url, options.token);
+    this.hosts = Array.from({ length: options.hosts ?? 0 }, (_, index) => `host-${index + 1}`);
     this.serviceAddresses = options.serviceRange && new UnfilteredAddresses(options.serviceRange);
   }
 
   async provision({ request, signal, progress }: Work): Promise<ProvisionedMachine> {
     // The reference is deterministic, so any retry finds the same machine.
     const ref = refOf(request);
-    await this.requireRoom(request, signal);
+    const host = await this.chooseHost(request, signal);
     await progress('create-machine', 1, STEPS, 'Creating the machine', ref);
     throwIfAborted(signal);
-    const made = await this.api.expect<MachineView>('PUT', path(ref), signal, this.bodyOf(request));
+    const body = { ...this.bodyOf(request), ...(host !== undefined && { host }) };
+    const made = await this.api.expect<MachineView>('PUT', path(ref), signal, body);
     this.requireOurs(made, request);
     if (request.rejoin === true) {
       await this.setPower({ requestId: request.id, machineRef: ref }, 'on', signal);
     }
     await progress('boot', 2, STEPS, 'Waiting for the machine to boot', ref);
-    const machine = toInventory(await this.waitForBoot(ref, signal));
+    const machine = this.toInventory(await this.waitForBoot(ref, signal));
     return { ...machine, ...(machine.linked === true && { awaitsInstallation: true }) };
   }
 
@@ -97,21 +104,25 @@ export class SimulatedProvider implements InfraProvider {
   }
 
   async list(signal: AbortSignal): Promise<readonly InventoryMachine[]> {
-    return (await this.machines(signal)).map(toInventory);
+    return (await this.machines(signal)).map((machine) => this.toInventory(machine));
   }
 
   async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
     const machines = await this.machines(signal);
+    return this.hosts.length === 0
+      ? [this.capacityOf(machines)]
+      : this.hosts.map((name) => ({ name, ...this.capacityOf(onHost(machines, name)) }));
+  }
+
+  private capacityOf(machines: readonly MachineView[]): DomainCapacity {
     const measure = (total: number, promised: number): ResourceCapacity => ({ total, promised });
     const memory = measure((this.options.memoryGib ?? HOST.memoryGib) * GIB, addUp(machines, 'memoryBytes'));
-    return [
-      {
-        memory: { ...memory, available: memory.total - memory.promised },
-        cpus: measure(HOST.cpus, addUp(machines, 'cpus')),
-        storage: measure(HOST.diskBytes, addUp(machines, 'diskBytes') + addUp(machines, 'dataDiskBytes')),
-        addresses: measure(HOST.addresses, machines.length),
-      },
-    ];
+    return {
+      memory: { ...memory, available: memory.total - memory.promised },
+      cpus: measure(HOST.cpus, addUp(machines, 'cpus')),
+      storage: measure(HOST.diskBytes, addUp(machines, 'diskBytes') + addUp(machines, 'dataDiskBytes')),
+      addresses: measure(HOST.addresses, machines.length),
+    };
   }
 
   private async machines(signal: AbortSignal): Promise<readonly MachineView[]> {
@@ -119,19 +130,39 @@ export class SimulatedProvider implements InfraProvider {
     return (await this.api.expect<MachineList>('GET', `/machines?${query.toString()}`, signal)).machines;
   }
 
-  private async requireRoom(request: WorkRequest, signal: AbortSignal): Promise<void> {
+  /** Undefined if the hosts have no names, or if the machine exists and so stays where it is. */
+  private async chooseHost(request: WorkRequest, signal: AbortSignal): Promise<string | undefined> {
     const { memoryGib } = this.options;
-    if (memoryGib === undefined) {
-      return;
+    const isAnyClosed = request.closedFailureDomains !== undefined;
+    // Listing a large site takes time, and matters only if a host can refuse the machine.
+    const machines = memoryGib !== undefined || isAnyClosed ? await this.machines(signal) : [];
+    if (machines.some(({ ref }) => ref === refOf(request))) {
+      return undefined;
     }
-    const machines = await this.machines(signal);
-    const isNew = machines.every(({ ref }) => ref !== refOf(request));
-    if (isNew && addUp(machines, 'memoryBytes') + request.shape.memoryBytes > memoryGib * GIB) {
-      throw new ProviderError(
-        'CAPACITY_DEPLETED',
-        `the simulated host's ${memoryGib} GiB of memory are used up`,
-      );
+    const hasRoom = (others: readonly MachineView[]): boolean =>
+      addUp(others, 'memoryBytes') + request.shape.memoryBytes <= (memoryGib ?? Infinity) * GIB;
+    const host = leastUsedDomain(
+      this.hosts.filter((name) => hasRoom(onHost(machines, name))),
+      request,
+    );
+    if (this.hosts.length === 0 ? hasRoom(machines) : host !== undefined) {
+      return host;
     }
+    const why = isAnyClosed
+      ? 'every simulated host is closed or full'
+      : `the simulated host's ${memoryGib} GiB of memory are used up`;
+    throw new ProviderError('CAPACITY_DEPLETED', why);
+  }
+
+  private toInventory(machine: MachineView): InventoryMachine {
+    const { ref, machineId, addresses, talosEndpoint, kubernetesEndpoint, requestId, host } = machine;
+    const asked = requestId === '' ? {} : { requestId };
+    const reach =
+      machine.linked === true
+        ? { linked: true, addresses: [] }
+        : { addresses, talosEndpoint, kubernetesEndpoint };
+    const placed = this.hosts.length === 0 ? {} : { failureDomain: host };
+    return { machineRef: ref, machineId, ...reach, ...asked, ...placed };
   }
 
   private async powerState({ requestId, machineRef }: PowerTarget, signal: AbortSignal): Promise<PowerState> {
@@ -203,20 +234,13 @@ export class SimulatedProvider implements InfraProvider {
 const addUp = (machines: readonly MachineView[], part: keyof MachineShape): number =>
   machines.reduce((sum, machine) => sum + (machine[part] ?? 0), 0);
 
+const onHost = (machines: readonly MachineView[], name: string): MachineView[] =>
+  machines.filter(({ host }) => host === name);
+
 function refOf({ machineRef, name }: WorkRequest): string {
   return machineRef ?? name;
 }
 
 function path(ref: string): string {
   return `/machines/${encodeURIComponent(ref)}`;
-}
-
-function toInventory(machine: MachineView): InventoryMachine {
-  const { ref, machineId, addresses, talosEndpoint, kubernetesEndpoint, requestId } = machine;
-  const asked = requestId === '' ? {} : { requestId };
-  const reach =
-    machine.linked === true
-      ? { linked: true, addresses: [] }
-      : { addresses, talosEndpoint, kubernetesEndpoint };
-  return { machineRef: ref, machineId, ...reach, ...asked };
 }
