@@ -36,6 +36,25 @@ describe('clusters in the console', () => {
     await row.waitFor();
   });
 
+  test('an operation without steps says that it waits to start, and a queued one says why it waits', async () => {
+    await order('live');
+    const page = await enter();
+    const { body } = await installation.api('/tenants/demo/operations?cluster=live');
+    const [created] = (body as { items: object[] }).items;
+    const open = { ...created, state: 'Pending', finishedAt: null, error: null };
+    // The watch would replace the operation with the real one.
+    await page.route('**/watch?*', () => undefined);
+    for (const [change, text] of [
+      [{ steps: [], queued: false, message: '' }, 'Waiting to start'],
+      [{ queued: true, message: 'queued and waiting for its turn' }, 'queued and waiting for its turn'],
+    ] as const) {
+      const json = { items: [{ ...open, ...change }], nextPageToken: '' };
+      await page.route('**/operations?*', (route) => route.fulfill({ json }));
+      await page.goto(`${installation.quickstart.url}/t/demo/clusters/live`);
+      await page.getByRole('list', { name: 'Steps' }).getByText(text).waitFor();
+    }
+  });
+
   test('creates a cluster from a starter template, and shows its steps until it is ready', async () => {
     const page = await enter();
     await page.getByRole('link', { name: 'New cluster' }).first().click();

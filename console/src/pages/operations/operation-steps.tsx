@@ -11,6 +11,9 @@ export function OperationSteps({ operation }: { operation: Schemas['Operation'] 
       {operation.steps.map((step) => (
         <StepItem key={step.name} step={step} hasError={operation.error !== null} />
       ))}
+      {operation.finishedAt === null && (operation.queued || operation.steps.length === 0) && (
+        <li className={classes.message}>{operation.message || 'Waiting to start'}</li>
+      )}
     </ol>
   );
 }
