@@ -44,14 +44,16 @@ export function isHeldByOtherRemoval(
   const listed = held.filter(({ name }) =>
     machines.some(({ hostname, requestId }) => hostname === name && requestId === undefined),
   );
-  const starts = [
-    ...listed.map(({ since }) => since),
-    ...requests
-      .filter(mayFollowTemplate)
-      .flatMap(({ deprovisionRequestedAt }) => deprovisionRequestedAt ?? []),
-  ];
-  return held.length > 0 && starts.every((at) => at < changedAt);
+  return (
+    held.length > 0 && listed.every(({ since }) => since < changedAt) && !hasBegunRemoval(changedAt, requests)
+  );
 }
+
+/** Whether the template change at `changedAt` may have begun the removal of a requested machine. */
+export const hasBegunRemoval = (changedAt: Date, requests: Records['requests']): boolean =>
+  requests
+    .filter(mayFollowTemplate)
+    .some(({ deprovisionRequestedAt: at }) => at !== undefined && at >= changedAt);
 
 const mayFollowTemplate = ({ storedDeparture = IN_SERVICE }: MachineRequestView): boolean =>
   !isLeaving(storedDeparture) || storedDeparture.reason === 'ScaleDown' || storedDeparture.reason === 'Roll';

@@ -7,6 +7,7 @@ import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import {
   awaitsOldMachine,
   awaitsOnlyHealthChecks,
+  hasBegunRemoval,
   isHeldByOtherRemoval,
 } from '../../../domain/planner/status/awaited-removals';
 import { DEFERRALS, isDone, isTrue } from '../../../domain/planner/status/condition-queries';
@@ -138,7 +139,8 @@ function ownProgress(
   // While something waits for a person, a removal that began earlier does not become this operation's.
   const ownsRemoval =
     operation.steps.some(({ name }) => name === STEP.removal) ||
-    (operation.kind === 'update' && stuck.length === 0);
+    (operation.kind === 'update' &&
+      (stuck.length === 0 || hasBegunRemoval(operation.createdAt, rows.requests)));
   const progress = plan.progress.filter(({ name }) => name !== STEP.removal || ownsRemoval);
   const isRemoving =
     progress.some(({ name, state }) => name === STEP.removal && state !== 'done') &&

@@ -351,6 +351,7 @@ describe('while a budget holds the worker x', () => {
       'Succeeded',
     ],
     ['the sync that removes it stays open', 'update', { steps, createdAt: T0 }, 'ScaleDown', 'Running'],
+    ['the sync that removes it gets that step', 'update', { createdAt: T0 }, 'ScaleDown', 'Running'],
     ['a later sync ends', 'update', { steps, createdAt: later(1) }, 'ScaleDown', 'Succeeded'],
   ] as const)('%s', (_what, kind, more, reason, state) => {
     const given = rows([], {
