@@ -74,6 +74,10 @@ const CASES: Readonly<Record<string, () => SnapshotBuilder>> = {
       desiredConfigHash: 'new',
       configRejection: { hash: 'new', message: 'unknown key planted-key', at: LATE, rejectedAtOnce: true },
     }),
+  'a manifest that differs after a platform restore': () =>
+    healthy({
+      recovery: { at: T0, backupAt: T0, drift: ['manifest planted-manifest would change: Secret planted'] },
+    }),
   'a webhook that can block system pods': () =>
     healthy().seen('a', {
       blockingWebhooks: [{ configuration: 'planted-webhook', blocks: ['system pods'] }],
@@ -288,4 +292,23 @@ test("the reasons of a tenant's requests are in its own audit log, but not in an
   expect(await get('tenants/acme/audit', tenant)).toContain(PLANTED);
   expect(await findLeaks()).toEqual([]);
   expect(await get('tenants/acme/audit?action=support-session.open', staff)).toContain('asked for help');
+});
+
+test("an operator's list of the audit log has the fields that a sync changed, but not their names", async () => {
+  await reconcile(healthy());
+  const manifest = '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}';
+  const template = managedTemplate('demo')
+    .replace('xs', 'm')
+    .replace(
+      /^kubernetes:\n/m,
+      `patches: [{name: planted-patch, inline: {machine: {sysctls: {a: "1"}}}}]
+kubernetes:
+  manifests: [{name: planted-manifest, mode: full, inline: [${manifest}]}]
+`,
+    );
+  await post('tenants/acme/templates:sync', tenant, { template });
+  expect(await get('tenants/acme/audit', tenant)).toContain('manifests.planted-manifest');
+  expect(await findLeaks()).toEqual([]);
+  const { body } = await api.send('GET', 'tenants/acme/audit?action=cluster.update', { token: staff });
+  expect(body.items[0].detail.changed).toEqual(['manifests', 'patches']);
 });

@@ -66,7 +66,8 @@ const SHOWN_REASONS: Readonly<Record<ConditionType, 'all' | readonly ConditionRe
   BackedUp: 'all',
   BackupsRestore: 'all',
   AuthoritiesReplaced: [],
-  MatchesItsRecords: 'all',
+  // The differences name manifests and their objects.
+  MatchesItsRecords: ['AwaitsRelease'],
 
   Exists: 'all',
   TalosAnswers: 'all',
@@ -101,6 +102,8 @@ const REASON_TEXTS: Readonly<Partial<Record<ConditionReason, string>>> = {
   AgentsDisconnected: 'konnectivity agents are disconnected',
   AskedFor: "a machine's replacement was requested",
   Remediating: 'a machine is being replaced',
+  Differs:
+    'the cluster does not match the restored records; "quorate-admin platform clusters" lists the differences',
 };
 
 export const NEEDS_SESSION = 'details need a support session';
