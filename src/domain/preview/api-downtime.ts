@@ -15,7 +15,7 @@ export function apiDowntime(
   { before, after, hiddenNodes = false }: PreviewedChange,
   groups: readonly GroupWithAction[],
 ): string | undefined {
-  const ofControlPlane = groups.filter(({ role }) => role === 'control-plane');
+  const ofControlPlane = groups.filter(({ role, action }) => role === 'control-plane' && action !== 'skip');
   const reboots = ofControlPlane.some(({ action }) => action === 'reboot');
   // A resize can come before or after the other changes, so the smaller control plane decides.
   const machines = Math.min(...[before, after].map((spec) => listMachineSets(spec)[0]?.replicas ?? 0));

@@ -30,7 +30,7 @@ export function describeRollout(change: PreviewedChange, configs: readonly Confi
     ...(needsNts ? [NEEDS_NTS] : []),
     ...listImageChanges(before, after).map((image) => reimaging(image, upgradesTalos)),
     ...(upgradesKubernetes ? [kubernetesUpgrade(change, groups)] : []),
-    ...(upgradesTalos || upgradesKubernetes ? lockedMachines(change) : []),
+    ...(upgradesTalos || upgradesKubernetes ? lockedMachines(change) : skippedMachines(groups)),
     ...groups.flatMap((group) => configChange(group, upgradesTalos)),
     ...(downtime === undefined ? [] : [downtime]),
   ];
@@ -67,12 +67,17 @@ function lockedMachines(change: PreviewedChange): string[] {
   return names.length === 0 ? [] : [`${names.join(', ')}: not upgraded until unlocked`];
 }
 
+function skippedMachines(groups: readonly GroupWithAction[]): string[] {
+  const names = groups.flatMap(({ skipped }) => skipped);
+  return names.length === 0 ? [] : [`${names.join(', ')}: not changed until unlocked`];
+}
+
 /** The config gets no line of its own if an upgrade does more to the same machines. */
 function configChange(
-  { machineSet, machine, effect, action, reboot, machines, role }: GroupWithAction,
+  { machineSet, machine, effect, action, reboot, machines, skipped, role }: GroupWithAction,
   upgradesTalos: boolean,
 ): string[] {
-  const who = machine ?? `${counted(machines, 'machine')} of ${describeSet(machineSet)}`;
+  const who = machine ?? `${counted(machines - skipped.length, 'machine')} of ${describeSet(machineSet)}`;
   if (action === 'live') {
     return [`${who}: config changed without a reboot`];
   }

@@ -32,11 +32,16 @@ export type UpgradeAction = (typeof UPGRADE_ACTIONS)[number];
 
 export interface GroupWithAction extends ConfigGroup {
   /** `effect` is that of the config alone. This includes the upgrade that comes with it. */
-  readonly action: ConfigEffect | 'replace';
+  readonly action: ConfigEffect | 'replace' | 'skip';
+  /** The locked machines that the change leaves out. If it leaves out all, the action is `skip`. */
+  readonly skipped: readonly string[];
 }
 
 const hasMark = (machine: PreviewedMachine, kind: MarkKind): boolean =>
   machine.marks?.some((mark) => mark.kind === kind) === true;
+
+const isLocked = ({ machines }: ClusterSpec, machine: PreviewedMachine): boolean =>
+  hasMark(machine, 'lock') || machines.some(({ machineId, locked }) => locked && machineId === machine.id);
 
 /** A machine reports its own versions, so they can be any text. */
 const readable = (version: string | null | undefined): string | undefined =>
@@ -65,14 +70,13 @@ export function replacesControlPlane({ before, after, machines, upgradesInPlace 
 export function listUpgradeActions(change: PreviewedChange): ReadonlyMap<string, UpgradeAction> {
   const { before, after, machines } = change;
   const isReplaced = replacesControlPlane(change);
-  const lockedIds = new Set(after.machines.filter(({ locked }) => locked).map(({ machineId }) => machineId));
   const actionOf = (machine: PreviewedMachine): UpgradeAction => {
     const has = (part: 'talosVersion' | 'kubernetesVersion'): boolean =>
       sameVersion(readable(machine[part]) ?? before[part], after[part]);
     if (machine.state === 'Deleting' || (has('talosVersion') && has('kubernetesVersion'))) {
       return 'none';
     }
-    if (hasMark(machine, 'lock') || lockedIds.has(machine.id ?? '')) {
+    if (isLocked(after, machine)) {
       return 'skip';
     }
     if (has('talosVersion')) {
@@ -101,5 +105,20 @@ export function withActions(change: PreviewedChange, groups: readonly ConfigGrou
     const imageOwner = machine !== undefined && ownImages.has(machine) ? machine : machineSet;
     return isUpgrade || reimaged.has(imageOwner) ? 'reboot' : effect;
   };
-  return groups.map((group) => ({ ...group, action: actionOf(group) }));
+  const locked = change.machines.filter((one) => one.state !== 'Deleting' && isLocked(after, one));
+  return groups.map((group) => {
+    const action = actionOf(group);
+    const isChanged = action === 'live' || action === 'reboot';
+    const skipped = isChanged ? locked.filter((one) => groupOf(one, groups) === group) : [];
+    const areAllSkipped = skipped.length > 0 && skipped.length >= group.machines;
+    return { ...group, action: areAllSkipped ? 'skip' : action, skipped: skipped.map(({ name }) => name) };
+  });
+}
+
+function groupOf({ id, setName }: PreviewedMachine, groups: readonly ConfigGroup[]): ConfigGroup | undefined {
+  const ofSet = groups.filter(({ machineSet }) => machineSet === setName);
+  return (
+    ofSet.find(({ machine }) => machine !== undefined && machine === id) ??
+    ofSet.find(({ machine }) => machine === undefined)
+  );
 }

@@ -1,6 +1,7 @@
 import { parseTemplate } from '../templates/parse-template';
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { listConsequences } from './list-consequences';
+import { withActions, type PreviewedMachine } from './machine-actions';
 import { previewConfigs, type ConfigGroup } from './preview-configs';
 
 const A = '11111111-1111-1111-1111-111111111111';
@@ -194,4 +195,44 @@ test.each<[string, string, Partial<ClusterSpec>, string[]]>([
       irreversible: true,
     })),
   );
+});
+
+describe('a config change that needs a reboot', () => {
+  const FILE = '{machine: {files: [{path: /var/a, op: create, content: x, permissions: 0o600}]}}';
+  const before = spec(OWN + workers());
+  const worker = (id: string, name: string, isLocked: boolean): PreviewedMachine => ({
+    id,
+    name,
+    setName: 'workers',
+    state: 'Running',
+    marks: isLocked ? [{ kind: 'lock' }] : [],
+  });
+
+  test.each([
+    {
+      title: 'skips a machine with its own patch that is locked',
+      after: spec(OWN + workers() + machine(B, FILE)),
+      machines: [worker(B, 'b', true), worker(C, 'c', false)],
+      actions: ['none', 'none', 'skip'],
+      lines: ['b: not changed until unlocked'],
+    },
+    {
+      title: 'skips a machine that the template locks',
+      after: spec(`${OWN}${workers()}${machine(B, FILE)}locked: true\n`),
+      machines: [worker(B, 'b', false), worker(C, 'c', false)],
+      actions: ['none', 'none', 'skip'],
+      lines: ['b: not changed until unlocked'],
+    },
+    {
+      title: 'reboots only the unlocked machine of a pool',
+      after: spec(OWN + workers(patches(FILE))),
+      machines: [worker(B, 'b', true), worker(C, 'c', false)],
+      actions: ['none', 'reboot'],
+      lines: ['b: not changed until unlocked', expect.stringMatching(/^1 machine of .*: reboot for/)],
+    },
+  ])('$title', ({ after, machines, actions, lines }) => {
+    const groups = preview(before, after);
+    expect(withActions({ before, after, machines }, groups).map(({ action }) => action)).toEqual(actions);
+    expect(listConsequences(before, after, groups, machines).map(({ what }) => what)).toEqual(lines);
+  });
 });

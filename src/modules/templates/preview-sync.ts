@@ -88,7 +88,10 @@ function actionsOf(
   groups: readonly ConfigGroup[],
 ): Pick<SyncPreview, 'groups' | 'upgradeActions'> {
   return change === undefined
-    ? { groups: groups.map((group) => ({ ...group, action: group.effect })), upgradeActions: new Map() }
+    ? {
+        groups: groups.map((group) => ({ ...group, action: group.effect, skipped: [] })),
+        upgradeActions: new Map(),
+      }
     : { groups: withActions(change, groups), upgradeActions: listUpgradeActions(change) };
 }
 

@@ -85,8 +85,10 @@ const Group = z.strictObject({
   machines: z.int().describe('How many machines the group will have.'),
   effect: z.enum(['install', 'none', 'live', 'reboot', 'remove']).describe('The effect of the config alone.'),
   action: z
-    .enum(['install', 'none', 'live', 'reboot', 'replace', 'remove'])
-    .describe('The effect of the config together with a new Talos version or image.'),
+    .enum(['install', 'none', 'live', 'reboot', 'replace', 'remove', 'skip'])
+    .describe(
+      'The effect of the config together with a new Talos version or image. Locked machines are skipped.',
+    ),
   reboot: z.array(z.string()).describe('Changed fields that require these machines to reboot.'),
   diff: z.string().describe('Unified diff with secrets redacted. Excludes settings added by the platform.'),
 });
@@ -123,7 +125,7 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
     ...shownChanges(plan),
     warnings: [...(plan?.warnings ?? [])],
     violations: [...(refusal?.violations ?? [])],
-    groups: groups.map(({ machine = null, reboot, restartsApiServer: _, ...group }) => ({
+    groups: groups.map(({ machine = null, reboot, restartsApiServer: _, skipped: _skipped, ...group }) => ({
       ...group,
       machine,
       reboot: [...reboot],

@@ -22,6 +22,7 @@ const ACTIONS: Readonly<Record<Group['action'], { text: string; tone: Tone }>> =
   reboot: { text: 'reboots', tone: 'warn' },
   replace: { text: 'replaced', tone: 'busy' },
   remove: { text: 'removed', tone: 'bad' },
+  skip: { text: 'locked', tone: 'idle' },
 };
 
 /** Shows a draft's validation results, preview and sync error. */

@@ -85,6 +85,9 @@ function costOf({ action, effect, reboot }: PreviewGroup): string {
   if (action === 'replace') {
     return 'on a new machine';
   }
+  if (action === 'skip') {
+    return 'once unlocked';
+  }
   if (effect === 'reboot') {
     return `reboot required for ${reboot.join(', ')}`;
   }
