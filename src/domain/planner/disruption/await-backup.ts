@@ -140,11 +140,12 @@ function hasAttemptTimedOut(snapshot: ClusterSnapshot, since: Date): boolean {
   return askedAt !== undefined && askedAt >= since && hasTimedOut(snapshot, askedAt, ATTEMPT_MS);
 }
 
-/** Requests a backup and waits until one exists that was taken after `since`. */
+/** Requests a backup and waits until one exists that was taken after `since`. `before` names the work that waits. */
 export function awaitBackup(
   { cluster, now }: ClusterSnapshot,
   occasion: BackupOccasion,
   since: Date,
+  before = `the ${nameOf(occasion)}`,
 ): Contribution | undefined {
   const { backup, name, spec } = cluster;
   const isThere = backup?.newest !== undefined && backup.newest.takenAt >= since;
@@ -154,7 +155,6 @@ export function awaitBackup(
   const { askedAt, failures } = backup;
   const wasAsked =
     askedAt !== undefined && askedAt >= since && now.getTime() - askedAt.getTime() < ASK_AGAIN_MS;
-  const before = `the ${nameOf(occasion)}`;
   const because = `backing up etcd before ${before}`;
   return {
     steps: wasAsked ? [] : [step('AskForBackup', name, because, { occasion })],

@@ -337,3 +337,12 @@ test('a restore whose provider is offline names the platform as the actor, and t
     'quorate fleet move demo --tenant',
   );
 });
+
+test.each([
+  [0, 'Backup', []],
+  [2, 'BackupFailing', ['platform']],
+])('a move whose backup has failed %i times waits as %s, and needs %j', (failures, cause, actors) => {
+  const { explain, neededActions } = planCluster(moving('waiting').with({ backup: { failures } }).build());
+  expect(explain.waiting).toMatchObject([{ cause, message: expect.stringContaining('maintenance') }]);
+  expect(neededActions.map(({ actor }) => actor)).toEqual(actors);
+});

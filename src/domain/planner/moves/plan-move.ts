@@ -121,14 +121,7 @@ function awaitStart(snapshot: ClusterSnapshot, { at }: MoveView): Contribution |
     return waitFor({ on: cluster.name, cause: 'MoveAwaitsHealth' });
   }
   const notBefore = new Date(Math.max(at.getTime(), now.getTime() - JOIN_LIMIT_MS));
-  const backup = awaitBackup(snapshot, 'request', notBefore);
-  const because = `backing up etcd before ${MOVE_FOR_TENANTS}`;
-  return (
-    backup && {
-      ...waitFor({ on: cluster.name, cause: 'Backup', before: MOVE_FOR_TENANTS }),
-      steps: backup.steps.map((one) => ({ ...one, because })),
-    }
-  );
+  return awaitBackup(snapshot, 'request', notBefore, MOVE_FOR_TENANTS);
 }
 
 function isHealthyAndIdle(snapshot: ClusterSnapshot): boolean {
