@@ -173,3 +173,11 @@ test.each([
   const given = aCluster(1).at(LATE).machine('a', 'waiting', { configAppliedAt: LATE });
   expect(stepsOf(given.with({ bootstrapMachineId: 'a', bootstrapRefusedAt: ago(ms) }))).toEqual(steps);
 });
+
+test('explain says once that an unhealthy machine is being restarted for another installation', () => {
+  const given = lost({ ...OLD, kept: word, rejoin: { askedAt: minutesAgo(20), isPending: true } });
+  const { explain } = planCluster(given.build());
+  expect(explain.waiting.filter(({ on }) => on === 'c')).toMatchObject([
+    { cause: 'ReplacementRefused', message: expect.stringContaining('being restarted for another attempt') },
+  ]);
+});

@@ -144,10 +144,11 @@ export const MACHINE_CAUSES: CauseRules<MachineWait> = {
 const hint = ({ machine }: OfMachine, snapshot: ClusterSnapshot, advice: string): string =>
   isRunByPlatform(snapshot, machine) ? '; the platform runs this machine' : `: ${advice}`;
 
+export const describeRejoin = ({ rejoin }: MachineView): string =>
+  rejoin?.isPending === true ? '; the machine is being restarted for another attempt' : '';
+
 function describeInstallation({ machine }: OfMachine, snapshot: ClusterSnapshot): string {
-  const restart =
-    machine.rejoin?.isPending === true ? '; the machine is being restarted for another attempt' : '';
-  return `${describeInstallTrouble(snapshot, machine) ?? ''}${restart}`;
+  return (describeInstallTrouble(snapshot, machine) ?? '') + describeRejoin(machine);
 }
 
 function describeSilence({ machine }: OfMachine, { now }: ClusterSnapshot): string {

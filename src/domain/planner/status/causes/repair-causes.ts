@@ -9,7 +9,7 @@ import { HUNG_LIMIT_MS } from '../../remediation/hung-talos-api';
 import { REPAIR_WORDS } from '../../remediation/plan-repair';
 import { adviseOnUnreplaced } from '../stuck-advice';
 import type { CauseRules } from './cause-rule';
-import { describeStage } from './machine-causes';
+import { describeRejoin, describeStage } from './machine-causes';
 import { REFUSALS, endsByItself } from './refusal-table';
 
 interface OfProblem {
@@ -84,7 +84,9 @@ function describeProblem(wait: OfProblem, snapshot: ClusterSnapshot): string {
   if (wait.problem.reason === ASKED_FOR) {
     return 'replacement requested';
   }
-  return isBooting(wait, snapshot) ? describeStage(wait.problem, snapshot) : wait.problem.message;
+  return isBooting(wait, snapshot)
+    ? describeStage(wait.problem, snapshot)
+    : wait.problem.message + describeRejoin(wait.problem.machine);
 }
 
 const describeToTenant = (wait: OfProblem, snapshot: ClusterSnapshot): string =>
