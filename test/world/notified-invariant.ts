@@ -1,6 +1,8 @@
 /** A cluster that waits for a person has told that person. */
 import type { Row } from './database/match-row';
 import type { StuckObject } from '../../src/domain/planner/model/cluster-plan';
+import type { Explain } from '../../src/domain/planner/model/plan';
+import { HOLDS } from '../../src/domain/planner/backups/platform-recovery';
 import { isRetryable } from '../../src/domain/planner/status/operator-retry';
 import { incidentsOf } from './incident-invariant';
 import type { World } from './universe/world';
@@ -17,7 +19,7 @@ export function watchWaitsForPeople(world: World): () => void {
     const before = waitingSince;
     waitingSince = new Map();
     for (const cluster of world.database.table('cluster').rows) {
-      for (const stuck of ((cluster['stuck'] ?? []) as readonly StuckObject[]).filter(needsPerson)) {
+      for (const stuck of awaitingPeople(cluster)) {
         const key = `${cluster['id'] as string} ${stuck.actor} ${stuck.waitsFor}`;
         const since = before.get(key) ?? world.clock.now;
         const isDue = world.clock.now - since >= (isRetryable(stuck.waitsFor) ? 0 : LIMIT_MS);
@@ -29,6 +31,15 @@ export function watchWaitsForPeople(world: World): () => void {
       }
     }
   };
+}
+
+/** While a hold withholds steps, only a halt notifies. */
+function awaitingPeople(cluster: Row): StuckObject[] {
+  const { refused = [] } = (cluster['explain'] ?? {}) as Partial<Explain>;
+  const isWithheld = refused.some(({ reason }) => HOLDS.includes(reason));
+  return ((cluster['stuck'] ?? []) as readonly StuckObject[])
+    .filter(needsPerson)
+    .filter(({ waitsFor }) => !isWithheld || isRetryable(waitsFor));
 }
 
 const needsPerson = ({ actor, cause }: StuckObject): boolean => actor !== 'nobody' && !PAUSES.includes(cause);

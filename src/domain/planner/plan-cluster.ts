@@ -214,5 +214,5 @@ function applyHolds(snapshot: ClusterSnapshot, plan: ClusterPlan): ClusterPlan {
   if (recovery !== undefined) {
     held = withholdRecovered(held, snapshot, recovery, plan.steps);
   }
-  return held;
+  return held.steps.length < plan.steps.length ? { ...held, isWithheld: true } : held;
 }

@@ -28,7 +28,7 @@ import type { RefusalReason, Refusal } from '../model/refusal';
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
 const MAY_BE_CLAIMED = 'it was a standby, so a release deletes it, but a tenant may have claimed it since';
-const HOLDS: readonly RefusalReason[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
+export const HOLDS: readonly RefusalReason[] = ['PlatformRestored', 'Paused', 'PlatformFrozen'];
 
 /** Lists how a cluster's machines differ from the restored database. With no differences, it can be released. */
 export function compareWithRecords(snapshot: ClusterSnapshot, { at, drift = [] }: RecoveryView): string[] {

@@ -45,11 +45,15 @@ export interface ClusterPlan extends Plan<ClusterStep> {
   readonly machines: readonly MachineProjection[];
   readonly stuck: readonly StuckObject[];
   readonly neededActions: readonly NeededAction[];
+  /** A pause, a freeze or a platform restore withholds steps. */
+  readonly isWithheld?: true;
 }
 
 /** A wait that only a person can end. */
 export interface NeededAction extends Pick<OpenAction, 'actor' | 'cause'> {
   readonly notifyAfterMs: number;
+  /** It needs a person only because it has lasted, which a withheld step can cause too. */
+  readonly isTimed: boolean;
   /** The wait and its remedy, for the tenant. */
   readonly message: string;
 }

@@ -76,6 +76,7 @@ export function asNeededAction(
     actor: advice.actor,
     cause: wait.cause,
     notifyAfterMs: rule.notifyAfterMs,
+    isTimed: rule.notifyAfterMs > 0 || (rule.stuck !== 'never' && rule.stuck.after !== 0),
     message: followedBy(`${wait.on}: ${message}`, advice.action),
   };
 }

@@ -1,22 +1,38 @@
-import { T0 } from '../../../../../test/support/a-cluster';
+import { A_SPEC, T0 } from '../../../../../test/support/a-cluster';
+import { living, word } from '../../../../../test/support/a-running-control-plane';
+import { planCluster } from '../../plan-cluster';
 import { step } from '../../model/cluster-step';
 import type { NeededAction } from '../../model/cluster-plan';
 import type { OpenAction } from '../../model/verdict';
 import { recordActions } from './record-actions';
 
 const MINUTE = 60_000;
-const halt: NeededAction = { actor: 'tenant', cause: 'ConfigRejected', notifyAfterMs: 0, message: 'halt' };
+const halt: NeededAction = {
+  actor: 'tenant',
+  cause: 'ConfigRejected',
+  notifyAfterMs: 0,
+  isTimed: false,
+  message: 'halt',
+};
 const slow: NeededAction = {
   actor: 'tenant',
   cause: 'ManifestFailed',
   notifyAfterMs: 15 * MINUTE,
+  isTimed: true,
   message: 'slow',
 };
-const store: NeededAction = { actor: 'platform', cause: 'BackupStore', notifyAfterMs: 0, message: 'store' };
+const store: NeededAction = {
+  actor: 'platform',
+  cause: 'BackupStore',
+  notifyAfterMs: 0,
+  isTimed: false,
+  message: 'store',
+};
 
 const needs = (...neededActions: NeededAction[]) => ({ neededActions, steps: [], complete: false });
 const RETRIES = { ...needs(), steps: [step('CreateSecrets', 'demo', 'it has none', {})] };
 const COMPLETE = { ...needs(), complete: true };
+const withheld = (...actions: NeededAction[]) => ({ ...needs(...actions), isWithheld: true as const });
 
 type Plans = Record<number, Parameters<typeof recordActions>[1]>;
 
@@ -70,6 +86,17 @@ test.each<[string, Plans, string[]]>([
     ['0 ActionRequired halt', '15 ActionRequired slow', '31 ActionResolved'],
   ],
   [
+    "a wait's delay starts again after a hold has withheld steps",
+    { 0: needs(slow), 1: withheld(slow), 60: withheld(slow), 61: needs(slow), 76: needs(slow) },
+    ['76 ActionRequired slow'],
+  ],
+  ['a halt notifies during a hold', { 0: withheld(halt) }, ['0 ActionRequired halt']],
+  [
+    'an incident lasts while a hold withholds its next attempt',
+    { 0: needs(halt), 1: RETRIES, 2: withheld(), 60: withheld(), 61: RETRIES, 62: needs(halt), 70: COMPLETE },
+    ['0 ActionRequired halt', '70 ActionResolved'],
+  ],
+  [
     'the tenant and the operators each have their own incident',
     { 0: needs(halt, store), 1: { ...needs(halt), complete: true } },
     ['0 ActionRequired halt', '0 OperatorActionRequired store', '1 OperatorActionResolved'],
@@ -81,4 +108,20 @@ test.each<[string, Plans, string[]]>([
 test('a wait that lasts changes nothing that is stored', () => {
   const { open } = recordActions([], needs(halt, slow), T0);
   expect(recordActions(open, needs(halt, slow), new Date(T0.getTime() + MINUTE)).open).toEqual(open);
+});
+
+test.each([
+  ['no hold', {}, [expect.stringMatching(/^60 ActionRequired health check db/)]],
+  ['a pause', { pause: word }, []],
+  ['a freeze', { freeze: word }, []],
+  ['a platform restore', { recovery: { at: T0, backupAt: T0 } }, []],
+])('with %s, a health check that has not passed for an hour announces %j', (_, hold, events) => {
+  const healthChecks = [{ name: 'db', content: '', intervalSeconds: 30 }];
+  const spec = { ...A_SPEC, talosVersion: '1.13.10', healthChecks };
+  const plan = planCluster(
+    living(3)
+      .with({ spec, ...hold })
+      .build(),
+  );
+  expect(eventsOf({ 0: plan, 60: plan })).toEqual(events);
 });

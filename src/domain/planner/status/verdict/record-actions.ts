@@ -15,7 +15,7 @@ const RESOLVED = {
   platform: 'The cluster no longer waits for a platform operator.',
 } as const;
 
-type Planned = Pick<ClusterPlan, 'neededActions' | 'steps' | 'complete'>;
+type Planned = Pick<ClusterPlan, 'neededActions' | 'steps' | 'complete' | 'isWithheld'>;
 
 interface RecordedActions {
   readonly open: readonly OpenAction[];
@@ -23,10 +23,12 @@ interface RecordedActions {
 }
 
 export function recordActions(before: readonly OpenAction[], plan: Planned, now: Date): RecordedActions {
-  const needed = new Map(plan.neededActions.toReversed().map((one) => [keyOf(one), one]));
+  const needs = plan.neededActions.filter(({ isTimed }) => !(isTimed && plan.isWithheld));
+  const needed = new Map(needs.toReversed().map((one) => [keyOf(one), one]));
   const known = new Map(before.map((one) => [keyOf(one), one]));
   const open = [...new Set([...known.keys(), ...needed.keys()])].flatMap((key) => {
-    const [earlier, need] = [known.get(key), needed.get(key)];
+    const earlier = known.get(key);
+    const need = needed.get(key);
     return (need ? whileNeeded(earlier, need, now) : earlier && whileAbsent(earlier, plan, now)) ?? [];
   });
   const announced = open
@@ -56,7 +58,13 @@ function whileNeeded(earlier: OpenAction | undefined, need: NeededAction, now: D
   return { actor, cause, since, ...(isNotified && { isNotified }) };
 }
 
-function whileAbsent(earlier: OpenAction, { steps, complete }: Planned, now: Date): OpenAction | undefined {
+function whileAbsent(earlier: OpenAction, plan: Planned, now: Date): OpenAction | undefined {
+  const { steps, complete, isWithheld } = plan;
+  // Only the withheld step can show whether the wait is over.
+  if (isWithheld) {
+    const { absentSince: _, ...unchanged } = earlier;
+    return earlier.isNotified ? unchanged : undefined;
+  }
   // A plan that tries the blocked step again does not state its wait.
   const mayReturn = earlier.isNotified ? !complete : steps.length > 0;
   const { absentSince = now.toISOString() } = earlier;
