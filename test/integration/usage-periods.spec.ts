@@ -6,7 +6,11 @@ import { migrate } from '../../src/embedded/database/migrate';
 import { readMigrations } from '../../src/embedded/database/migration-files';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 
-const MIGRATIONS = ['20270101150001_usage_of_what_runs', '20270101171501_usage_of_changed_resizes'];
+const MIGRATIONS = [
+  '20270101150001_usage_of_what_runs',
+  '20270101171501_usage_of_changed_resizes',
+  '20270105060001_usage_of_undone_resizes',
+];
 const OWNER = `o_${randomBytes(6).toString('hex')}`;
 const TEMPLATE = `${OWNER}_template`;
 const server = new Client(process.env['TEST_POSTGRES_URL']);
@@ -232,6 +236,26 @@ describe('a resize', () => {
       await observe('wavering', false);
     }
     expect(await periodsOf('wavering')).toEqual(['m...']);
+  });
+
+  test('to fewer machines that was undone does not count during a later repair or pause', async () => {
+    await create('undone', 'm');
+    await sync('undone', 's');
+    await addMachine('undone', 's');
+    await sync('undone', 'm');
+    await observe('undone', true);
+    await observe('undone', false);
+    await ask('pause', 'undone');
+    expect(await periodsOf('undone')).toEqual(['m...']);
+  });
+
+  test('to more machines that was undone counts while those still run', async () => {
+    await create('borrowed', 's');
+    await sync('borrowed', 'm');
+    await addMachine('borrowed', 'm');
+    await sync('borrowed', 's');
+    await observe('borrowed', false);
+    expect(await periodsOf('borrowed')).toEqual(['s', 'm...']);
   });
 
   test('before the bootstrap counts the machine that runs', async () => {
