@@ -50,6 +50,16 @@ it.each([
   expect(JSON.stringify(planAfter(minutes(4, link)).explain.waiting)).toContain(words);
 });
 
+it.each([
+  ['Unknown', 'LinkServiceDown'],
+  ['Disconnected', 'TunnelDown'],
+  ['Joining', 'TunnelJoining'],
+  ['Connected', 'TalosApiUnreachable'],
+] as const)('lists a machine that never answered only with its path when the link is %s', (link, cause) => {
+  const { waiting } = planAfter(minutes(16, link), false).explain;
+  expect(waiting.filter(({ on }) => on === 'c')).toMatchObject([{ cause }]);
+});
+
 it('installs no machine unencrypted because it lacks a link', () => {
   const spec = { ...A_SPEC, features: { ...A_SPEC.features, diskEncryption: true } };
   const given = () => aCluster(1).with({ spec }).machine('a', 'maintenance');

@@ -4,7 +4,7 @@ import { describeUnknownCa, describeCertificateFault } from '../../../machines/d
 import { describeUnready } from '../../../machines/describe-unready';
 import { MINUTE_MS } from '../../../shared/units';
 import type { MachineView, ClusterSnapshot } from '../../model/cluster-snapshot';
-import type { MachineWait } from '../../model/wait';
+import type { MachineWait, WaitCause } from '../../model/wait';
 import { isForOperators, describeInstallTrouble } from '../../observe/health/describe-installation';
 import { withWaits, adviseOnCni } from '../../observe/health/describe-waits';
 import { hasConfig } from '../../observe/health/machine-health';
@@ -33,7 +33,7 @@ export const MACHINE_CAUSES: CauseRules<MachineWait> = {
   Installing: { summary: 'config applied; installing Talos', actor: 'nobody' },
   MachineUnreachable: {
     summary: 'the machine is installing, rebooting or unreachable',
-    text: describeSilence,
+    text: (wait, snapshot) => explainSilence(wait, snapshot) ?? 'the machine is unreachable',
     actor: 'nobody',
   },
   MachineNotReady: { summary: 'the machine is booting or not ready', text: describeStage, actor: 'nobody' },
@@ -102,21 +102,25 @@ export const MACHINE_CAUSES: CauseRules<MachineWait> = {
   },
   LinkServiceDown: {
     summary: "Quorate's link service is down or restarting; the machine is not replaced meanwhile",
+    covers: repeatsOfFault,
     actor: 'nobody',
   },
   TunnelDown: {
     summary: TUNNEL_DOWN,
+    covers: repeatsOfFault,
     text: (wait, snapshot) =>
       TUNNEL_DOWN + hint(wait, snapshot, 'check that the machine is on and can connect to Quorate'),
     actor: 'nobody',
   },
   TunnelJoining: {
     summary: TUNNEL_JOINING,
+    covers: repeatsOfFault,
     text: (wait, snapshot) => TUNNEL_JOINING + hint(wait, snapshot, 'it must be in maintenance mode'),
     actor: 'nobody',
   },
   TalosApiUnreachable: {
     summary: 'Quorate cannot reach the Talos API',
+    covers: repeatsOfFault,
     text: (wait, snapshot) => {
       if (wait.machine.linked === true) {
         return `the Talos API (TCP 50000) does not answer in the SideroLink tunnel${hint(wait, snapshot, 'check the ingress firewall and the kernel log')}`;
@@ -151,7 +155,12 @@ function describeInstallation({ machine }: OfMachine, snapshot: ClusterSnapshot)
   return (describeInstallTrouble(snapshot, machine) ?? '') + describeRejoin(machine);
 }
 
-function describeSilence({ machine }: OfMachine, { now }: ClusterSnapshot): string {
+/** A broken network path already says that the machine is unreachable. */
+function repeatsOfFault(wait: OfMachine, snapshot: ClusterSnapshot): readonly WaitCause[] {
+  return explainSilence(wait, snapshot) === undefined ? ['MachineUnreachable'] : [];
+}
+
+function explainSilence({ machine }: OfMachine, { now }: ClusterSnapshot): string | undefined {
   const { facts, configAppliedAt, history, upgrade, imageReplacement } = machine;
   if (facts?.certificateFault !== undefined) {
     return describeCertificateFault(facts.certificateFault);
@@ -163,7 +172,7 @@ function describeSilence({ machine }: OfMachine, { now }: ClusterSnapshot): stri
   const restartedAt = upgrade?.sentAt ?? installedAt;
   return restartedAt !== undefined && now.getTime() - restartedAt.getTime() < RESTART_MS
     ? 'installing or rebooting'
-    : 'the machine is unreachable';
+    : undefined;
 }
 
 export function describeStage({ machine }: OfMachine, snapshot: ClusterSnapshot): string {
