@@ -1,6 +1,7 @@
 /** Decides which removals an operation waits for. A removal can be held for weeks, and must keep no other operation open. */
 import { IN_SERVICE, isLeaving } from '../../machines/departure';
 import { isReplacementOf } from '../../machines/refuse-replacement';
+import { firstFew } from '../../shared/first-few';
 import type { ClusterPlan, StuckObject } from '../model/cluster-plan';
 import type { MachineRequestView, MachineView } from '../model/cluster-snapshot';
 import { STEP, type StepName } from '../../operations/operation-step';
@@ -24,6 +25,20 @@ export function awaitsOldMachine(
     ({ kind, machineId }) =>
       kind === 'replace' && isReplacementOf(operation, machineId) && remains(machineId),
   );
+}
+
+/** The message of an operation that has succeeded while the cluster waits for nothing but old machines to go. */
+export function describeLeftRemovals(
+  { state, explain }: Pick<ClusterPlan, 'state' | 'explain'>,
+  { machines, requests }: Records,
+): string | undefined {
+  const old = requests.filter(({ deprovisionRequestedAt }) => deprovisionRequestedAt !== undefined);
+  const isOld = (on: string): boolean =>
+    old.some(({ id, name }) => name === on || machines.some((m) => m.requestId === id && m.hostname === on));
+  const names = [...new Set(explain.waiting.map(({ on }) => on))];
+  return state === 'Ready' && names.length > 0 && names.every(isOld)
+    ? `the control plane is ready; the removal of ${firstFew(names)} finishes in the background`
+    : undefined;
 }
 
 const CHANGES: readonly StepName[] = [STEP.talos, STEP.kubernetes, STEP.config, STEP.removal, STEP.rotation];

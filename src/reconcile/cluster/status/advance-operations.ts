@@ -7,6 +7,7 @@ import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import {
   awaitsOldMachine,
   awaitsOnlyHealthChecks,
+  describeLeftRemovals,
   hasBegunRemoval,
   isHeldByOtherRemoval,
 } from '../../../domain/planner/status/awaited-removals';
@@ -39,7 +40,10 @@ export function advanceOperations(
     const progress = isOvertakenRestore(operation, kinds, cluster)
       ? progressOfRestore(plan, cluster)
       : progressOfOperation(operation, kinds, plan, cluster);
-    return advance(operation, ownProgress(operation, progress, rows, plan.stuck), cluster, moment);
+    const next = advance(operation, ownProgress(operation, progress, rows, plan.stuck), cluster, moment);
+    // A rotation ends with its own result.
+    const hasSummary = next.state === 'Succeeded' && operation.kind !== 'rotate-ca';
+    return hasSummary ? { ...next, message: describeLeftRemovals(plan, rows) ?? next.message } : next;
   };
   return operations.flatMap((operation) => {
     const next = withError(update(operation), reconcileError);

@@ -410,3 +410,21 @@ test.each([
     ]);
   },
 );
+
+test.each([
+  ['x', 'the control plane is ready; the removal of x finishes in the background'],
+  ['y', 'the summary'],
+])('an update that succeeds while x leaves and the cluster waits for %s says "%s"', (on, message) => {
+  const given = rows([], {
+    operations: [anOperationRow('update')],
+    requests: pool(2).leaving('x', stored('Wiping')).build().requests,
+    machines: [aMachineRow('x', { requestId: 'request-x', hostname: 'x' })],
+  });
+  const waiting = [{ on, cause: 'ResetNotConfirmed', message: '' }] as const;
+  const done = plan({
+    state: 'Ready',
+    complete: true,
+    explain: { ...explain, summary: 'the summary', waiting },
+  });
+  expect(statusWrite(given, done, T0)?.operations).toMatchObject([{ state: 'Succeeded', message }]);
+});
