@@ -56,7 +56,7 @@ export function listConsequences(
     ...autoscalings(before, after),
     ...reshapings(before, after),
     ...describeRollout({ ...traits, before, after, machines }, groups).map(harmless),
-    ...minorUpgrades(before, after),
+    ...minorUpgrades(before, after).map((what) => ({ ...harmless(what), irreversible: true })),
   ];
 }
 

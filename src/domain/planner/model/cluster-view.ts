@@ -7,7 +7,7 @@ import type { VersionPart } from '../../version/resolve-versions';
 import type { RestartStage } from '../../kubernetes/restart-stages';
 import type { MoveView } from './move-view';
 import type { Hold } from '../../shared/hold';
-import type { Alarm } from './verdict';
+import type { Alarm } from './alarm';
 import type { PoolNodesRecord } from './autoscaling-view';
 import type { FailedChanges } from './failed-changes';
 

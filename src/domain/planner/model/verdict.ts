@@ -1,5 +1,6 @@
 /** The one answer to "does this cluster work?" that the API, the console, the CLI, metrics and webhooks all give. */
 import type { RecordedDowntime } from '../../monitoring/recorded-downtime';
+import type { Alarm } from './alarm';
 import type { WaitCause } from './wait';
 
 /** Worst first. */
@@ -28,9 +29,6 @@ export type VerdictReason =
   | 'NotProbed'
   | 'SpecUnreadable'
   | 'Stale';
-
-/** A verdict that webhooks are told about. */
-export type Alarm = Extract<VerdictStatus, 'at-risk' | 'unknown' | 'unavailable'>;
 
 export interface Advice {
   readonly actor: (typeof VERDICT_ACTORS)[number];

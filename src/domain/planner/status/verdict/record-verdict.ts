@@ -1,5 +1,6 @@
 /** Compares a verdict with the stored one. Only an escalation is announced, and a recovery after an alarm. */
-import type { Alarm, StoredVerdict, Verdict } from '../../model/verdict';
+import type { Alarm } from '../../model/alarm';
+import type { StoredVerdict, Verdict } from '../../model/verdict';
 import { recordDowntime } from '../../../monitoring/recorded-downtime';
 
 export const VERDICT_EVENTS = {

@@ -1,0 +1,2 @@
+/** The status of a verdict that webhooks are told about. */
+export type Alarm = 'at-risk' | 'unknown' | 'unavailable';
