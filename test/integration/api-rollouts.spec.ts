@@ -18,7 +18,8 @@ describe("a cluster's rollout", () => {
   function reconcileTo(name: string, reason: string, status = 'False'): Promise<unknown> {
     const conditions = [{ type: 'TalosUpToDate', status, reason, message: '', lastTransitionTime: '' }];
     return api.sql.query(
-      'UPDATE clusters SET observed_generation = generation, conditions = $2 WHERE name = $1',
+      `WITH begun AS (UPDATE operations SET state = 'Running' WHERE cluster_name = $1 AND state = 'Pending')
+       UPDATE clusters SET observed_generation = generation, conditions = $2 WHERE name = $1`,
       [name, JSON.stringify(conditions)],
     );
   }
@@ -41,6 +42,25 @@ describe("a cluster's rollout", () => {
     const [row] = (await api.sql.query(`SELECT upgrade_retried_at AS at FROM clusters WHERE name = 'halted'`))
       .rows;
     expect(row).toEqual({ at: expect.any(Date) });
+  });
+
+  test('a retry ends the state Halted at once, and a reconcile that fails again brings it back', async () => {
+    const stateOf = async (): Promise<string> => (await get('clusters/again/upgrade')).body.state as string;
+    const fail = async (): Promise<void> => {
+      await reconcileTo('again', 'RolledBack');
+      await api.sql.query(
+        `UPDATE operations SET state = 'Failed', finished_at = now() WHERE cluster_name = 'again'`,
+      );
+    };
+    await sync(managed('again'));
+    await fail();
+    expect(await stateOf()).toBe('Halted');
+    await post('again/upgrade:retry');
+    expect(await stateOf()).toBe('Running');
+    expect(await conditionsOf('again')).toMatchObject(unchecked);
+    expect((await post('again/upgrade:pause', { reason: 'sale' })).body.state).toBe('Paused');
+    await fail();
+    expect(await stateOf()).toBe('Halted');
   });
 
   test('an upgrade can be paused, resumed, aborted and retried', async () => {

@@ -37,10 +37,12 @@ const VERSIONS: Readonly<Partial<Record<ConditionType, VersionPart>>> = {
 
 export const isHalt = ({ status, reason }: Condition): boolean => status === 'False' && reason in HALT_CODES;
 
+/** Whether the operation is of a retry or a sync that no reconcile has seen. It fails if a halt stays. */
+export const awaitsReconcile = (operation: PastOperation | undefined): boolean =>
+  operation?.state === 'Pending' && operation.steps.length === 0;
+
 export function findHaltedChanges(history: ChangeHistory): HaltedChange[] {
-  const [newest] = history.operations;
-  // The conditions are older than a retry or a sync that no reconcile has seen. Its operation fails if the halt stays.
-  if (newest?.state === 'Pending' && newest.steps.length === 0) {
+  if (awaitsReconcile(history.operations[0])) {
     return [];
   }
   const halts = new Map<string, HaltedChange>();

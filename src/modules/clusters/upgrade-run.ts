@@ -48,16 +48,24 @@ export function currentRunConditions(cluster: ClusterOverview): readonly Conditi
     return (reason === 'Paused' || reason === 'Aborted') && reason !== (hold && heldReason(hold));
   };
   return runConditions(cluster).map((condition) =>
-    isOutdated(condition)
-      ? {
-          ...condition,
-          status: 'Unknown',
-          reason: 'NotReconciled',
-          message: 'not checked since the last change',
-        }
-      : condition,
+    isOutdated(condition) ? unchecked(condition) : condition,
   );
 }
+
+const unchecked = (condition: Condition): Condition => ({
+  ...condition,
+  status: 'Unknown',
+  reason: 'NotReconciled',
+  message: 'not checked since the last change',
+});
+
+/** The cluster after a retry that no reconcile has seen. */
+export const withoutHalts = (cluster: ClusterOverview): ClusterOverview => ({
+  ...cluster,
+  conditions: cluster.conditions.map((one) =>
+    [...HALTED, RESIZE_HALTED].includes(one.reason) ? unchecked(one) : one,
+  ),
+});
 
 /** Whether an upgrade is unfinished: a machine is outdated, or the latest template change is not reconciled yet. */
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>

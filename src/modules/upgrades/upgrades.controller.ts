@@ -8,6 +8,7 @@ import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { presentSynced } from '../templates/templates.schemas';
 import { invocationOf } from '../tenancy/invocation-of';
+import { ApplyPendingRetry } from './apply-pending-retry.query';
 import { PlanUpgrade } from './plan-upgrade.query';
 import { RetryUpgrade } from './retry-upgrade.command';
 import { SetUpgradeHold } from './set-upgrade-hold.command';
@@ -31,7 +32,8 @@ export class UpgradesController {
 
   @Route(getUpgradeRun)
   async upgrade(@Checked() call: Call<typeof getUpgradeRun>): Promise<ResponseOf<typeof getUpgradeRun>> {
-    return presentUpgradeRun(await this.queries.execute(new GetCluster(call.tenant.id, call.params.cluster)));
+    const cluster = await this.queries.execute(new GetCluster(call.tenant.id, call.params.cluster));
+    return presentUpgradeRun(await this.queries.execute(new ApplyPendingRetry(call.tenant.id, cluster)));
   }
 
   @Route(planUpgrade)
@@ -83,6 +85,8 @@ export class UpgradesController {
   }
 
   private async hold(command: SetUpgradeHold): Promise<ResponseOf<typeof pauseUpgrade>> {
-    return presentUpgradeRun(await this.commands.execute(command));
+    const cluster = await this.commands.execute(command);
+    const { tenantId } = command.invocation;
+    return presentUpgradeRun(await this.queries.execute(new ApplyPendingRetry(tenantId, cluster)));
   }
 }
