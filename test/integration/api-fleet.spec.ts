@@ -88,6 +88,25 @@ test('worker metrics have the fleet counts, without tenant or cluster names', as
   expect(text).not.toMatch(/acme|globex|halved/);
 });
 
+test('a listed cluster has its size, and is halted if any of its stuck objects waits for a retry', async () => {
+  const setStuck = (name: string, waits: string[]): Promise<unknown> =>
+    api.sql.query('UPDATE clusters SET stuck = $2 WHERE name = $1', [
+      name,
+      JSON.stringify(
+        waits.map((waitsFor) => ({ kind: 'Machine', name: 'a', waitsFor, since: SINCE, message: '' })),
+      ),
+    ]);
+  await setStuck('well', ['Provider', 'RolledBack']);
+  await setStuck('halved', ['Provider']);
+  const { body } = await read('fleet/clusters?order=name&search=acme/');
+  await setStuck('well', []);
+  await setStuck('halved', []);
+  expect(body.items).toMatchObject([
+    { name: 'halved', size: 'xs', halted: false },
+    { name: 'well', size: 'xs', halted: true },
+  ]);
+});
+
 test('clusters are counted and found by the versions that they run, beside those that they want', async () => {
   const run = (name: string, talos: string[]): Promise<unknown> =>
     api.sql.query('UPDATE clusters SET running_versions = $2 WHERE name = $1', [

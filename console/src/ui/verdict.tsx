@@ -24,15 +24,19 @@ const hasVerdict = ({ verdict, state }: Judged): boolean => isJudged(verdict) &&
 export const healthLabel = (cluster: Judged): string =>
   hasVerdict(cluster) ? displayLabel(cluster.verdict.status) : cluster.state;
 
-export function ClusterHealth({ verdict, state }: Judged) {
+export function ClusterHealth({ verdict, state, halted = false }: Judged & { readonly halted?: boolean }) {
   if (!hasVerdict({ verdict, state })) {
     return <State state={state} />;
   }
-  return verdict.status === 'available' && verdict.workers?.loss ? (
-    <State state="Available, workers lost" tone="warn" />
-  ) : (
-    <VerdictBadge verdict={verdict} />
-  );
+  const isAvailable = verdict.status === 'available';
+  if (isAvailable && verdict.workers?.loss) {
+    return <State state="Available, workers lost" tone="warn" />;
+  }
+  if (halted) {
+    const tone = isAvailable ? 'warn' : toneOfVerdict(verdict);
+    return <State state={`${displayLabel(verdict.status)}, halted`} tone={tone} />;
+  }
+  return <VerdictBadge verdict={verdict} />;
 }
 
 /** Such as "2 of 3 ready"; undefined without pools or a recent probe. */

@@ -76,6 +76,8 @@ export interface FleetCluster {
   readonly tenant: string;
   readonly name: string;
   readonly managed: boolean;
+  /** Null unless its control plane is managed. */
+  readonly size: string | null;
   readonly state: string;
   readonly verdict: StoredVerdict | null;
   readonly isSuspended: boolean;
@@ -86,6 +88,8 @@ export interface FleetCluster {
   readonly waitsFor: string | null;
   readonly waitsSince: Date | null;
   readonly firstStuck: StoredStuck | null;
+  /** What each of its stuck objects waits for. */
+  readonly stuckWaits: readonly string[];
   /** The condition Ready, unless it is true. */
   readonly unready: Condition | null;
   /** When the last reconcile ended, if any. */
@@ -260,6 +264,8 @@ export class FleetRepository {
     // The page is chosen first, so that the other clusters' conditions are read only if a filter needs them.
     const rows = await this.prisma.$queryRaw<Keyed<FleetCluster>[]>`
       SELECT *, (${key})::text AS key,
+        (SELECT spec #>> '{controlPlane,source,size}' FROM clusters c WHERE c.id = fleet.id AND c.managed) AS size,
+        (SELECT coalesce(jsonb_path_query_array(stuck, '$[*].waitsFor'), '[]') FROM clusters c WHERE c.id = fleet.id) AS "stuckWaits",
         (SELECT coalesce(jsonb_agg(placement), '[]') FROM (
           SELECT provider, "failureDomain", role, count(*) AS machines FROM (${PLACED_MACHINES}) placed
           WHERE cluster_id = fleet.id GROUP BY 1, 2, 3 ORDER BY 3, 1, 2) placement) AS placements

@@ -17,6 +17,7 @@ import { presentVerdict, VerdictFilter, VerdictView } from '../clusters/verdict.
 import { conditionForOperators } from '../../domain/operator-view/conditions';
 import { stuckForOperators } from '../../domain/operator-view/explanation';
 import { outcomeForOperators } from '../../domain/operator-view/operations';
+import { isRetryable } from '../../domain/planner/status/operator-retry';
 
 const access = { resource: 'fleet', verb: 'get' } as const;
 const Seconds = z.number().min(0);
@@ -74,7 +75,11 @@ export const FleetClusterView = z
     tenant: z.string(),
     name: z.string(),
     managed: z.boolean(),
+    size: z.string().nullable().describe('Size tier of a managed control plane.'),
     state: z.string(),
+    halted: z
+      .boolean()
+      .describe('An upgrade, a config rollout or a resize has halted, and waits for a retry.'),
     verdict: VerdictView,
     runningVersions: RunningVersionsView,
     talosVersion: z.string(),
@@ -110,7 +115,9 @@ export const presentFleetCluster = (row: FleetCluster): z.output<typeof FleetClu
   tenant: row.tenant,
   name: row.name,
   managed: row.managed,
+  size: row.size,
   state: row.state,
+  halted: row.stuckWaits.some(isRetryable),
   verdict: presentVerdict(row.verdict, row.isSuspended),
   runningVersions: presentRunning(row.runningVersions),
   talosVersion: row.talosVersion,

@@ -259,6 +259,7 @@ export const FLEET_CLUSTER: FieldsOf<typeof presentFleetCluster> = {
   name: NAME,
   managed: VALUE,
   state: WORD,
+  halted: VALUE,
   verdict: VERDICT,
   runningVersions: RUNNING_VERSIONS,
   talosVersion: VERSION,

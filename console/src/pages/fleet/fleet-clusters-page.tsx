@@ -38,10 +38,22 @@ const FILTERS = [
   'failureDomain',
 ] as const;
 
+/** A narrow column, in which a version that is changing takes two lines. */
+const detail = (
+  title: string,
+  width: string,
+  textOf: (cluster: FleetCluster) => string,
+): Column<FleetCluster> => ({
+  title,
+  width,
+  room: 'much',
+  cell: (cluster) => <TwoLines text={textOf(cluster)} />,
+});
+
 const columns: readonly Column<FleetCluster>[] = [
   {
     title: 'Cluster',
-    width: '22%',
+    width: '18%',
     order: 'name',
     cell: ({ tenant, name }) => <ClusterLink tenant={tenant} cluster={name} />,
   },
@@ -49,15 +61,21 @@ const columns: readonly Column<FleetCluster>[] = [
   { title: 'Cause', room: 'some', cell: (cluster) => <Cause cluster={cluster} /> },
   {
     title: 'Since',
-    width: '84px',
+    width: '76px',
+    room: 'some',
     order: 'waitsSince',
     cell: (cluster) => {
       const { since } = causeOf(cluster);
       return since !== null && <Age at={since} />;
     },
   },
-  { title: 'Workers', width: '108px', room: 'much', cell: ({ verdict }) => readyWorkers(verdict) },
-  { title: 'Talos', width: '156px', room: 'much', cell: (cluster) => runningVersion(cluster, 'talos') },
+  { title: 'Workers', width: '108px', room: 'most', cell: ({ verdict }) => readyWorkers(verdict) },
+  detail('Talos', '88px', (cluster) => runningVersion(cluster, 'talos')),
+  detail('Kubernetes', '92px', (cluster) => runningVersion(cluster, 'kubernetes')),
+  detail('Size', '68px', ({ size }) => size ?? 'self-hosted'),
+  detail('Provider', '96px', ({ placements }) =>
+    [...new Set(placements.map(({ provider }) => provider))].join(', '),
+  ),
 ];
 
 function Cause({ cluster }: { cluster: FleetCluster }) {
@@ -148,7 +166,6 @@ export function FleetClustersPage() {
       </div>
       <DataTable
         caption="Clusters of all tenants"
-        isWide
         columns={columns}
         query={found}
         empty={

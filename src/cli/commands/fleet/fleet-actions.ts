@@ -74,7 +74,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
   none: 'No matching clusters.',
   columns: [
     { title: 'CLUSTER', cell: (c) => `${c.tenant}/${c.name}` },
-    { title: 'HEALTH', cell: healthCell },
+    { title: 'HEALTH', cell: (c) => `${healthCell(c)}${c.halted ? ' (halted)' : ''}` },
     { title: 'STATE', cell: (c) => c.state, wide: true },
     { title: 'WAITING FOR', cell: (c) => c.waitsFor },
     { title: 'SINCE', cell: (c) => relativeAge(incidentOf(c)?.since ?? c.waitsSince, now) },
@@ -83,6 +83,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
     { title: 'WORKERS', cell: workersCell },
     { title: 'TALOS', cell: (c) => versionText(c, 'talos'), wide: true },
     { title: 'KUBERNETES', cell: (c) => versionText(c, 'kubernetes'), wide: true },
+    { title: 'SIZE', cell: (c) => c.size, wide: true },
     { title: 'PLACEMENT', cell: placementCell, wide: true },
     { title: 'MESSAGE', cell: (c) => incidentOf(c)?.message ?? c.message },
   ],

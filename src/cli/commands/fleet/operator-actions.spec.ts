@@ -224,6 +224,24 @@ test('fleet shows what clusters wait for and how long, and lists the clusters wi
   expect(terminal.stdout).toContain('globex/shop');
 });
 
+test('fleet clusters -o wide shows a halt, both versions, the size and the provider', async () => {
+  const row = {
+    tenant: 'acme',
+    name: 'shop',
+    state: 'Ready',
+    halted: true,
+    size: 'xs',
+    talosVersion: '1.13.9',
+    kubernetesVersion: '1.36.3',
+    runningVersions: { talos: ['1.13.9'], kubernetes: ['1.36.3'] },
+    signals: [],
+    placements: [{ provider: 'rack-1', failureDomain: null }],
+  };
+  server.on('GET fleet/clusters', { body: { items: [{ ...row, waitsSince: null, passedAt: null }] } });
+  expect(await terminal.run('fleet', 'clusters', '-o', 'wide')).toBe(0);
+  expect(terminal.stdout).toMatch(/acme\/shop +Ready \(halted\) .* v?1\.13\.9 +v?1\.36\.3 +xs +rack-1/);
+});
+
 test('a fleet upgrade is previewed, started and paused', async () => {
   const run = {
     id: 'u-1',
