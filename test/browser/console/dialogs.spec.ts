@@ -1,6 +1,7 @@
 /**
  * Opens every dialog of the console. The crawl presses each button that announces one, on every page. A dialog that needs
- * other steps or a rare state must get them here, or the last test fails.
+ * other steps or a rare state must get them here, or the last test fails. At 1280 × 800, each must show its buttons and its
+ * required inputs without scrolling.
  */
 import type { Page } from 'playwright-core';
 import { READY_MS, until } from '../../e2e/support/installation';
@@ -169,7 +170,7 @@ test('Move previews a chosen target once, and is enabled only then', async () =>
   expect([dryRuns.length, await move.isDisabled()]).toEqual([1, false]);
 });
 
-test('with twelve affected clusters, Drain and Declare lost keep their buttons in view', async () => {
+test('with twelve affected clusters, Drain and Declare lost keep their buttons and required inputs in view', async () => {
   await installation.sql(`UPDATE providers SET last_heartbeat_at = now() WHERE name = 'spare'`);
   const page = await enter(installation.quickstart.operatorToken);
   await pretend(page, '/fleet/providers/embedded/preview', ({ clusters = [], ...body }) => ({

@@ -38,6 +38,19 @@ async function buttonsOutOfView(dialog: Locator): Promise<string[]> {
   return hidden;
 }
 
+/** Runs in the page. An input can also be covered, by the dialog's own header or footer. */
+const FIND_HIDDEN_INPUTS = `
+  [...[...document.querySelectorAll('[role="dialog"]')].at(-1).querySelectorAll(':required:invalid')]
+    .filter((input) => {
+      const { left, top, bottom } = input.getBoundingClientRect();
+      const isAt = (y) => input.parentElement.contains(document.elementFromPoint(left + 8, y));
+      return !isAt(top + 4) || !isAt(bottom - 4);
+    })
+    .map((input) => input.labels[0]?.textContent ?? input.outerHTML)`;
+
+/** Lists the inputs of the topmost dialog that a user must still fill in, and would have to scroll to. */
+const inputsOutOfView = (page: Page): Promise<string[]> => page.evaluate<string[]>(FIND_HIDDEN_INPUTS);
+
 export class DialogTour {
   readonly seen = new Set<string>();
   /** Each has the dialog's place and the error. */
@@ -92,7 +105,8 @@ export class DialogTour {
   private async check(dialog: Locator, place: string): Promise<void> {
     const alerts = await dialog.locator('[role="alert"], .mantine-InputWrapper-error').allInnerTexts();
     this.errors.push(...alerts.map((text) => `${place}: ${text}`));
-    this.errors.push(...(await buttonsOutOfView(dialog)).map((text) => `${place}: "${text}" is out of view`));
+    const hidden = [...(await buttonsOutOfView(dialog)), ...(await inputsOutOfView(dialog.page()))];
+    this.errors.push(...hidden.map((text) => `${place}: "${text}" is out of view`));
   }
 
   private async close(page: Page, dialog: Locator): Promise<void> {

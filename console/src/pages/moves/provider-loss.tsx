@@ -40,12 +40,12 @@ export function DeclareLost({ provider: { name: provider, aliases } }: { provide
             backup.
           </Notice>
           <ProviderSelect source={provider} {...field('to')} />
+          <Checkbox required label="Its machines are off, or cut off from workers and clients" />
           {to === '' ? (
             <AliasNotice aliases={aliases} />
           ) : (
             <ProviderPreview provider={provider} action={{ action: 'declare-lost', to }} />
           )}
-          <Checkbox required label="Its machines are off, or cut off from workers and clients" />
         </>
       )}
     </ConfirmButton>

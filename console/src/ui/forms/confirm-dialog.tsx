@@ -43,10 +43,12 @@ export function ConfirmDialog<V extends object>(props: DialogProps<V>) {
       ) : (
         <div className={classes.form}>
           {typeof instead === 'string' ? <Notice tone="idle">{instead}</Notice> : instead}
-          <div className={classes.buttons}>
-            <Button data-autofocus onClick={close}>
-              Close
-            </Button>
+          <div className={classes.footer}>
+            <div className={classes.buttons}>
+              <Button data-autofocus onClick={close}>
+                Close
+              </Button>
+            </div>
           </div>
         </div>
       )}
@@ -71,38 +73,40 @@ function Question<V extends object>(props: DialogProps<V>) {
       <SetBlocked value={setContentBlocked}>
         {typeof children === 'function' ? children(form) : children}
       </SetBlocked>
-      {needsReason !== false && (
-        <TextInput
-          data-autofocus
-          label="Reason"
-          description={needsReason === 'private' ? PRIVATE_REASON : PUBLIC_REASON}
-          maxLength={300}
-          required
-          {...form.field('reason')}
-        />
-      )}
-      {name !== undefined && (
-        <TextInput
-          data-autofocus={needsReason === false}
-          label={`Type ${name} to confirm`}
-          value={typed}
-          onChange={(event) => setTyped(event.currentTarget.value)}
-          required
-        />
-      )}
       {form.error !== null && <Refusal error={form.error} />}
-      <div className={classes.buttons}>
-        <Button variant="default" onClick={close}>
-          Cancel
-        </Button>
-        <Button
-          type="submit"
-          color={(typeof isDanger === 'function' ? isDanger(form.values) : isDanger) ? 'red' : undefined}
-          loading={form.isPending}
-          disabled={isBlocked === true || isContentBlocked || (name !== undefined && typed !== name)}
-        >
-          {label}
-        </Button>
+      <div className={classes.footer}>
+        {needsReason !== false && (
+          <TextInput
+            data-autofocus
+            label="Reason"
+            description={needsReason === 'private' ? PRIVATE_REASON : PUBLIC_REASON}
+            maxLength={300}
+            required
+            {...form.field('reason')}
+          />
+        )}
+        {name !== undefined && (
+          <TextInput
+            data-autofocus={needsReason === false}
+            label={`Type ${name} to confirm`}
+            value={typed}
+            onChange={(event) => setTyped(event.currentTarget.value)}
+            required
+          />
+        )}
+        <div className={classes.buttons}>
+          <Button variant="default" onClick={close}>
+            Cancel
+          </Button>
+          <Button
+            type="submit"
+            color={(typeof isDanger === 'function' ? isDanger(form.values) : isDanger) ? 'red' : undefined}
+            loading={form.isPending}
+            disabled={isBlocked === true || isContentBlocked || (name !== undefined && typed !== name)}
+          >
+            {label}
+          </Button>
+        </div>
       </div>
     </form>
   );
