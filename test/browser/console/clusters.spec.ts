@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import S3rver from 's3rver';
 import { WebhookReceiver } from '../../fakes/webhook-receiver';
-import { barriers, barriersBehind, cutOff, visit } from '../support/browser';
+import { barriers, barriersBehind, cutOff, visit, isOnFirstScreen } from '../support/browser';
 import { browser, enter, goTo, installation, isReady, LONG, order, startConsole, visitors } from './fixture';
 
 /** The limit on the compressed scripts of the first page. Large dependencies are loaded by the pages that need them. */
@@ -228,7 +228,10 @@ describe('clusters in the console', () => {
     await page.getByRole('radio', { name: '1.14.7' }).click();
     await page.getByRole('radio', { name: '1.14.7', checked: true }).waitFor();
     await page.getByRole('button', { name: 'Start upgrade…', exact: true }).click();
-    await page.getByRole('dialog').getByText('This cannot be undone').waitFor();
+    await page
+      .getByRole('dialog')
+      .getByText(/minor upgrade.*cannot be undone/)
+      .waitFor();
     await page.getByRole('button', { name: 'Upgrade', exact: true }).click();
     await page.getByRole('button', { name: 'Pause…' }).click(LONG);
     await page.getByLabel('Reason').fill('lunch');
@@ -259,6 +262,51 @@ describe('clusters in the console', () => {
     await page.getByRole('radio', { name: '1.37.4' }).click();
     await page.getByRole('radio', { name: '1.37.4', checked: true }).waitFor();
     expect(await start.isDisabled()).toBe(true);
+  });
+
+  test('a patch upgrade takes two clicks and a confirmation without scrolling, and then its progress is in view', async () => {
+    await order('patched');
+    const page = await enter();
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/patched`);
+    await isReady(page);
+    await goTo(page, 'Upgrades');
+    for (const control of [
+      page.getByRole('region', { name: 'Kubernetes' }).getByRole('radio', { name: '1.36.8' }),
+      page.getByRole('button', { name: 'Start upgrade…', exact: true }),
+      page.getByRole('dialog').getByRole('button', { name: 'Upgrade', exact: true }),
+    ]) {
+      await control.waitFor();
+      expect(await isOnFirstScreen(control)).toBe(true);
+      await control.click();
+    }
+    const progress = page.getByRole('region', { name: 'Kubernetes upgrade' });
+    await progress.getByRole('row', { name: /control-plane/ }).waitFor();
+    expect(await isOnFirstScreen(progress)).toBe(true);
+    expect(await page.getByRole('radio').count()).toBe(0);
+    await page.getByRole('radio', { name: '1.36.8 (current)' }).waitFor(LONG);
+    await installation.api('/tenants/demo/clusters/patched', { method: 'DELETE' });
+  });
+
+  test('the Upgrades tab gives the reason for refused versions once, also if a link chooses one', async () => {
+    const template = `kind: Cluster\nname: behind\nkubernetes: {version: v1.34.3}\ntalos: {version: v1.13.9}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: xs}\n`;
+    await installation.api('/tenants/demo/templates:sync', {
+      method: 'POST',
+      body: JSON.stringify({ template }),
+    });
+    const page = await enter();
+    const tab = `${installation.quickstart.url}/t/demo/clusters/behind/upgrades`;
+    const reasons = async () => (await page.getByRole('main').textContent())?.match(/skips a minor version/g);
+    await page.goto(tab);
+    await page
+      .getByRole('region', { name: 'Kubernetes' })
+      .getByText(/other versions/)
+      .click();
+    await page.getByRole('radio', { name: '1.36.8', disabled: true }).waitFor();
+    expect(await reasons()).toHaveLength(1);
+    await page.goto(`${tab}?kubernetes=1.36.8`);
+    await page.getByRole('button', { name: /^Start upgrade….*refused/ }).waitFor();
+    expect(await reasons()).toHaveLength(1);
+    await installation.api('/tenants/demo/clusters/behind', { method: 'DELETE' });
   });
 
   test('deletes a cluster after its name is typed', async () => {

@@ -1,7 +1,7 @@
 /** The operator's pages for tenants, support sessions, policies and the fleet. */
 import { readFileSync } from 'node:fs';
 import { READY_MS, until } from '../../e2e/support/installation';
-import { barriers, barriersBehind, cutOff } from '../support/browser';
+import { barriers, barriersBehind, cutOff, isOnFirstScreen } from '../support/browser';
 import { collisions, faultsOf } from '../support/pages';
 import { failingMachinesSql } from '../../support/failing-machines';
 import { enter, goTo, installation, LONG, order, startConsole } from './fixture';
@@ -317,7 +317,12 @@ describe('the platform in the console', () => {
     await page.getByText('first 1 cluster: demo/older').waitFor();
     await page.getByText(/^left alone, because Talos 1\.12.*demo\/legacy/).waitFor();
     await page.getByLabel('Patch releases only').uncheck();
-    await page.getByText(/is a minor upgrade, which cannot be undone.*demo\/legacy/).waitFor();
+    const warning = page.getByText(/is a minor upgrade, which cannot be undone.*demo\/legacy/);
+    await warning.waitFor();
+    await page.setViewportSize({ width: 390, height: 844 });
+    const [above, below] = [await warning.boundingBox(), await page.getByText('Reason').boundingBox()];
+    expect(above!.y + above!.height).toBeLessThan(below!.y);
+    await page.setViewportSize({ width: 1280, height: 800 });
     await page.getByLabel('Patch releases only').check();
     await page.getByText('List 2 clusters').click();
     await page.getByRole('row', { name: /demo\/legacy.*minor.*left alone/ }).waitFor();
@@ -328,6 +333,7 @@ describe('the platform in the console', () => {
       previews += 1;
       return route.request().postData()?.includes('"demo"') ? undefined : route.continue();
     });
+    await page.getByText('Tenants and schedule').click();
     await page.getByLabel('Limit to tenants').first().click();
     await page.getByRole('option', { name: 'demo' }).click();
     await page.getByText('first 1 cluster: demo/older').waitFor({ state: 'hidden' });
@@ -344,6 +350,7 @@ describe('the platform in the console', () => {
     expect(previews).toBe(previewsBeforeStart);
     await page.getByText('Succeeded').waitFor();
     await page.getByRole('row', { name: /older.*1\.13\.8 → 1\.13\.9/ }).waitFor();
+    expect(await faultsOf(page, new URL(page.url()).pathname)).toEqual([]);
     expect((await read('legacy')).talosVersion).toMatch(/^v?1\.12\./);
     await installation.api('/tenants/demo/clusters/legacy', { method: 'DELETE' });
   });
@@ -410,6 +417,11 @@ describe('the platform in the console', () => {
     expect(await row('Talos 1.14.7').getByRole('cell').allInnerTexts()).toEqual(['None', '1 cluster']);
     await row('Talos 1.13.9').getByRole('link').first().click();
     await row('demo / rolled').getByText('1.13.9 → 1.14.7').waitFor();
+    const cells = await row('demo / rolled').getByRole('cell').allInnerTexts();
+    expect(cells.slice(-4)).toEqual(['1.13.9 → 1.14.7', '1.36.3', 'xs', 'embedded']);
+    await page.setViewportSize({ width: 390, height: 844 });
+    expect(await isOnFirstScreen(row('demo / rolled').getByText('Available, halted'))).toBe(true);
+    await page.setViewportSize({ width: 1280, height: 800 });
     await page.getByRole('link', { name: 'demo / rolled' }).click();
     await goTo(page, 'Timeline');
     await page

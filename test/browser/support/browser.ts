@@ -1,6 +1,6 @@
 /** Drives the console in a real browser. Any browser error fails the test. */
 import { existsSync, readFileSync } from 'node:fs';
-import { chromium, type Browser, type BrowserContext, type Page } from 'playwright-core';
+import { chromium, type Browser, type BrowserContext, type Locator, type Page } from 'playwright-core';
 
 /** The headless shell is the same engine without the browser's own interface, and needs much less CPU. */
 const CHROMIUM =
@@ -84,6 +84,15 @@ export async function cutOff(page: Page): Promise<string[]> {
       })
       .map((element) => element.outerHTML.slice(0, 200))`);
   return found.map((html) => `${page.url()}: ${html}`);
+}
+
+/** Whether the whole element is in the viewport, and the page has not been scrolled. */
+export async function isOnFirstScreen(element: Locator): Promise<boolean> {
+  const page = element.page();
+  const box = await element.boundingBox();
+  const { width = 0, height = 0 } = page.viewportSize() ?? {};
+  const isInside = box !== null && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height;
+  return isInside && (await page.evaluate<number>('scrollY')) === 0;
 }
 
 /** Lists the accessibility violations of every page that a navigation links to. */

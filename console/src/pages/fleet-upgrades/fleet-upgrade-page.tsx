@@ -48,11 +48,11 @@ const PARTS = [
 const versionColumns = (upgrade: FleetUpgrade): Column<Cluster>[] =>
   PARTS.filter(({ key }) => upgrade[key] !== null).map(({ title, key }) => ({
     title,
-    width: '170px',
+    width: '96px',
     cell: ({ state, earlierVersions }) => {
       const from = earlierVersions?.[key];
       const changes = from !== upgrade[key] && state !== 'Skipped';
-      return from !== undefined && changes ? `${from} → ${upgrade[key]}` : from;
+      return from !== undefined && <TwoLines text={changes ? `${from} → ${upgrade[key]}` : from} />;
     },
   }));
 
@@ -65,12 +65,12 @@ const columnsOf = (upgrade: FleetUpgrade): readonly Column<Cluster>[] => [
       return <ClusterLink tenant={tenant} cluster={cluster} />;
     },
   },
-  ...versionColumns(upgrade),
   {
     title: 'State',
     width: '180px',
     cell: (member) => <State state={member.label} tone={toneOfMember(member)} />,
   },
+  ...versionColumns(upgrade),
   { title: 'Message', cell: ({ message }) => <TwoLines text={message} /> },
   {
     title: 'Ended',
@@ -153,6 +153,7 @@ function Clusters({ upgrade }: { upgrade: FleetUpgrade }) {
     >
       <DataTable
         caption={`Clusters in this ${NOUNS[upgrade.kind][0]}`}
+        isWide
         columns={columnsOf(upgrade)}
         query={found}
         empty={<Empty title="No clusters match the filters" />}

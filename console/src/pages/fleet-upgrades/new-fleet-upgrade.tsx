@@ -5,6 +5,8 @@ import { type FleetUpgradeRequest, startFleetUpgrade } from '../../api/fleet-upg
 import { useAllRows } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, tenantsQuery } from '../../api/platform';
+import { Fold } from '../../ui/fold';
+import { counted } from '../../ui/format';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { namesIn } from '../../ui/forms/fields';
 import { VersionSelect } from '../releases/version-select';
@@ -32,6 +34,14 @@ const toRequest = (values: typeof INITIAL, reason: string): FleetUpgradeRequest 
   reason,
 });
 
+const describeSchedule = ({ tenants, stages, hours, overridesWindow }: typeof INITIAL): string =>
+  [
+    tenants.length === 0 ? 'All tenants' : counted(tenants.length, 'tenant'),
+    `stages ${[...namesIn(stages), 'all'].join(', ')}`,
+    `${hours} h apart`,
+    overridesWindow ? 'ignores maintenance windows' : 'in maintenance windows',
+  ].join(' · ');
+
 export function NewFleetUpgrade() {
   const navigate = useNavigate();
   return (
@@ -58,24 +68,26 @@ export function NewFleetUpgrade() {
             description="Leaves out clusters of the previous minor version. A minor upgrade cannot be undone."
             {...field('patchOnly')}
           />
-          <TenantsSelect {...field('tenants')} />
-          <SimpleGrid cols={{ base: 1, xs: 2 }}>
-            <TextInput
-              label="Stages"
-              description="Numbers or percentages. The rest follow."
-              {...field('stages')}
+          <Fold title="Tenants and schedule" note={describeSchedule(values)}>
+            <SimpleGrid cols={{ base: 1, sm: 3 }}>
+              <TenantsSelect {...field('tenants')} />
+              <TextInput
+                label="Stages"
+                description="Counts or percentages, then the rest."
+                {...field('stages')}
+              />
+              <TextInput
+                label="Hours between stages"
+                description="Soak time to detect delayed failures."
+                {...field('hours')}
+              />
+            </SimpleGrid>
+            <Checkbox
+              label="Ignore maintenance windows"
+              description="For a security fix. Tenants who have a window see your reason."
+              {...field('overridesWindow')}
             />
-            <TextInput
-              label="Hours between stages"
-              description="Soak time to detect delayed failures."
-              {...field('hours')}
-            />
-          </SimpleGrid>
-          <Checkbox
-            label="Ignore maintenance windows"
-            description="For a security fix. Tenants who have a window see your reason."
-            {...field('overridesWindow')}
-          />
+          </Fold>
           <FleetUpgradePreview typed={JSON.stringify(toRequest(values, '-'))} />
         </>
       )}

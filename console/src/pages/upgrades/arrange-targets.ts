@@ -22,11 +22,15 @@ export function offersOf(current: string, targets: readonly Target[]): Offer[] {
   ];
 }
 
-/** Groups the targets that are refused with the same code and remedy. The allowed ones come first. */
+/** Equal for targets that are refused with the same code and remedy. Empty for an allowed one. */
+export const refusalKey = ({ allowed, code = '', remedy = '' }: Target): string =>
+  allowed ? '' : `${code} ${remedy}`;
+
+/** Groups the targets that are refused in the same way. The allowed ones come first. */
 export function groupByRefusal(targets: readonly Target[]): Target[][] {
   const groups = new Map<string, Target[]>([['', []]]);
   for (const target of targets) {
-    const key = target.allowed ? '' : `${target.code ?? ''} ${target.remedy ?? ''}`;
+    const key = refusalKey(target);
     groups.set(key, [...(groups.get(key) ?? []), target]);
   }
   return [...groups.values()].filter((group) => group.length > 0);

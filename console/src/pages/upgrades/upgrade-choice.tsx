@@ -6,10 +6,10 @@ import { upgradesQuery, type UpgradeTarget } from '../../api/upgrades';
 import { Fold } from '../../ui/fold';
 import { counted } from '../../ui/format';
 import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { HidesTemplate, ProblemNotice } from '../../ui/problem-notice';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
-import { groupByRefusal, offersOf, type Target } from './arrange-targets';
+import { groupByRefusal, offersOf, refusalKey, type Target } from './arrange-targets';
 import { UpgradePlan } from './upgrade-plan';
 import upgrade from './upgrade.module.css';
 import { formatViolation } from '../../../../src/domain/shared/display-labels';
@@ -52,14 +52,10 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   );
   return (
     <>
-      {isUnderWay ? (
-        <Fold title="Choose other versions" opens={hasChosen}>
-          {paths}
-        </Fold>
-      ) : (
-        paths
-      )}
-      {hasChosen && <UpgradePlan request={request} done={showProgress} />}
+      {isUnderWay ? <Fold title="Choose other versions">{paths}</Fold> : paths}
+      <HidesTemplate value>
+        {hasChosen && <UpgradePlan request={request} done={showProgress} />}
+      </HidesTemplate>
     </>
   );
 }
@@ -78,6 +74,9 @@ interface PathProps {
 function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPaired, choose }: PathProps) {
   const offers = offersOf(current, targets);
   const others = targets.filter((one) => !offers.some(({ target }) => target === one));
+  // A reason is given once: by the plan for the chosen version, or else beside the first version that it refuses.
+  const planned = targets.filter(({ version }) => version === chosen);
+  const offered = offers.map(({ target }) => target);
   return (
     <Section title={name}>
       <Radio.Group
@@ -91,7 +90,7 @@ function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPai
         </div>
         {offers.map(({ kind, target }) => (
           <div key={kind} className={upgrade.target}>
-            <Targets targets={[target]} note={kind} isPaired={isPaired} />
+            <Targets targets={[target]} note={kind} explained={planned} isPaired={isPaired} />
           </div>
         ))}
         {others.length > 0 && (
@@ -101,7 +100,12 @@ function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPai
               opens={others.some(({ version }) => version === chosen)}
             >
               {groupByRefusal(others).map((group) => (
-                <Targets key={group[0]?.version} targets={group} isPaired={isPaired} />
+                <Targets
+                  key={group[0]?.version}
+                  targets={group}
+                  explained={[...planned, ...offered]}
+                  isPaired={isPaired}
+                />
               ))}
             </Fold>
           </div>
@@ -111,17 +115,18 @@ function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPai
   );
 }
 
-/** Targets that are all allowed, or all refused in the same way. */
-function Targets({
-  targets,
-  note,
-  isPaired,
-}: {
-  targets: readonly Target[];
-  note?: string;
-  isPaired: boolean;
-}) {
+interface TargetsProps {
+  /** They are all allowed, or all refused in the same way. */
+  readonly targets: readonly Target[];
+  /** The targets whose refusal is shown elsewhere. */
+  readonly explained: readonly Target[];
+  readonly note?: string;
+  readonly isPaired: boolean;
+}
+
+function Targets({ targets, explained, note, isPaired }: TargetsProps) {
   const { reason, remedy = '' } = targets.at(-1) ?? {};
+  const isExplained = isPaired || targets.some((one) => explained.map(refusalKey).includes(refusalKey(one)));
   return (
     <div>
       <div className={upgrade.versions}>
@@ -130,7 +135,7 @@ function Targets({
         ))}
         {note !== undefined && <span className="q-dim">{note}</span>}
       </div>
-      {reason !== undefined && !isPaired && <p className="q-dim">{formatViolation({ reason, remedy })}</p>}
+      {reason !== undefined && !isExplained && <p className="q-dim">{formatViolation({ reason, remedy })}</p>}
     </div>
   );
 }

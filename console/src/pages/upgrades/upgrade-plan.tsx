@@ -8,6 +8,7 @@ import { Fold } from '../../ui/fold';
 import { counted, displayLabel } from '../../ui/format';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Consequences } from '../../ui/forms/consequences';
+import { Notice } from '../../ui/notice';
 import { Loading, Section } from '../../ui/page';
 import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
@@ -34,7 +35,7 @@ export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: (
   if (plan.data === undefined) {
     return plan.error === null ? <Loading /> : <ProblemNotice error={plan.error} retry={plan.refetch} />;
   }
-  const { allowed, violations, warnings, checks, machines, consequences } = plan.data;
+  const { refusal, violations, warnings, checks, machines, consequences } = plan.data;
   const passed = checks.filter(({ status }) => status === 'passed');
   const flags = Object.entries({ talos: request.talosVersion, kubernetes: request.kubernetesVersion })
     .filter(([, version]) => version !== undefined)
@@ -43,11 +44,7 @@ export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: (
     <ConfirmButton
       text="Start upgrade…"
       look="primary"
-      // Placeholder data is the plan for the previous selection.
-      refused={
-        refused('cluster', 'start-upgrade') ??
-        (plan.isPlaceholderData ? 'The plan is loading' : allowed ? undefined : violations[0]?.reason)
-      }
+      refused={refused('cluster', 'start-upgrade') ?? whyNotStart(plan.data, plan.isPlaceholderData)}
       title={`Upgrade ${cluster}`}
       label="Upgrade"
       act={start}
@@ -57,10 +54,19 @@ export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: (
       <UndoNotice />
     </ConfirmButton>
   );
+  if (refusal !== null) {
+    return (
+      <Section title="Upgrade plan" aside={button} framed={false}>
+        <Notice tone="bad">
+          {violations.length > 0 ? <Violations violations={violations} /> : refusal.message}
+        </Notice>
+      </Section>
+    );
+  }
   return (
     <Section title="Upgrade plan" aside={button}>
       <div className={upgrade.plan}>
-        <Violations violations={[...violations, ...warnings]} />
+        <Violations violations={warnings} />
         <Consequences consequences={consequences}>
           {checks
             .filter((check) => !passed.includes(check))
@@ -89,9 +95,17 @@ export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: (
   );
 }
 
+/** Placeholder data is the plan for the previous selection. */
+function whyNotStart({ allowed }: Schemas['UpgradePlan'], isPlaceholder: boolean): string | undefined {
+  if (isPlaceholder) {
+    return 'The plan is loading';
+  }
+  return allowed ? undefined : 'The plan says why this upgrade is refused';
+}
+
 const OpenCheck = ({ name, status, message }: Schemas['UpgradePlan']['checks'][number]) => (
   <li>
-    <Glyph tone="warn" />
+    <Glyph tone="warn" />{' '}
     <span>
       {status === 'waits' ? 'Waits for the check' : 'Warning of the check'} “{displayLabel(name)}”: {message}
     </span>

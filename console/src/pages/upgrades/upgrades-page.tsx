@@ -43,7 +43,7 @@ export function UpgradesPage() {
     .filter(({ status }) => status !== 'True')
     // The notice and the list of machines already show a paused or aborted upgrade.
     .filter(({ reason }) => hold === null || !['Paused', 'Aborted'].includes(reason))
-    .map(({ message }) => message);
+    .map(({ reason, message }) => (reason === 'NotReconciled' ? 'Applying your request…' : message));
   return (
     <>
       {state === 'Halted' && <TenantHalts />}
