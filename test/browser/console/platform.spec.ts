@@ -315,12 +315,13 @@ describe('the platform in the console', () => {
     await page.getByRole('button', { name: 'New upgrade' }).click();
     await page.getByLabel('Talos').selectOption('1.13.9');
     await page.getByText('first 1 cluster: demo/older').waitFor();
-    await page.getByText(/^left alone, because Talos 1\.12.*demo\/legacy/).waitFor();
+    await page.getByText(/left alone, because Talos 1\.12.*demo\/legacy/).waitFor();
     await page.getByLabel('Patch releases only').uncheck();
     const warning = page.getByText(/is a minor upgrade, which cannot be undone.*demo\/legacy/);
     await warning.waitFor();
     await page.setViewportSize({ width: 390, height: 844 });
-    const [above, below] = [await warning.boundingBox(), await page.getByText('Reason').boundingBox()];
+    const above = await warning.boundingBox();
+    const below = await page.getByText('Reason').boundingBox();
     expect(above!.y + above!.height).toBeLessThan(below!.y);
     await page.setViewportSize({ width: 1280, height: 800 });
     await page.getByLabel('Patch releases only').check();

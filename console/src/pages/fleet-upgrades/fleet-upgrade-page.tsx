@@ -59,7 +59,7 @@ const versionColumns = (upgrade: FleetUpgrade): Column<Cluster>[] =>
 const columnsOf = (upgrade: FleetUpgrade): readonly Column<Cluster>[] => [
   {
     title: 'Cluster',
-    width: '24%',
+    width: '20%',
     cell: ({ name }) => {
       const [tenant = '', cluster = ''] = name.split('/');
       return <ClusterLink tenant={tenant} cluster={cluster} />;
