@@ -81,6 +81,14 @@ test.each(['cluster wait shop', 'wait shop', 'wait --for=condition=Ready cluster
   },
 );
 
+test.each(['kubernetes cluster list', 'container clusters list'])(
+  'the guess "%s" suggests the commands for clusters',
+  async (line) => {
+    expect(await terminal.run(...line.split(' '))).toBe(2);
+    expect(terminal.stderr).toContain('Next: quorate cluster --help\n');
+  },
+);
+
 test.each([
   ['cluster list --json', 'use --output json instead of --json'],
   ['cluster list --format=json', 'use --output instead of --format'],

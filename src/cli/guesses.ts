@@ -30,6 +30,7 @@ const GUESSES: readonly Guess[] = [
   [/^(?:cluster )?wait\b/, 'template status --help'],
   [/^(logs|status|describe) (?:clusters?[ /])?(\w\S*)$/, 'cluster $1 $2'],
   [/^(logs|upgrade|rollout)\b/, 'cluster $1 --help'],
+  [/^(?:kubernetes|k8s|container) clusters?\b/, 'cluster --help'],
   [/^top\b/, 'cluster metrics --help'],
   [/^auth list\b/, 'context get-contexts'],
   [/^cluster get-upgrades (\w\S*)/, 'cluster upgrades $1'],
@@ -88,7 +89,7 @@ const FLAG_GUESSES: readonly (readonly [typed: RegExp, ours: string])[] = [
   [/^--filename$/, '--file'],
 ];
 
-const VERSION_HINT =
+export const VERSION_HINT =
   "use --talos or --kubernetes for a cluster's version; quorate --version prints that of this client";
 
 /** Finds the first flag that the command lacks, and that has an equivalent. */

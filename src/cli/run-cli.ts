@@ -2,7 +2,7 @@ import { CommanderError, type Command } from 'commander';
 import { CliExit, CliError, usageError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { nameFullDisk } from './full-disk';
-import { hintFor, hintForFlag } from './guesses';
+import { hintFor, hintForFlag, VERSION_HINT } from './guesses';
 import { nameFlags } from './name-flags';
 import { buildProgram } from './program/build-program';
 import { type ProgramContext, pathOf } from './program/declare-leaf';
@@ -36,21 +36,17 @@ function inSingular(command: Command, [word, ...rest]: readonly string[]): strin
     : [child.name(), ...inSingular(child, rest)];
 }
 
-const isVersionFlag = (word: string): boolean => word === '--version' || word === '-V';
-
 /** Whether the line is only that flag, or the name of a command and then that flag. */
 function asksForVersion(program: Command, args: readonly string[]): boolean {
   const depth = pathOf(commandOf(program, args)).split(' ').length - 1;
-  return args.length === depth + 1 && isVersionFlag(args[depth] ?? '');
+  return args.length === depth + 1 && ['--version', '-V'].includes(args[depth] ?? '');
 }
 
-/** Refuses the version flag before a command, which would not run. */
-function refuseLeadingVersion([first = '', ...rest]: readonly string[]): void {
-  if ((isVersionFlag(first) && rest.length > 0) || /^-V./.test(first)) {
-    throw usageError(
-      '--version prints the version of this client, and takes no command or value',
-      'quorate version',
-    );
+/** Until a command is recognized, the parser would answer the version flag and ignore the rest of the line. */
+function refuseStrayVersion(program: Command, args: readonly string[]): void {
+  const hasFlag = args.some((word) => word === '--version' || word.startsWith('-V'));
+  if (hasFlag && commandOf(program, args) === program) {
+    throw usageError('--version takes no command or value', VERSION_HINT);
   }
 }
 
@@ -132,8 +128,12 @@ export async function runCli(typed: readonly string[], context: ProgramContext):
   const program = buildProgram(context);
   const args = inSingular(program, typed);
   try {
-    refuseLeadingVersion(args);
-    await program.parseAsync(asksForVersion(program, args) ? ['--version'] : [...args], { from: 'user' });
+    if (asksForVersion(program, args)) {
+      await program.parseAsync(['--version'], { from: 'user' });
+    } else {
+      refuseStrayVersion(program, args);
+      await program.parseAsync(args, { from: 'user' });
+    }
     return EXIT.ok;
   } catch (thrown) {
     const error = nameFullDisk(thrown);

@@ -66,6 +66,10 @@ test.each([
   'cluster delete web -Vx',
   '--version cluster delete web',
   '-Vx cluster delete web',
+  'upgrade web --version v1.36.8',
+  'kubernetes cluster upgrade web --version 1.36.8',
+  'create cluster web -V v1.36.8',
+  '--tenant acme cluster upgrade web --version v1.36.8',
 ])('"%s" is a usage error', async (line) => {
   expect([await terminal.run(...line.split(' ')), terminal.stdout]).toEqual([2, '']);
 });

@@ -130,7 +130,7 @@ export function declareTemplateCommands(program: Command): void {
     ],
     options: [
       FILE(),
-      ...CHANGE('do not ask before machines are wiped or changes are reverted'),
+      ...CHANGE('do not ask before a minor upgrade, a wipe or a revert'),
       option('--no-revert', 'fail if the sync would revert what the console, a command or Terraform changed'),
       ...TERMS(),
       ...[option('--convert', 'convert the template first, as template convert does'), ...CONVERSION()].map(
