@@ -136,11 +136,6 @@ export default defineConfig(
     rules: { 'no-restricted-syntax': restrict(...everywhere) },
   },
   {
-    // One table, which is complete only if it is not split.
-    files: ['src/domain/planner/model/step-rules.ts'],
-    rules: { 'quorate/max-code-lines': 'off' },
-  },
-  {
     files: ['console/vite.config.mts'],
     rules: { 'no-restricted-syntax': restrict(banned.enums, banned.barrel) },
   },
