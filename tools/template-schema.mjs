@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 const require = createRequire(import.meta.url);
 const fields = require('../dist/domain/templates/template-fields.js');
 const { FEATURE_NAMES, FEATURES, keyOfFeature } = require('../dist/domain/templates/feature-table.js');
+const { POOL_ROWS } = require('../dist/domain/templates/pool-table.js');
 const { BUILT_IN_TIERS } = require('../dist/domain/sizes/size-tiers.js');
 const { DOCUMENT_KINDS, shapeAt } = require('../dist/domain/machine-config/schema/document-fields.js');
 
@@ -127,28 +128,7 @@ const described = {
     ],
   },
   bootstrapSpec: object({ clusterUUID: text, snapshot: text }, ['clusterUUID', 'snapshot']),
-  updateStrategy: ref('strategy'),
-  deleteStrategy: {
-    allOf: [ref('strategy')],
-    description: 'How many workers are removed at once: 1 by default, and all with type Unset.',
-  },
-  upgradeStrategy: ref('strategy'),
-  drainTimeout: typed('string', 'How long the drain of one worker may take: 30s to 6h; 5m by default.'),
-  maxSurge: {
-    ...typed('integer', 'How many new workers may join before old ones leave; 1 by default.'),
-    minimum: 0,
-    maximum: 1000,
-  },
-  repair: object({
-    enabled: typed('boolean', 'With false, unhealthy workers are neither repaired nor replaced.'),
-    after: typed('string', 'How long a worker may be unhealthy: 2m to 24h; 5m by default.'),
-    maxUnhealthy: typed(
-      ['integer', 'string'],
-      'No worker is replaced while more are unhealthy; 40% by default.',
-    ),
-  }),
-  nodeLabels: typed('object', "Labels of the pool's Nodes."),
-  nodeTaints: typed('object', "Taints of the pool's Nodes: VALUE:EFFECT or EFFECT, by key."),
+  ...Object.fromEntries(POOL_ROWS.map(({ key, schema }) => [key, schema])),
   locked: typed('boolean', 'Holds back upgrades and config changes.'),
   install: object({ disk: text, diskSelector: typed('string', 'A CEL expression over one disk.') }),
 };

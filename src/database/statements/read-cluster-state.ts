@@ -1,10 +1,19 @@
 import type { ConfigFeatures } from '../../domain/patch/config-features';
-import type { AutoscaleRange, ClusterSpec } from '../../domain/clusters/cluster-spec';
+import {
+  DEFAULT_PARALLELISM,
+  type AutoscaleRange,
+  type ClusterSpec,
+} from '../../domain/clusters/cluster-spec';
 import type { MarkKind } from '../../domain/machines/machine-marks';
 import { aliasesOf } from '../../domain/providers/placement';
 import type { AbandonedMachines } from '../../domain/moves/lost-site';
 import { resourcesOf, type ChosenSize, type MachineShape } from '../../domain/sizes/size-tiers';
-import type { MachineSetView, RemediationView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
+import type {
+  MachineSetView,
+  PlannedSettings,
+  RemediationView,
+  SetSupply,
+} from '../../domain/planner/model/cluster-snapshot';
 import type { HealthCheckRound } from '../../domain/planner/model/cluster-view';
 import type {
   ClusterRow,
@@ -48,6 +57,7 @@ import type { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
 import { ASKED_FOR } from '../../domain/planner/observe/health/unhealthy-machines';
 import { withoutKeptSuccessors } from './kept-successor-rows';
 import { haltedResize } from '../../domain/planner/observe/changes/standing-failures';
+import { pickPoolSettings } from '../../domain/templates/pool-table';
 
 type ClusterRecord = ClusterRecords['cluster'];
 type SetRecord = ClusterRecords['sets'][number];
@@ -290,19 +300,22 @@ function isRetired(cluster: ClusterRecord, { name, role }: SetRecord): boolean {
   return role === 'worker' && !workers.some((set) => set.name === name);
 }
 
-type Settings = Pick<
-  MachineSetView,
-  'upgradeParallelism' | 'updateParallelism' | 'maxSurge' | 'repair' | 'turnover'
->;
+type Settings = PlannedSettings &
+  Pick<MachineSetView, 'upgradeParallelism' | 'updateParallelism' | 'turnover'>;
 
 function settingsOf(cluster: ClusterRecord, { name, turnover }: SetRecord): Settings {
   const { workers } = cluster.spec as unknown as ClusterSpec;
-  const set = workers.find((one) => one.name === name);
+  const {
+    upgradeStrategy,
+    updateStrategy,
+    deleteStrategy: _inTurnover,
+    drainTimeoutSeconds: _inColumn,
+    ...planned
+  } = pickPoolSettings(workers.find((one) => one.name === name) ?? {});
   return {
-    upgradeParallelism: set?.upgradeStrategy?.maxParallelism ?? 1,
-    updateParallelism: set?.updateStrategy?.maxParallelism ?? 1,
-    ...given('maxSurge', set?.maxSurge ?? null),
-    ...given('repair', set?.repair ?? null),
+    ...planned,
+    upgradeParallelism: upgradeStrategy?.maxParallelism ?? DEFAULT_PARALLELISM,
+    updateParallelism: updateStrategy?.maxParallelism ?? DEFAULT_PARALLELISM,
     ...given('turnover', (turnover ?? null) as Turnover | null),
   };
 }

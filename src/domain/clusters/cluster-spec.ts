@@ -32,6 +32,8 @@ export interface AutoscaleRange {
   readonly max: number;
 }
 
+export const DEFAULT_PARALLELISM = 1;
+
 export interface RollingStrategy {
   readonly maxParallelism: number;
   /** The template says `type: Unset`, which lifts the limit of a `deleteStrategy`. */
@@ -49,16 +51,10 @@ export interface RepairPolicy {
 /** If more of a pool is unhealthy, the cause is probably shared, so automatic replacement stops. */
 export const DEFAULT_MAX_UNHEALTHY = '40%';
 
-export interface MachineSetSpec {
-  readonly name: string;
-  readonly role: 'control-plane' | 'worker';
-  readonly source: MachineSource;
-  readonly patches: readonly PatchSpec[];
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-  /** System extensions. Undefined inherits them; an empty list clears them. */
-  readonly systemExtensions?: readonly string[];
-  readonly kernelArgs?: readonly string[];
+export const DEFAULT_MAX_SURGE = 1;
+
+/** How a pool's workers are changed, replaced and repaired. Each field has a row in `templates/pool-table.ts`. */
+export interface PoolSettings {
   readonly updateStrategy?: RollingStrategy;
   readonly deleteStrategy?: RollingStrategy;
   readonly upgradeStrategy?: RollingStrategy;
@@ -70,6 +66,19 @@ export interface MachineSetSpec {
   readonly nodeLabels?: Readonly<Record<string, string>>;
   /** `value:Effect` or `Effect`, by key. */
   readonly nodeTaints?: Readonly<Record<string, string>>;
+}
+
+/** Of the pools' settings, a control plane can have only `upgradeStrategy`. */
+export interface MachineSetSpec extends PoolSettings {
+  readonly name: string;
+  readonly role: 'control-plane' | 'worker';
+  readonly source: MachineSource;
+  readonly patches: readonly PatchSpec[];
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  /** System extensions. Undefined inherits them; an empty list clears them. */
+  readonly systemExtensions?: readonly string[];
+  readonly kernelArgs?: readonly string[];
   readonly bootstrapSpec?: { readonly clusterUUID: string; readonly snapshot: string };
 }
 

@@ -9,6 +9,7 @@ import {
   type VersionPart,
 } from '../version/resolve-versions';
 import { pickFeatures } from '../templates/feature-table';
+import { pickPoolSettings } from '../templates/pool-table';
 
 export interface MaintenanceRecord {
   readonly upgradedFrom?: UpgradedFrom;
@@ -107,11 +108,12 @@ export const platformVersionsOf = ({ upgradedFrom }: MaintenanceRecord): Version
 /** The parts of a spec that decide what runs on the machines that exist. */
 function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
   const features = pickFeatures(spec.features, ({ changes }) => changes !== 'nothing');
-  const ofSet = ({ name, patches, systemExtensions, kernelArgs }: ClusterSpec['controlPlane']): object => ({
-    name,
-    patches,
-    systemExtensions,
-    kernelArgs,
+  const ofSet = (set: ClusterSpec['controlPlane']): object => ({
+    name: set.name,
+    patches: set.patches,
+    systemExtensions: set.systemExtensions,
+    kernelArgs: set.kernelArgs,
+    ...pickPoolSettings(set, ({ changes }) => changes === 'machines'),
   });
   const { talosVersion, kubernetesVersion, patches, systemExtensions, kernelArgs, controlPlane, workers } =
     spec;

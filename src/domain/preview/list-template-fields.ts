@@ -5,21 +5,18 @@ import {
   type MachineSetSpec,
   type MachineSource,
   type MachineSpec,
-  type RollingStrategy,
-  RepairPolicy,
 } from '../clusters/cluster-spec';
-import { DEFAULT_MAX_UNHEALTHY } from '../clusters/cluster-spec';
-import { REPAIR_SECONDS } from '../templates/read/read-pool-settings';
 import { setPath } from '../clusters/set-path';
 import { usesKonnectivity } from '../konnectivity/konnectivity';
 import type { MaintenanceWindow } from '../maintenance/maintenance-window';
 import { assertNever } from '../shared/assert-never';
 import { resourcesOf } from '../sizes/size-tiers';
 import { namesBackupInterval } from '../templates/read/read-features';
-import { DRAIN_SECONDS } from '../templates/read/read-machine-set';
 import { printDuration } from '../templates/read/read-seconds';
 import { namedVersion, type VersionPart } from '../version/resolve-versions';
 import { FEATURE_NAMES, FEATURES, type FeatureName, type FeatureWhere } from '../templates/feature-table';
+import { given, ofEntries, orDefault, type FieldValue, type FieldValues } from '../templates/field-value';
+import { listPoolSettings } from '../templates/pool-table';
 
 export interface ClusterState {
   readonly spec: ClusterSpec;
@@ -27,30 +24,8 @@ export interface ClusterState {
   readonly konnectivityDefault: boolean;
 }
 
-export interface FieldValue {
-  readonly text?: string;
-  readonly items?: readonly string[];
-  readonly fields?: Readonly<Record<string, FieldValue | undefined>>;
-  /** Compared but never shown, because it may hold secrets. */
-  readonly content?: string;
-  /** The template does not set the field. */
-  readonly isDefault?: true;
-  /** Free text, which is not shown when its whole document is added or removed. */
-  readonly isPrivate?: true;
-  /** Only the order of the items counts. Each item is a field of its own. */
-  readonly isOrder?: true;
-}
-
-type Fields = Record<string, FieldValue | undefined>;
-type Plain = string | number | boolean;
-
-const given = (value: Plain | undefined): FieldValue | undefined =>
-  value === undefined ? undefined : { text: String(value) };
-const orDefault = (value: Plain | undefined, fallback: Plain): FieldValue =>
-  given(value) ?? { text: String(fallback), isDefault: true };
-
 /** The fields of each document, by its path. */
-export function listTemplateFields(cluster: ClusterState): Map<string, Fields> {
+export function listTemplateFields(cluster: ClusterState): Map<string, FieldValues> {
   const { controlPlane, workers, machines } = cluster.spec;
   return new Map([
     ['Cluster', ofCluster(cluster)],
@@ -59,7 +34,7 @@ export function listTemplateFields(cluster: ClusterState): Map<string, Fields> {
   ]);
 }
 
-function ofCluster(cluster: ClusterState): Fields {
+function ofCluster(cluster: ClusterState): FieldValues {
   const { spec } = cluster;
   return {
     'kubernetes.version': ofVersion(spec, 'kubernetesVersion'),
@@ -91,11 +66,11 @@ function ofFeature({ features }: ClusterSpec, name: FeatureName): FieldValue | u
   return isExplicit ? orDefault(value, whenAbsent) : given(value ?? whenAbsent);
 }
 
-function ofFeatures({ spec, deletionProtection, konnectivityDefault }: ClusterState): Fields {
+function ofFeatures({ spec, deletionProtection, konnectivityDefault }: ClusterState): FieldValues {
   const seconds = wantedBackupSeconds(spec);
   const interval = seconds === 0 ? 'off' : printDuration(seconds);
   const isProtectionNamed = spec.features.deletionProtection !== undefined;
-  const ofCluster: Record<FeatureWhere<{ whenAbsent: null }>, Fields[string]> = {
+  const ofCluster: Record<FeatureWhere<{ whenAbsent: null }>, FieldValues[string]> = {
     konnectivity: orDefault(spec.features.konnectivity, usesKonnectivity({ spec, konnectivityDefault })),
     deletionProtection: {
       text: `${String(deletionProtection)}${isProtectionNamed ? '' : ' (not in the template)'}`,
@@ -106,7 +81,7 @@ function ofFeatures({ spec, deletionProtection, konnectivityDefault }: ClusterSt
     ...Object.fromEntries(FEATURE_NAMES.map((name) => [name, ofFeature(spec, name)])),
     ...ofCluster,
   };
-  const fields: Fields = { ...others, 'backupConfiguration.interval': backupIntervalSeconds };
+  const fields: FieldValues = { ...others, 'backupConfiguration.interval': backupIntervalSeconds };
   return Object.fromEntries(Object.entries(fields).map(([key, value]) => [`features.${key}`, value]));
 }
 
@@ -126,38 +101,17 @@ const ofWindow = ({
   },
 });
 
-function ofSet(set: MachineSetSpec): Fields {
-  const parallelism = (strategy: RollingStrategy | undefined): FieldValue =>
-    orDefault(strategy?.maxParallelism, 1);
-  const drain = set.drainTimeoutSeconds && printDuration(set.drainTimeoutSeconds);
+function ofSet(set: MachineSetSpec): FieldValues {
   return {
     ...ofSource(set.source),
     'bootstrapSpec.clusterUUID': given(set.bootstrapSpec?.clusterUUID),
     'bootstrapSpec.snapshot': given(set.bootstrapSpec?.snapshot),
-    'updateStrategy.rolling.maxParallelism': parallelism(set.updateStrategy),
-    'upgradeStrategy.rolling.maxParallelism': parallelism(set.upgradeStrategy),
-    'deleteStrategy.rolling.maxParallelism': set.deleteStrategy?.isUnset
-      ? given('no limit')
-      : parallelism(set.deleteStrategy),
-    drainTimeout: orDefault(drain, printDuration(DRAIN_SECONDS.default)),
-    maxSurge: orDefault(set.maxSurge, 1),
-    ...ofRepair(set.repair),
-    ...ofEntries('nodeLabels', set.nodeLabels),
-    ...ofEntries('nodeTaints', set.nodeTaints),
+    ...listPoolSettings(set),
     ...ofDocument(set),
   };
 }
 
-const ofRepair = ({ enabled, afterSeconds, maxUnhealthy }: RepairPolicy = {}): Fields => ({
-  'repair.enabled': orDefault(enabled, true),
-  'repair.after': orDefault(
-    afterSeconds && printDuration(afterSeconds),
-    printDuration(REPAIR_SECONDS.default),
-  ),
-  'repair.maxUnhealthy': orDefault(maxUnhealthy, DEFAULT_MAX_UNHEALTHY),
-});
-
-function ofSource(source: MachineSource): Fields {
+function ofSource(source: MachineSource): FieldValues {
   switch (source.kind) {
     case 'managed':
       return { 'managed.provider': given(source.provider), 'managed.size': ofSize(source) };
@@ -191,7 +145,7 @@ function ofSize(source: Extract<MachineSource, { kind: 'managed' }>): FieldValue
   );
 }
 
-const ofMachine = (machine: MachineSpec): Fields => ({
+const ofMachine = (machine: MachineSpec): FieldValues => ({
   locked: orDefault(machine.locked || undefined, false),
   'install.disk': given(machine.installDisk),
   'install.diskSelector': given(machine.installDiskSelector),
@@ -200,12 +154,7 @@ const ofMachine = (machine: MachineSpec): Fields => ({
 
 type Common = Pick<MachineSpec, 'labels' | 'annotations' | 'patches' | 'systemExtensions' | 'kernelArgs'>;
 
-const ofEntries = (key: string, texts: Common['labels'] = {}): Fields =>
-  Object.fromEntries(
-    Object.entries(texts).map(([name, text]) => [`${key}.${name}`, { text, isPrivate: true }]),
-  );
-
-function ofDocument({ labels, annotations, patches, systemExtensions, kernelArgs }: Common): Fields {
+function ofDocument({ labels, annotations, patches, systemExtensions, kernelArgs }: Common): FieldValues {
   return {
     ...ofEntries('labels', labels),
     ...ofEntries('annotations', annotations),
@@ -219,7 +168,7 @@ function ofContents<T extends { readonly name: string; readonly content: string 
   path: string,
   list: readonly T[],
   settingsOf: (item: T) => Record<string, string | undefined>,
-): Fields {
+): FieldValues {
   const fields = list.flatMap((item): [string, FieldValue | undefined][] => [
     [`${path}[${item.name}]`, { content: item.content }],
     ...Object.entries(settingsOf(item)).map(([key, text]): [string, FieldValue | undefined] => [

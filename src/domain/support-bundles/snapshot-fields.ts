@@ -1,7 +1,7 @@
 /** The allow-list of the planner's snapshot. A replay needs every field, so the compiler demands a rule for each new one. */
 import type { ClusterSnapshot, ClusterView } from '../planner/model/cluster-snapshot';
 import { ADDRESS, mapOf, MESSAGE, NAME, VALUE, VERSION, WORD, type AllFields } from './allow-list';
-import { RANGE, REPAIR_POLICY, SHAPE, SPEC_FIELDS } from './spec-fields';
+import { PLANNED_SETTINGS, RANGE, SHAPE, SPEC_FIELDS } from './spec-fields';
 import { CONFIG_REJECTION, DEPARTURE, HOLD, MACHINE_FIELDS } from './machine-fields';
 import { ACTOR, MANIFEST, ROUND, SCHEMATIC, SIZE, TAINT, UPGRADE_GOAL } from './snapshot-rules';
 
@@ -230,8 +230,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     hasProvenPatches: VALUE,
     upgradeParallelism: VALUE,
     updateParallelism: VALUE,
-    maxSurge: VALUE,
-    repair: REPAIR_POLICY,
+    ...PLANNED_SETTINGS,
     turnover: {
       parallelism: VALUE,
       formerClass: NAME,

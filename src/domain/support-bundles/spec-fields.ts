@@ -9,7 +9,13 @@ export const SHAPE = { cpus: VALUE, memoryBytes: VALUE, diskBytes: VALUE, dataDi
 
 export const RANGE = { min: VALUE, max: VALUE };
 
-export const REPAIR_POLICY = { enabled: VALUE, afterSeconds: VALUE, maxUnhealthy: PERCENTAGE };
+/** The settings of a pool that the planner's view has too. */
+export const PLANNED_SETTINGS = {
+  maxSurge: VALUE,
+  repair: { enabled: VALUE, afterSeconds: VALUE, maxUnhealthy: PERCENTAGE },
+  nodeLabels: LABELS,
+  nodeTaints: mapOf(NAME, TAINT),
+};
 
 const PATCH = { name: NAME, idOverride: NAME, content: PATCH_CONTENT, written: OMIT, workersOnly: VALUE };
 
@@ -36,10 +42,7 @@ const MACHINE_SET = {
   deleteStrategy: STRATEGY,
   upgradeStrategy: STRATEGY,
   drainTimeoutSeconds: VALUE,
-  maxSurge: VALUE,
-  repair: REPAIR_POLICY,
-  nodeLabels: LABELS,
-  nodeTaints: mapOf(NAME, TAINT),
+  ...PLANNED_SETTINGS,
   bootstrapSpec: { clusterUUID: NAME, snapshot: NAME },
 };
 

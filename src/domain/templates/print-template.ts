@@ -11,7 +11,6 @@ import type {
   MachineSpec,
   ManifestSpec,
   PatchSpec,
-  RollingStrategy,
 } from '../clusters/cluster-spec';
 import type { MaintenanceWindow } from '../maintenance/maintenance-window';
 import { assertNever } from '../shared/assert-never';
@@ -21,6 +20,7 @@ import { printInterval, printSeconds } from './read/read-seconds';
 import { printWithComments } from './carry-comments';
 import { ContentFiles } from './content-files';
 import { pickFeatures } from './feature-table';
+import { printPoolSettings } from './pool-table';
 
 export interface PrintedTemplate {
   readonly template: string;
@@ -101,14 +101,7 @@ function setDocument(set: MachineSetSpec, files: ContentFiles): Fields {
     ...metadata(set),
     ...printSource(set.source),
     bootstrapSpec: set.bootstrapSpec,
-    updateStrategy: printStrategy(set.updateStrategy),
-    deleteStrategy: printStrategy(set.deleteStrategy),
-    upgradeStrategy: printStrategy(set.upgradeStrategy),
-    drainTimeout: set.drainTimeoutSeconds && printInterval(set.drainTimeoutSeconds),
-    maxSurge: set.maxSurge,
-    repair: printRepair(set.repair),
-    nodeLabels: set.nodeLabels,
-    nodeTaints: set.nodeTaints,
+    ...printPoolSettings(set),
     patches: printPatches(set.patches, files),
     ...overrides(set),
   };
@@ -156,19 +149,6 @@ function printSource(source: MachineSource): Fields {
       return assertNever(source);
   }
 }
-
-const printStrategy = (strategy: RollingStrategy | undefined): Fields | undefined =>
-  strategy?.isUnset
-    ? { type: 'Unset' }
-    : strategy && { type: 'Rolling', rolling: { maxParallelism: strategy.maxParallelism } };
-
-const printRepair = (policy: MachineSetSpec['repair']): Fields | undefined =>
-  policy &&
-  withoutAbsent({
-    enabled: policy.enabled,
-    after: policy.afterSeconds && printInterval(policy.afterSeconds),
-    maxUnhealthy: policy.maxUnhealthy,
-  });
 
 function printFeatures(spec: ClusterSpec): Fields | undefined {
   const isSwitch = ({ isExplicit, whenAbsent }: { isExplicit: boolean; whenAbsent: unknown }): boolean =>

@@ -1,6 +1,7 @@
 /** The fields of the cluster template format: Omni's, plus `managed` on the control plane. Everything else is refused. */
 import type { Known } from '../yaml/fields';
 import { FEATURE_NAMES, keyOfFeature } from './feature-table';
+import { POOL_ROWS } from './pool-table';
 
 const METADATA = ['labels', 'annotations'];
 const CONTENT = ['patches', 'systemExtensions', 'kernelArgs'];
@@ -53,14 +54,7 @@ export const WORKERS_FIELDS: Known = {
     'machines',
     'machineClass',
     ...CONTENT,
-    'updateStrategy',
-    'deleteStrategy',
-    'upgradeStrategy',
-    'drainTimeout',
-    'maxSurge',
-    'repair',
-    'nodeLabels',
-    'nodeTaints',
+    ...POOL_ROWS.map(({ key }) => key),
   ],
   hints: {
     ...KUBERNETES_HINTS,

@@ -1,6 +1,6 @@
 /** The planner's input: a point-in-time view of one cluster, as plain data. */
 import type { ProviderRoom } from '../../capacity/spare-room';
-import type { AutoscaleRange, RepairPolicy } from '../../clusters/cluster-spec';
+import type { AutoscaleRange, PoolSettings } from '../../clusters/cluster-spec';
 import type { Turnover } from '../../clusters/turnover';
 import type { Departure } from '../../machines/departure';
 import type { ProviderHealth } from '../../providers/evaluate-heartbeat';
@@ -62,7 +62,13 @@ export interface SetSupply {
   readonly shape: MachineShape;
 }
 
-export interface MachineSetView {
+/** A set has the other four as its parallelisms, its turnover and its drain limit, of which the last two outlast its removal. */
+export type PlannedSettings = Omit<
+  PoolSettings,
+  'updateStrategy' | 'upgradeStrategy' | 'deleteStrategy' | 'drainTimeoutSeconds'
+>;
+
+export interface MachineSetView extends PlannedSettings {
   readonly id: string;
   readonly name: string;
   readonly role: 'control-plane' | 'worker';
@@ -88,9 +94,6 @@ export interface MachineSetView {
   readonly upgradeParallelism: number;
   /** How many of the set's machines may take a config change at once. */
   readonly updateParallelism: number;
-  /** How many new workers may join before old ones have left; absent for the default. */
-  readonly maxSurge?: number;
-  readonly repair?: RepairPolicy;
   readonly turnover?: Turnover;
   /** How long the drain of one of the set's machines may take; absent for the default. */
   readonly drainLimitMs?: number;

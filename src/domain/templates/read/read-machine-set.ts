@@ -7,15 +7,12 @@ import { readMetadata } from './read-metadata';
 import { readManaged } from './read-managed';
 import { readOverrides } from './read-overrides';
 import { readPatches } from './read-patches';
-import { readPoolSettings } from './read-pool-settings';
-import { readSeconds } from './read-seconds';
 import { readStrategy } from './read-strategy';
+import { readPoolSettings } from '../pool-table';
 import type { TemplateContext } from '../template-context';
 import { CONTROL_PLANE_FIELDS, WORKERS_FIELDS } from '../template-fields';
 
 const NO_MACHINES: MachineSource = { kind: 'machines', machineIds: [] };
-
-export const DRAIN_SECONDS = { min: 30, max: 6 * 3600, default: 300 };
 
 export function readControlPlane(spot: Spot, context: TemplateContext): MachineSetSpec | undefined {
   const fields = openFields(spot, CONTROL_PLANE_FIELDS, context.report);
@@ -59,23 +56,12 @@ export function readWorkers(spot: Spot, context: TemplateContext): MachineSetSpe
     const reason = `The name "${CONTROL_PLANE_SET}" is reserved for the control plane.`;
     fields.refuse('name', 'NAME_RESERVED', reason, 'Choose another name for the worker set.');
   }
-  const strategies = {
-    updateStrategy: readStrategy(fields, 'updateStrategy'),
-    deleteStrategy: readStrategy(fields, 'deleteStrategy'),
-    upgradeStrategy: readStrategy(fields, 'upgradeStrategy'),
-  };
   return {
     name: name ?? '',
     role: 'worker',
     source: readMachineSource(fields) ?? NO_MACHINES,
     ...readCommon(fields, 'worker', context),
     ...readPoolSettings(fields),
-    ...(strategies.updateStrategy && { updateStrategy: strategies.updateStrategy }),
-    ...(strategies.deleteStrategy && { deleteStrategy: strategies.deleteStrategy }),
-    ...(strategies.upgradeStrategy && { upgradeStrategy: strategies.upgradeStrategy }),
-    ...(fields.has('drainTimeout') && {
-      drainTimeoutSeconds: Math.round(readSeconds(fields, 'drainTimeout', DRAIN_SECONDS)),
-    }),
   };
 }
 

@@ -1,5 +1,5 @@
 /** Reads how a pool's workers are replaced and repaired, and what their Nodes get. */
-import type { MachineSetSpec, RepairPolicy } from '../../clusters/cluster-spec';
+import type { RepairPolicy } from '../../clusters/cluster-spec';
 import { isLabelKey, isLabelValue, TAINT_EFFECTS, taintOf } from '../../kubernetes/labels-and-taints';
 import { HOUR_SECONDS } from '../../shared/units';
 import { openFields, type Fields } from '../../yaml/fields';
@@ -8,22 +8,20 @@ import { readSeconds } from './read-seconds';
 
 /** An outage takes two minutes to be confirmed. */
 export const REPAIR_SECONDS = { min: 120, max: 24 * HOUR_SECONDS, default: 300 };
-const MOST_MACHINES = 1000;
+export const DRAIN_SECONDS = { min: 30, max: 6 * HOUR_SECONDS, default: 300 };
+export const MOST_MACHINES = 1000;
 
-type Settings = Pick<MachineSetSpec, 'maxSurge' | 'repair' | 'nodeLabels' | 'nodeTaints'>;
+export const readMaxSurge = (fields: Fields, key: string): number | undefined =>
+  readCount(fields, key, 0, 'Use a whole number, such as 1.');
 
-export function readPoolSettings(fields: Fields): Settings {
-  const maxSurge = readCount(fields, 'maxSurge', 0, 'Use a whole number, such as 1.');
-  const repair = readRepair(fields);
-  const nodeLabels = readEntries(fields, 'nodeLabels', (value) => (isLabelValue(value) ? undefined : VALUE));
-  const nodeTaints = readEntries(fields, 'nodeTaints', findTaintFault);
-  return {
-    ...(maxSurge !== undefined && { maxSurge }),
-    ...(repair && { repair }),
-    ...(nodeLabels && { nodeLabels }),
-    ...(nodeTaints && { nodeTaints }),
-  };
-}
+export const readDrainTimeout = (fields: Fields, key: string): number | undefined =>
+  fields.has(key) ? Math.round(readSeconds(fields, key, DRAIN_SECONDS)) : undefined;
+
+export const readNodeLabels = (fields: Fields): Record<string, string> | undefined =>
+  readEntries(fields, 'nodeLabels', (value) => (isLabelValue(value) ? undefined : VALUE));
+
+export const readNodeTaints = (fields: Fields): Record<string, string> | undefined =>
+  readEntries(fields, 'nodeTaints', findTaintFault);
 
 function readCount(fields: Fields, key: string, least: number, remedy: string): number | undefined {
   const text = fields.text(key);
@@ -40,7 +38,7 @@ function readCount(fields: Fields, key: string, least: number, remedy: string): 
   return text === undefined ? undefined : count;
 }
 
-function readRepair(pool: Fields): RepairPolicy | undefined {
+export function readRepair(pool: Fields): RepairPolicy | undefined {
   const spot = pool.get('repair');
   const fields = spot && openFields(spot, { keys: ['enabled', 'after', 'maxUnhealthy'] }, pool.report);
   if (fields === undefined) {

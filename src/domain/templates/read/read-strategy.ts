@@ -1,8 +1,7 @@
 /** Reads rolling strategies. `type: Unset` lifts the limit only for removals; a `rolling` block applies even without `type`. */
-import type { RollingStrategy } from '../../clusters/cluster-spec';
+import { DEFAULT_PARALLELISM, type RollingStrategy } from '../../clusters/cluster-spec';
 import { openFields, type Fields } from '../../yaml/fields';
 
-const DEFAULT_PARALLELISM = 1;
 const MAX_PARALLELISM = 1000;
 
 export function readStrategy(parent: Fields, key: string): RollingStrategy | undefined {

@@ -3,8 +3,8 @@ import { join, type Spot } from '../../yaml/fields';
 import type { Report } from '../../yaml/report';
 import { isNull } from '../../yaml/yaml-tree';
 import { FEATURE_NAMES, FEATURES, keyOfFeature } from '../feature-table';
+import { ONE_AT_A_TIME, POOL_ROWS } from '../pool-table';
 
-const ONE_AT_A_TIME = 'machines change one at a time';
 const INHERITED = 'the list of the set or the cluster applies, or else the machines keep their image';
 const NO_DISK = 'no install disk is chosen here';
 
@@ -32,14 +32,10 @@ const MEANINGS: Readonly<Record<string, string | null>> = {
   machineClass: 'the set has no machine class',
   bootstrapSpec: 'a new cluster starts empty, and no backup is restored',
   'Workers.name': 'the set is named workers',
-  updateStrategy: ONE_AT_A_TIME,
-  upgradeStrategy: ONE_AT_A_TIME,
+  ...Object.fromEntries(POOL_ROWS.map(({ key, whenBlank }) => [key, whenBlank])),
   rolling: ONE_AT_A_TIME,
   maxParallelism: ONE_AT_A_TIME,
   type: 'the strategy is Rolling',
-  drainTimeout: 'a drain may take 5m',
-  maxSurge: 'one new worker joins before an old one leaves',
-  repair: 'unhealthy workers are repaired and replaced',
   locked: 'the machine is not locked',
   install: NO_DISK,
   disk: NO_DISK,

@@ -15,8 +15,9 @@ import { isMachineReady } from '../health/machine-health';
 import { isNodeDown, isWorking, mayRunPods } from '../health/observe-node';
 import { aliveRequests } from './observe-requests';
 import { scaleDownOrder } from './scale-down-order';
+import { DEFAULT_MAX_SURGE } from '../../../clusters/cluster-spec';
 
-export const maxSurgeOf = ({ maxSurge = 1 }: MachineSetView): number => maxSurge;
+export const maxSurgeOf = ({ maxSurge = DEFAULT_MAX_SURGE }: MachineSetView): number => maxSurge;
 
 /** Whether the machine has never run pods, or no longer exists, so that its removal takes nothing away. */
 export const isDispensable = (machine: MachineView | undefined): boolean =>
