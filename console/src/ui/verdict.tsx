@@ -30,7 +30,7 @@ export function ClusterHealth({ verdict, state, halted = false }: Judged & { rea
   }
   const isAvailable = verdict.status === 'available';
   if (isAvailable && verdict.workers?.loss) {
-    return <State state="Available, workers lost" tone="warn" />;
+    return <State state={halted ? 'Halted, workers lost' : 'Available, workers lost'} tone="warn" />;
   }
   if (halted) {
     const tone = isAvailable ? 'warn' : toneOfVerdict(verdict);
