@@ -36,7 +36,7 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   FLEET_UPGRADE_EMPTY: {
     status: 409,
     title: 'No cluster would be upgraded',
-    help: 'quorate fleet status shows the running versions. Clusters upgrade one minor version at a time.',
+    help: 'quorate fleet status shows the running versions. Clusters upgrade one minor version at a time. If an earlier upgrade to these versions has halted, its clusters need a retry instead.',
   },
   FLEET_UPGRADE_REFUSED: {
     status: 409,
@@ -46,7 +46,7 @@ export const FLEET_CODES: Readonly<Record<string, ProblemCode>> = {
   FLEET_UPGRADE_OPEN: {
     status: 409,
     title: 'Another fleet upgrade is in progress',
-    help: 'Wait for it to finish, or abort it: quorate fleet upgrade list.',
+    help: 'Wait for it to finish, or abort it: quorate fleet upgrade list. An aborted one ends shortly after its clusters in progress.',
   },
   FLEET_UPGRADE_OVER: {
     status: 409,
