@@ -193,7 +193,7 @@ test.each([
   },
 );
 
-test('protecting a successor that is needed again ends its choice for removal', async () => {
+test('protecting a worker that was chosen to leave first takes it off that list', async () => {
   const where = { clusterId: id, role: 'worker' };
   await prisma.machineSet.updateMany({ where, data: { turnover: { first: [worker] } } });
   await command('keep');

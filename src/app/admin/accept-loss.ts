@@ -1,4 +1,7 @@
-/** Continues with a database that has lost changes. The abandoned timeline then expires like any other backup. */
+/**
+ * `platform accept-loss`: keeps a database that has lost changes, instead of restoring it. The backup and the journal
+ * that have those changes then expire as usual.
+ */
 import { describeLoss } from '../../domain/backups/database-loss';
 import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { ConfigError } from '../../platform/config/config';

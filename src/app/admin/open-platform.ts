@@ -28,7 +28,7 @@ import { useLinkDialer } from '../../platform/network/machine-dialer';
 const now = (): Date => new Date();
 /** Only new clusters need a service account key, and this tool creates none. */
 const serviceAccountKeys = { take: () => Promise.reject(new Error('quorate-admin cannot create clusters')) };
-/** Each command reports a loss in its own output. */
+/** The commands print their own report if the database has lost changes, so the check logs nothing. */
 const SILENT = { warn: (): void => undefined, error: (): void => undefined };
 
 export interface OpenPlatform {

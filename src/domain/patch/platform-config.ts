@@ -14,7 +14,9 @@ export interface PlatformConfig {
 /** The config of the clusters that are older than staged rollouts: revision 0, and the operator's patch of that time. */
 export const INITIAL_CONFIG_ID = 'initial';
 
+/** The traits of a cluster that decide which fixes apply to it. */
 interface ClusterKind {
+  /** Its control-plane machines do not register as Nodes. */
   readonly hiddenNodes: boolean;
   readonly konnectivity: boolean;
 }
@@ -47,7 +49,7 @@ export interface PlatformConfigSummary {
   readonly patchDigest: string | null;
 }
 
-/** Whether the two give the cluster's machines different configs. If not, it would prove nothing in a rollout. */
+/** Whether two platform configs differ for this cluster. If they do not, a rollout learns nothing from it. */
 export const differsFor = (
   cluster: ClusterKind,
   a: PlatformConfigSummary,
@@ -75,8 +77,8 @@ export function configForNewCluster(newestFirst: readonly ConfigCandidate[]): st
   if (wanted !== undefined && !wanted.stopped && wanted.provenOn > 0) {
     return wanted.id;
   }
-  const [best] = [...newestFirst].sort(
-    (a, b) => Number(a.stopped) - Number(b.stopped) || b.provenOn - a.provenOn,
-  );
-  return best?.id;
+  const unstopped = newestFirst.filter(({ stopped }) => !stopped);
+  const candidates = unstopped.length > 0 ? unstopped : newestFirst;
+  // The sort is stable, so the newest wins a tie.
+  return candidates.toSorted((a, b) => b.provenOn - a.provenOn)[0]?.id;
 }

@@ -58,7 +58,7 @@ describe('choosing the action for a request', () => {
       const action = chooseAction(view, now);
       return action === undefined ? [] : [nextPhase(view.phase, action, 'claim')];
     });
-    expect(claimed).not.toContain(undefined);
+    expect(new Set(claimed)).toEqual(new Set(['Claimed', 'Provisioning', 'Deprovisioning']));
   });
 });
 

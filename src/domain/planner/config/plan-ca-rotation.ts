@@ -69,7 +69,7 @@ function planRecipients(snapshot: ClusterSnapshot, rotation: CaRotationView): Co
       };
 }
 
-/** A machine has also seen a config that it rejected, or that has changed since. */
+/** Whether the machine was sent the new secrets. That includes a config which it rejected, or which is outdated by now. */
 function wasSentSecrets({ turnsLeft = Infinity, at }: CaRotationView, machine: MachineView): boolean {
   const { configHash, configChange, configRejection, desiredConfigHash, configAppliedAt = at } = machine;
   const hasLatest = [configHash, configChange?.hash, configRejection?.hash].includes(desiredConfigHash);

@@ -54,7 +54,10 @@ describe('a pool that shrinks', () => {
 
   it('waits while another machine with a data disk reboots', () => {
     const upgrade = { kind: 'upgrade', target: '1.14.0', sentAt: LATE, bootId: 'boot' } as const;
-    expect(stepsOf(pool(2).leaving('x').marked('y', { upgrade }))).not.toContain('DrainNode x');
+    expect(stepsOf(pool(2).leaving('x'))).toEqual(['DrainNode x']);
+    const { steps, explain } = planCluster(pool(2).leaving('x').marked('y', { upgrade }).build());
+    expect(steps.map(({ type }) => type)).not.toContain('DrainNode');
+    expect(explain.waiting).toContainEqual(expect.objectContaining({ on: 'x', cause: 'DataDiskQueue' }));
   });
 });
 

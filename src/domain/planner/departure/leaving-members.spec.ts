@@ -160,7 +160,7 @@ describe('an ordinary rotation', () => {
     expect(stepsOf(given)).toEqual(steps);
   });
 
-  it('that an earlier release accepted reboots no worker, and offers the force', () => {
+  it('a rotation that an earlier release accepted reboots no held worker, and offers to force its removal', () => {
     const given = held().marked('x', NEEDS_REBOOT).with({ caRotation: ASKED });
     expect(stepsOf(given)).toEqual([]);
     expect(stuckOf(given)).toContain('x WorkerRemoval true');

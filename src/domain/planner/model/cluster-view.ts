@@ -190,7 +190,7 @@ export interface BlockedDrain {
   /** The Talos version, or the hash of the machine's config, that needs the reboot. */
   readonly goal: string;
   readonly budgets: readonly string[];
-  /** The config also has a later change of the tenant, which no rollout has verified. */
+  /** The blocked reboot would also apply a config change of the tenant, so that change is blocked too. */
   readonly holdsTenantChange?: true;
   /** When this work was first blocked. */
   readonly since: Date;

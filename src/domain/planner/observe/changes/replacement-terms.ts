@@ -45,7 +45,7 @@ export function whyUnwanted(
   if (upgradeHoldOf(snapshot) !== undefined && !(successor && hasConfig(successor))) {
     return 'upgrades are on hold';
   }
-  // A rebuild must request its own machine, because providers keep more room for a repair.
+  // A machine that is down gets a repair instead of a successor, because only a repair may use the provider's reserve.
   if (successor === undefined && hasOutage(old, 'silence')) {
     return 'the machine needs a repair first';
   }

@@ -13,15 +13,20 @@ export function isDataHeld(snapshot: ClusterSnapshot, machine: MachineView): boo
   if (departure.state === 'InService' || !holdsData(machine)) {
     return false;
   }
-  const awaitsChecks =
-    departure.state === 'Waiting' &&
-    Boolean(snapshot.cluster.spec.healthChecks?.length) &&
-    (machine.facts?.nodeReady === true || (departure.reason !== 'Repair' && isUnseen(snapshot, machine)));
-  return departure.isHeld || awaitsChecks || drain?.blockedAt !== undefined;
+  return departure.isHeld || awaitsHealthChecks(snapshot, machine) || drain?.blockedAt !== undefined;
 }
 
-/** Neither the worker nor an API server answers, so it may still serve its data. */
-const isUnseen = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+/** The template's health checks hold a worker that may still serve its data, until its drain begins. */
+function awaitsHealthChecks(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { departure, facts } = machine;
+  if (departure.state !== 'Waiting' || (snapshot.cluster.spec.healthChecks ?? []).length === 0) {
+    return false;
+  }
+  return facts?.nodeReady === true || (departure.reason !== 'Repair' && hasUnknownState(snapshot, machine));
+}
+
+/** Neither the worker nor an API server answers, so its Node may still be Ready. */
+const hasUnknownState = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.facts?.nodeReady === undefined &&
   mayServeData(snapshot, machine) &&
   findServerForRemoval(snapshot, machine) === undefined;
@@ -35,12 +40,12 @@ export function whyDataStays(snapshot: ClusterSnapshot, machine: MachineView): s
   if (isDataHeld(snapshot, machine)) {
     return 'a disruption budget or a health check was holding it';
   }
-  // A repair has passed these rules already, and a person's request overrides them.
-  const isDecided = departure.reason === 'Repair' || departure.reason === 'Replacement';
-  return isDecided || gone ? undefined : whyNoRepair(snapshot, machine);
+  // A repair was checked against the same rules when it began, and a requested replacement overrides them.
+  const mayLoseData = departure.reason === 'Repair' || departure.reason === 'Replacement';
+  return mayLoseData || gone ? undefined : whyNoRepair(snapshot, machine);
 }
 
-/** Giving up a dead worker's data follows the rules of a repair. */
+/** A dead worker's data is given up only when its pool's settings would allow a repair. Says why they would not. */
 function whyNoRepair(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   const set = snapshot.sets.find(({ id }) => id === machine.setId);
   if (set === undefined || set.repair?.enabled === false) {

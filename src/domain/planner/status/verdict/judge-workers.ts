@@ -31,31 +31,23 @@ export function judgeWorkers(snapshot: ClusterSnapshot): WorkerHealth | undefine
   }
   const ready = pools.reduce((sum, pool) => sum + pool.ready, 0);
   const wanted = pools.reduce((sum, { set }) => sum + set.replicas, 0);
-  const short = pools.filter(
-    (pool) => pool.ready < neededBy(snapshot, pool.set) && (hasLostWorkers ?? hasLost(snapshot, pool.set)),
-  );
+  // A loss begins with a worker's failure. Once it was announced, it lasts until every pool has its workers again.
+  const short = pools
+    .filter((pool) => pool.ready < workersNeeded(snapshot, pool.set))
+    .filter((pool) => hasLostWorkers === true || hasFailedWorker(snapshot, pool.set));
   if (short.length === 0) {
     return { ready, wanted };
   }
   const counts = short.map(
     (pool) => `${describeSet(pool.set.name)} has ${pool.ready} of ${pool.set.replicas}`,
   );
-  const message = `Workers are lost: ${firstFew(counts)} ready.`;
-  return {
-    ready,
-    wanted,
-    loss: {
-      message,
-      ...advise(
-        snapshot,
-        short.map(({ set }) => set),
-      ),
-    },
-  };
+  const sets = short.map(({ set }) => set);
+  const { actor, next } = adviseOnHold(snapshot) ?? adviseOnLostWorkers(snapshot, sets);
+  return { ready, wanted, loss: { message: `Workers are lost: ${firstFew(counts)} ready.`, actor, next } };
 }
 
-/** Machines that the autoscaler has just added, and listed ones that never joined, are not missed. */
-function neededBy(snapshot: ClusterSnapshot, set: MachineSetView): number {
+/** How many workers should be ready. Those that the autoscaler has just added, or that never joined, do not count. */
+function workersNeeded(snapshot: ClusterSnapshot, set: MachineSetView): number {
   if (set.sourceKind === 'machines') {
     return snapshot.machines.filter(({ id }) => listedIds(set).has(id)).length;
   }
@@ -67,8 +59,11 @@ function neededBy(snapshot: ClusterSnapshot, set: MachineSetView): number {
     : awaitedWorkers(snapshot, set);
 }
 
-/** Without a control plane no worker is ready, which the verdict reports. Planned work is not among the problems. */
-const hasLost = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
+/**
+ * Whether a worker that once ran is gone, or has been unhealthy for longer than a reboot. While the control plane is down,
+ * no worker can be ready, and the verdict reports that instead.
+ */
+const hasFailedWorker = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
   isAvailable(snapshot) &&
   healthProblems(snapshot, set).some(
     ({ machine, since, reason }) =>
@@ -78,23 +73,17 @@ const hasLost = (snapshot: ClusterSnapshot, set: MachineSetView): boolean =>
       (machine.gone || snapshot.now.getTime() - since.getTime() >= LOSS_MS),
   );
 
-function advise(snapshot: ClusterSnapshot, pools: readonly MachineSetView[]): Pick<Advice, 'actor' | 'next'> {
+function adviseOnLostWorkers(snapshot: ClusterSnapshot, pools: readonly MachineSetView[]): Advice {
   const names = new Set(
     pools.flatMap((set) => healthProblems(snapshot, set)).map(({ machine }) => machine.hostname),
   );
   const isBlocked = planRemediation(snapshot).refused?.some(
     ({ target, reason }) => names.has(target) && !endsByItself(reason),
   );
-  const isOurs = pools.every(
+  const isAutomatic = pools.every(
     ({ sourceKind, repair }) => sourceKind !== 'machines' && repair?.enabled !== false,
   );
-  const { actor, next } =
-    adviseOnHold(snapshot) ??
-    (isOurs && isBlocked !== true
-      ? ({ actor: 'platform', next: 'Quorate repairs or replaces them.' } as const)
-      : ({
-          actor: 'tenant',
-          next: 'They are not replaced automatically, so repair or replace them.',
-        } as const));
-  return { actor, next };
+  return isAutomatic && isBlocked !== true
+    ? { actor: 'platform', next: 'Quorate repairs or replaces them.' }
+    : { actor: 'tenant', next: 'They are not replaced automatically, so repair or replace them.' };
 }
