@@ -211,6 +211,11 @@ test(
           'its job fills the second pool',
           async () => (await select(`SELECT 1 FROM clusters WHERE ${IN_POOL}`)).length === 6,
         );
+        // No standby is claimed while the journal is behind, as it is after a worker's slow start.
+        await isEmpty(
+          'the journal has caught up',
+          `SELECT changed_at FROM journal_outbox WHERE changed_at < now() - interval '1 second'`,
+        );
         await Promise.all(standbys.map((id) => world.hint(String(id))));
         const race = Promise.all(TENANTS.map((tenant) => sync(tenant, fittingTemplate('app'))));
         const busy = `SELECT 1 FROM reconcile_keys WHERE owner IS NOT NULL AND NOT ${IN_POOL}`;
