@@ -57,7 +57,7 @@ beforeEach(async () => {
     UPDATE tenants SET suspension = NULL;
     UPDATE clusters SET platform_config_id = NULL, pause = NULL, restore = NULL, delete_requested_at = NULL,
       upgrade_retried_at = NULL, changes_requested_at = NULL, requested_changes = settled_changes,
-      hidden_nodes = false, bootstrapped_at = now(), spec = spec - 'maintenanceWindow'`);
+      hidden_nodes = false, bootstrapped_at = now(), spec = spec - 'maintenanceWindow', verdict = NULL`);
   await report([a, b, c]);
   await startWorker('old');
 });
@@ -240,6 +240,17 @@ test('a cluster that stays unready for 30 minutes after the patch halts the roll
   expect([await patches(), await runs()]).toMatchObject(['old old old', [{ state: 'Halted' }]]);
 });
 
+test('a cluster whose steps were withheld for an hour halts the rollout only after 30 more unready minutes', async () => {
+  await startWorker('bad');
+  await report([a], 'Applying', 'Updating');
+  const heldPeriods = [{ from: now, until: new Date(now.getTime() + 60 * MINUTE) }];
+  await change(a, 'verdict = $2', JSON.stringify({ heldPeriods }));
+  await tick(89);
+  expect([await patches(), await runs()]).toMatchObject(['bad old old', [{ state: 'Running' }]]);
+  await tick(2);
+  expect([await patches(), await runs()]).toMatchObject(['old old old', [{ state: 'Halted' }]]);
+});
+
 test('a corrected patch replaces a halted rollout by itself', async () => {
   await halt();
   await startWorker('good');
@@ -356,27 +367,61 @@ test('in the last stage, a cluster outside its window gets the patch to hold, an
   expect(await patches()).toBe('new old old');
 });
 
+/** The last cluster begins outside its window, and the others finish. */
+async function beginOutsideWindow(): Promise<void> {
+  await change(c, `spec = jsonb_set(spec, '{maintenanceWindow}', $2)`, CLOSED_WINDOW);
+  await startWorker('new');
+  await report([a]);
+  await tick();
+  await tick(61);
+  await report([b]);
+  await report([c], 'OutsideWindow');
+  await tick(10);
+}
+
 test.each([
-  ['waited for its window', 'Succeeded', 'NULL'],
-  ['was told not to wait for its window', 'Halted', `now() + interval '2 hours'`],
+  ['no request to start', 'Succeeded', 'new', undefined, 0],
+  ['a request that was settled before it began', 'Succeeded', 'new', -20, 0],
+  ['a request that is open since before it began', 'Halted', 'old', -20, 1],
+  ['a request before the fault', 'Halted', 'old', -1, 0],
+  ['a request after the fault', 'Running', 'old', 1, 0],
 ])(
-  'a cluster that %s, and became degraded before that opened, leaves the rollout %s',
-  async (_title, state, requestedAt) => {
-    await change(
-      c,
-      `spec = jsonb_set(spec, '{maintenanceWindow}', $2), changes_requested_at = ${requestedAt}`,
-      CLOSED_WINDOW,
-    );
-    await startWorker('new');
-    await report([a]);
-    await tick();
-    await tick(61);
-    await report([b]);
+  'a cluster that becomes degraded before its window opens, with %s, leaves the rollout %s and has the %s patch',
+  async (_title, state, patch, minutes, open) => {
+    await beginOutsideWindow();
+    if (minutes !== undefined) {
+      const at = new Date(now.getTime() + minutes * MINUTE).toISOString();
+      await change(c, 'changes_requested_at = $2, requested_changes = settled_changes + $3', at, `${open}`);
+    }
     await report([c], 'AllApplied', 'Degraded');
     await tick(6);
-    expect(await runs()).toMatchObject([{ state }]);
+    expect([await patches(), await runs()]).toMatchObject([`new new ${patch}`, [{ state }]]);
   },
 );
+
+test("a last cluster that degrades after its tenant's change loses the patch, and gets it again once it has recovered", async () => {
+  await beginOutsideWindow();
+  await change(c, 'generation = generation + 1');
+  await report([c], 'AllApplied', 'Degraded');
+  await tick(6);
+  await tick();
+  expect([await patches(), await runs()]).toMatchObject(['new new old', [{ state: 'Running' }]]);
+  await report([c]);
+  await tick();
+  expect(await patches()).toBe('new new new');
+});
+
+test('a first cluster that degrades and then gets a window loses the patch, and the next one goes first', async () => {
+  await startWorker('bad');
+  await change(
+    a,
+    `spec = jsonb_set(spec, '{maintenanceWindow}', $2), generation = generation + 1`,
+    CLOSED_WINDOW,
+  );
+  await report([a], 'AllApplied', 'Degraded');
+  await tick(6);
+  expect([await patches(), await runs()]).toMatchObject(['old bad old', [{ state: 'Running' }]]);
+});
 
 test("a rollback after the tenant's own change halts nothing, and the next cluster goes", async () => {
   await startWorker('new');

@@ -1,6 +1,6 @@
 import type { HeldPeriod } from '../planner/model/verdict';
 import type { Condition } from '../shared/condition';
-import { evaluateConfigMember, isConfigParked, isFree } from './evaluate-config-member';
+import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
 import type { MemberCluster } from './fleet-member';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
@@ -122,22 +122,47 @@ describe('a cluster that began 20 minutes ago, and whose maintenance window open
     state: 'Degraded',
   });
 
-  test.each([
-    ['lost its agents before the opening', 'Done', agentless(13)],
-    ['lost its agents after the opening', 'Failed', agentless(11)],
-    [
-      'lost its agents before the opening, and did not wait for it',
-      'Failed',
-      { ...agentless(13), skipsWindow: true },
+  const applied = (cluster: MemberCluster, minutes: number): MemberCluster => ({
+    ...cluster,
+    conditions: [
+      ...cluster.conditions.filter(({ type }) => type !== 'ConfigUpToDate'),
+      {
+        type: 'ConfigUpToDate',
+        status: 'True',
+        reason: 'AllApplied',
+        message: '',
+        lastTransitionTime: ago(minutes),
+      },
     ],
-    ['became degraded before the opening', 'Done', degraded(13)],
-    ['became degraded after the opening', 'Failed', degraded(11)],
-    [
-      'became degraded before the opening, and did not wait for it',
-      'Failed',
-      { ...degraded(13), skipsWindow: true },
-    ],
-  ])('and that %s, is %s', (_, state, cluster) => {
-    expect(evaluate({ ...cluster, timing: { window } })?.state).toBe(state);
   });
+
+  describe.each([
+    ['lost its agents', agentless, 'Failed'],
+    ['became degraded', degraded, 'Waiting'],
+  ])('and that %s', (_, faulty, afterOwnChange) => {
+    test.each([
+      ['before the opening', 'Done', faulty(13)],
+      ['after the opening', 'Failed', faulty(11)],
+      ['after a request to start before the opening', 'Failed', { ...faulty(13), requestedAt: ago(14) }],
+      ['before the latest request to start', 'Waiting', { ...faulty(14), requestedAt: ago(13) }],
+      ['after the opening and before a request to start', 'Failed', { ...faulty(11), requestedAt: ago(1) }],
+      ['before the opening of a window that may be new', afterOwnChange, { ...faulty(13), hasChanged: true }],
+      ['before the opening, when its machines had the config', 'Failed', applied(faulty(13), 14)],
+      ['before the opening, and then got the config', 'Done', applied(faulty(14), 13)],
+      ['before the opening, with configs unchanged since before it began', 'Done', applied(faulty(13), 21)],
+    ])('%s, is %s', (_, state, cluster) => {
+      expect(evaluate({ ...cluster, timing: { window } })?.state).toBe(state);
+    });
+  });
+
+  test.each([
+    [15, true],
+    [13, false],
+  ])(
+    'and that became degraded 14 minutes ago, with a request %i minutes ago, blames the config: %s',
+    (minutes, expected) => {
+      const cluster = { ...degraded(14), timing: { window }, requestedAt: ago(minutes) };
+      expect(mayBlameConfig(cluster)).toBe(expected);
+    },
+  );
 });

@@ -2,11 +2,12 @@
  * The state of a cluster in the rollout of a platform config. The cluster has that config while it is `Upgrading` or
  * `Done`, and returns to its previous one in every other state.
  */
-import { firstOpen } from '../clusters/maintenance-window';
 import { CONFIG_HALTS } from '../planner/config/config-conditions';
 import { DEFERRALS } from '../planner/status/condition-queries';
 import { unheldMs } from '../planner/status/verdict/record-holds';
 import type { Condition } from '../shared/condition';
+import type { ConditionType } from '../shared/condition-names';
+import { faultOrder } from './config-blame';
 import {
   DEGRADED_LIMIT_MS,
   hasOwnChange,
@@ -76,21 +77,22 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const failure = missing.find(
     ({ type, reason }) => type === 'ConfigUpToDate' && CONFIG_HALTS.includes(reason),
   );
-  const unreadyMs = becameUnready(cluster)
-    ? unheldSince(cluster, readyOf(cluster)?.lastTransitionTime, now)
-    : 0;
+  const unready = newFault(cluster, 'Ready');
+  const unreadyMs = unready === undefined ? 0 : unheldSince(cluster, unready.lastTransitionTime, now);
   const limitMs = cluster.state === 'Degraded' ? DEGRADED_LIMIT_MS : UNREADY_LIMIT_MS;
   const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now);
   if (failure !== undefined || isUnhealthy) {
-    // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     // The platform's config reaches only managed machines, so it cannot have failed on others.
-    if (hasTenantCause(cluster) || (!isUnhealthy && cluster.failedOn?.includes('managed') === false)) {
-      return { state: 'Waiting', message: ANOTHER_CHANGE };
-    }
-    return { ...unhealthy(cluster), ...(failure && { message: failure.message }) };
+    const hasFailedOnManaged = failure !== undefined && cluster.failedOn?.includes('managed') !== false;
+    const isBlamed =
+      (hasFailedOnManaged && !hasTenantCause(cluster)) || (isUnhealthy && mayBlameConfig(cluster));
+    // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
+    return isBlamed
+      ? { ...unhealthy(cluster), ...(failure && { message: failure.message }) }
+      : { state: 'Waiting', message: ANOTHER_CHANGE };
   }
   const outcome: Outcome =
-    missing.length === 0 && !becameUnready(cluster)
+    missing.length === 0 && unready === undefined
       ? { state: 'Done', message: '' }
       : { state: 'Upgrading', message: missing[0]?.message ?? '' };
   return checkAgents(cluster, now) ?? outcome;
@@ -101,16 +103,16 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
  * workers and under the tenant's policies, so one tenant's failure halts nobody else's rollout.
  */
 function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
-  const lost = cluster.conditions.find(
-    (one) => one.type === 'KonnectivityReady' && one.status === 'False' && isSinceConfig(cluster, one),
-  );
-  if (lost === undefined) {
+  const lost = newFault(cluster, 'KonnectivityReady');
+  if (lost?.status !== 'False') {
     return undefined;
   }
-  const hasFailed = unheldSince(cluster, lost.lastTransitionTime, now) >= AGENT_LIMIT_MS;
-  return hasFailed && hasSettled(cluster, now)
+  if (unheldSince(cluster, lost.lastTransitionTime, now) < AGENT_LIMIT_MS || !hasSettled(cluster, now)) {
+    return { state: 'Upgrading', message: lost.message };
+  }
+  return faultOrder(cluster, lost) === 'after'
     ? { state: 'Failed', message: lost.message, isTenantFailure: true }
-    : { state: 'Upgrading', message: lost.message };
+    : { state: 'Waiting', message: ANOTHER_CHANGE };
 }
 
 /** The time under a hold counts toward no limit, because a withheld step may be what the cluster needs. */
@@ -123,23 +125,16 @@ const isHeldByTenant = ({ reason }: Condition): boolean =>
 const pending = ({ conditions }: MemberCluster): Condition[] =>
   conditions.filter(({ type, status }) => type.endsWith('UpToDate') && status === 'False');
 
-/** Whether the cluster was Ready when it got the config, or since, and is not now. */
-function becameUnready(cluster: MemberCluster): boolean {
-  const ready = readyOf(cluster);
-  return ready !== undefined && ready.status !== 'True' && isSinceConfig(cluster, ready);
-}
+/** The cluster's condition of a type, unless it is true or its fault is known to be older than the config. */
+const newFault = (cluster: MemberCluster, type: ConditionType): Condition | undefined =>
+  cluster.conditions.find(
+    (one) => one.type === type && one.status !== 'True' && faultOrder(cluster, one) !== 'before',
+  );
 
-/** A cluster that began outside its maintenance window gets the config when that opens, so an earlier fault has another cause. */
-function isSinceConfig({ begunAt, timing, skipsWindow }: MemberCluster, condition: Condition): boolean {
-  if (begunAt === undefined || begunAt === null) {
-    return false;
-  }
-  const window = skipsWindow === true ? undefined : timing?.window;
-  return new Date(condition.lastTransitionTime) >= firstOpen(window, new Date(begunAt));
+export function mayBlameConfig(cluster: MemberCluster): boolean {
+  const unready = newFault(cluster, 'Ready');
+  return unready !== undefined && faultOrder(cluster, unready) === 'after' && !hasTenantCause(cluster);
 }
-
-export const mayBlameConfig = (cluster: MemberCluster): boolean =>
-  becameUnready(cluster) && !hasTenantCause(cluster);
 
 /** Whether a begun rollout waits for something that the cluster's tenant controls, and so must not keep others waiting. */
 export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>

@@ -73,6 +73,8 @@ export interface FleetUpgradePlan {
 interface Evaluation extends Outcome {
   /** The cluster waits only for a place in the stage. */
   readonly mayBegin?: true;
+  /** In the last stage, it need not wait. A cluster that has just returned to `Waiting` must first lose the config. */
+  readonly mayBeginEarly?: boolean;
 }
 
 /** Failures on tenants' own machines point to the release once this many tenants have them. */
@@ -146,10 +148,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     isStalled: stalled !== undefined,
     message: [`${stage}${progress}`, ...notes].join('; '),
     begin: waiting
-      .filter(
-        ({ mayBegin, cluster }) =>
-          mayBegin === true || (isLastStage && cluster !== undefined && rules.beginsEarly(cluster)),
-      )
+      .filter(({ mayBegin, mayBeginEarly }) => mayBegin === true || (isLastStage && mayBeginEarly === true))
       .sort((a, b) => Number(b.cluster?.state === 'Ready') - Number(a.cluster?.state === 'Ready'))
       .slice(0, run.isFrozen === true ? 0 : room)
       .map(({ clusterId }) => clusterId),
@@ -208,7 +207,7 @@ function evaluateMember(
     startedAt: run.startedAt ?? now,
     now,
   });
-  return outcome ?? evaluateWait(rules, cluster, now);
+  return outcome ?? { ...evaluateWait(rules, cluster, now), mayBeginEarly: rules.beginsEarly(cluster) };
 }
 
 function evaluateWait(rules: RolloutRules, cluster: MemberCluster, now: Date): Evaluation {
