@@ -399,7 +399,7 @@ test.each([
   },
 );
 
-test("a last cluster that degrades after its tenant's change loses the patch, and gets it again once it has recovered", async () => {
+test("a last cluster that degrades after its tenant's change loses the patch, and gets it again once it runs the old one", async () => {
   await beginOutsideWindow();
   await change(c, 'generation = generation + 1');
   await report([c], 'AllApplied', 'Degraded');

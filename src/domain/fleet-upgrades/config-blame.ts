@@ -5,7 +5,8 @@ import type { MemberCluster } from './fleet-member';
 
 /**
  * A cluster that began outside its maintenance window gets the config when that opens, or when someone asks for its
- * pending changes. Only the latest request is stored, so the order is unknown for a fault that precedes it.
+ * pending changes. Only the latest request and the current window are stored, so a request or a changed spec can leave
+ * the order unknown.
  */
 export function faultOrder(cluster: MemberCluster, fault: Condition): 'before' | 'after' | 'unknown' {
   const { begunAt, requestedAt, hasChanged, timing, conditions } = cluster;
@@ -17,12 +18,10 @@ export function faultOrder(cluster: MemberCluster, fault: Condition): 'before' |
     const since = new Date(lastTransitionTime);
     return type === 'ConfigUpToDate' && status === 'True' && since >= new Date(begunAt) && since < faultAt;
   });
-  // A changed spec may have had another window when the cluster began.
-  if (wasApplied || hasChanged === true || faultAt >= firstOpen(timing?.window, new Date(begunAt))) {
+  const isRequested = requestedAt !== undefined && requestedAt !== null;
+  const followsRequest = isRequested && faultAt >= new Date(requestedAt);
+  if (wasApplied || followsRequest || faultAt >= firstOpen(timing?.window, new Date(begunAt))) {
     return 'after';
   }
-  if (requestedAt === undefined || requestedAt === null) {
-    return 'before';
-  }
-  return faultAt >= new Date(requestedAt) ? 'after' : 'unknown';
+  return isRequested || hasChanged === true ? 'unknown' : 'before';
 }

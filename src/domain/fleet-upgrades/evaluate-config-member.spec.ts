@@ -137,16 +137,16 @@ describe('a cluster that began 20 minutes ago, and whose maintenance window open
   });
 
   describe.each([
-    ['lost its agents', agentless, 'Failed'],
-    ['became degraded', degraded, 'Waiting'],
-  ])('and that %s', (_, faulty, afterOwnChange) => {
+    ['lost its agents', agentless],
+    ['became degraded', degraded],
+  ])('and that %s', (_, faulty) => {
     test.each([
       ['before the opening', 'Done', faulty(13)],
       ['after the opening', 'Failed', faulty(11)],
       ['after a request to start before the opening', 'Failed', { ...faulty(13), requestedAt: ago(14) }],
       ['before the latest request to start', 'Waiting', { ...faulty(14), requestedAt: ago(13) }],
       ['after the opening and before a request to start', 'Failed', { ...faulty(11), requestedAt: ago(1) }],
-      ['before the opening of a window that may be new', afterOwnChange, { ...faulty(13), hasChanged: true }],
+      ['before the opening of a window that may be new', 'Waiting', { ...faulty(13), hasChanged: true }],
       ['before the opening, when its machines had the config', 'Failed', applied(faulty(13), 14)],
       ['before the opening, and then got the config', 'Done', applied(faulty(14), 13)],
       ['before the opening, with configs unchanged since before it began', 'Done', applied(faulty(13), 21)],
