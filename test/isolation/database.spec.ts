@@ -69,6 +69,8 @@ describe('row-level security', () => {
     admin = new Client(database.adminUrl);
     await admin.connect();
     pool = new Pool({ connectionString: database.appUrl, max: 5 });
+    // Ending a pool does not wait for its connections, and dropping the database terminates them.
+    pool.on('error', () => undefined);
     await admin.query(
       `INSERT INTO tenants (id, name, display_name) VALUES ($1, 'acme', 'A'), ($2, 'globex', 'G')`,
       [acme, globex],

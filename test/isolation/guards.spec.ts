@@ -84,6 +84,8 @@ describe('without its guard', () => {
 
   test('in the database, each table shows one tenant the rows of another', async () => {
     const pool = new Pool({ connectionString: api.database.appUrl, max: 1 });
+    // Ending a pool does not wait for its connections, and dropping the database terminates them.
+    pool.on('error', () => undefined);
     const foreignRows = async (table: string): Promise<number> => {
       await pool.query(`SELECT set_config('app.tenant_id', $1, false)`, [api.tenantIds.acme]);
       const { rows } = await pool.query<{ n: number }>(

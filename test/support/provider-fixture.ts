@@ -136,6 +136,8 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
   const database = await createTestDatabase();
   await keepTimeElsewhere(database.adminUrl);
   const admin = new Pool({ connectionString: database.adminUrl, max: 4 });
+  // Ending a pool does not wait for its connections, and dropping the database terminates them.
+  admin.on('error', () => undefined);
   const app = new AppPrisma({ url: database.appUrl, poolSize: 6 });
   const system = new SystemPrisma({ url: database.systemUrl, poolSize: 3 });
   const sql = async <T = Record<string, unknown>>(text: string, values: unknown[] = []): Promise<T[]> =>
