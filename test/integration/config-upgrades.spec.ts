@@ -56,8 +56,8 @@ beforeEach(async () => {
     TRUNCATE fleet_upgrades, fleet_upgrade_clusters, platform_configs, platform_freezes;
     UPDATE tenants SET suspension = NULL;
     UPDATE clusters SET platform_config_id = NULL, pause = NULL, restore = NULL, delete_requested_at = NULL,
-      upgrade_retried_at = NULL, changes_requested_at = NULL, requested_changes = settled_changes,
-      hidden_nodes = false, bootstrapped_at = now(), spec = spec - 'maintenanceWindow', verdict = NULL`);
+      upgrade_retried_at = NULL, hidden_nodes = false, bootstrapped_at = now(),
+      spec = spec - 'maintenanceWindow', verdict = NULL`);
   await report([a, b, c]);
   await startWorker('old');
 });
@@ -380,19 +380,17 @@ async function beginOutsideWindow(): Promise<void> {
 }
 
 test.each([
-  ['no request to start', 'Succeeded', 'new', undefined, 0],
-  ['a request that was settled before it began', 'Succeeded', 'new', -20, 0],
-  ['a request that is open since before it began', 'Halted', 'old', -20, 1],
-  ['a request before the fault', 'Halted', 'old', -1, 0],
-  ['a request after the fault', 'Running', 'old', 1, 0],
+  ['before the config stops waiting', 'Succeeded', 'new', 1],
+  ['after the config has stopped waiting', 'Halted', 'old', -1],
 ])(
-  'a cluster that becomes degraded before its window opens, with %s, leaves the rollout %s and has the %s patch',
-  async (_title, state, patch, minutes, open) => {
+  'a cluster that becomes degraded %s leaves the rollout %s and has the %s patch',
+  async (_title, state, patch, minutes) => {
     await beginOutsideWindow();
-    if (minutes !== undefined) {
-      const at = new Date(now.getTime() + minutes * MINUTE).toISOString();
-      await change(c, 'changes_requested_at = $2, requested_changes = settled_changes + $3', at, `${open}`);
-    }
+    const configWait = {
+      from: new Date(now.getTime() - 10 * MINUTE),
+      until: new Date(now.getTime() + minutes * MINUTE),
+    };
+    await change(c, 'verdict = $2', JSON.stringify({ configWait }));
     await report([c], 'AllApplied', 'Degraded');
     await tick(6);
     expect([await patches(), await runs()]).toMatchObject([`new new ${patch}`, [{ state }]]);

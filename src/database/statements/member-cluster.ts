@@ -38,14 +38,12 @@ export const MEMBER_CLUSTER = Prisma.sql`
       AND c.observed_platform_config_id IS NOT DISTINCT FROM c.platform_config_id,
     'begunAt', m.begun_at, 'isStartedByTenant', m.begun_at IS NULL,
     'hasChanged', coalesce(c.generation > m.begun_generation, false),
-    'requestedAt', CASE WHEN c.changes_requested_at >= m.begun_at OR c.requested_changes <> c.settled_changes
-                        THEN greatest(c.changes_requested_at, m.begun_at) END,
     'move', c.move, 'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
     'providers', CASE WHEN m.state IN ('Waiting', 'Upgrading') THEN ${PROVIDERS} ELSE '{}' END,
     'isDown', coalesce(c.verdict ->> 'status' = 'unavailable', false),
     'newestBackupId', c.backup #> '{newest,id}', 'lastRestore', c.backup -> 'lastRestore',
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
-    'heldPeriods', c.verdict -> 'heldPeriods',
+    'heldPeriods', c.verdict -> 'heldPeriods', 'configWait', c.verdict -> 'configWait',
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),
     'isTenantHalt', coalesce(c.failed_changes #>> '{release,cause}' = 'tenant'

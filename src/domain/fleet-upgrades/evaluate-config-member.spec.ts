@@ -108,32 +108,12 @@ describe('after a pause or a freeze that withheld steps', () => {
   });
 });
 
-describe('a cluster that began 20 minutes ago, and whose maintenance window opened 12 minutes ago', () => {
-  const window = {
-    days: ['mon'],
-    start: '11:48',
-    timeZone: 'UTC',
-    durationSeconds: 7200,
-    excludedDates: [],
-  } as const;
+describe('a cluster that began 20 minutes ago, and whose config waited until 12 minutes ago', () => {
+  const configWait = { from: ago(20), until: ago(12) };
   const agentless = (minutes: number) => lacking('KonnectivityReady', 'AgentsDisconnected', minutes);
   const degraded = (minutes: number) => ({
     ...lacking('Ready', 'MembersUnhealthy', minutes),
     state: 'Degraded',
-  });
-
-  const applied = (cluster: MemberCluster, minutes: number): MemberCluster => ({
-    ...cluster,
-    conditions: [
-      ...cluster.conditions.filter(({ type }) => type !== 'ConfigUpToDate'),
-      {
-        type: 'ConfigUpToDate',
-        status: 'True',
-        reason: 'AllApplied',
-        message: '',
-        lastTransitionTime: ago(minutes),
-      },
-    ],
   });
 
   describe.each([
@@ -141,28 +121,18 @@ describe('a cluster that began 20 minutes ago, and whose maintenance window open
     ['became degraded', degraded],
   ])('and that %s', (_, faulty) => {
     test.each([
-      ['before the opening', 'Done', faulty(13)],
-      ['after the opening', 'Failed', faulty(11)],
-      ['after a request to start before the opening', 'Failed', { ...faulty(13), requestedAt: ago(14) }],
-      ['before the latest request to start', 'Waiting', { ...faulty(14), requestedAt: ago(13) }],
-      ['after the opening and before a request to start', 'Failed', { ...faulty(11), requestedAt: ago(1) }],
-      ['before the opening of a window that may be new', 'Waiting', { ...faulty(13), hasChanged: true }],
-      ['before the opening, when its machines had the config', 'Failed', applied(faulty(13), 14)],
-      ['before the opening, and then got the config', 'Done', applied(faulty(14), 13)],
-      ['before the opening, with configs unchanged since before it began', 'Done', applied(faulty(13), 21)],
+      ['during the wait', 'Done', faulty(13)],
+      ['in the plan that ended the wait', 'Done', faulty(12)],
+      ['after the wait', 'Failed', faulty(11)],
+      ['during a wait that a changed spec ended', 'Done', { ...faulty(13), hasChanged: true }],
     ])('%s, is %s', (_, state, cluster) => {
-      expect(evaluate({ ...cluster, timing: { window } })?.state).toBe(state);
+      expect(evaluate({ ...cluster, configWait })?.state).toBe(state);
     });
   });
+});
 
-  test.each([
-    [15, true],
-    [13, false],
-  ])(
-    'and that became degraded 14 minutes ago, with a request %i minutes ago, blames the config: %s',
-    (minutes, expected) => {
-      const cluster = { ...degraded(14), timing: { window }, requestedAt: ago(minutes) };
-      expect(mayBlameConfig(cluster)).toBe(expected);
-    },
-  );
+test('a config that still waits is not blamed for a fault, and one that never waited is', () => {
+  const cluster = lacking('Ready', 'MembersUnhealthy', 11);
+  expect(mayBlameConfig({ ...cluster, configWait: { from: ago(20) } })).toBe(false);
+  expect(mayBlameConfig({ ...cluster, configWait: null })).toBe(true);
 });

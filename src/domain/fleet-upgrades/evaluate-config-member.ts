@@ -7,7 +7,6 @@ import { DEFERRALS } from '../planner/status/condition-queries';
 import { unheldMs } from '../planner/status/verdict/record-holds';
 import type { Condition } from '../shared/condition';
 import type { ConditionType } from '../shared/condition-names';
-import { faultOrder } from './config-blame';
 import {
   DEGRADED_LIMIT_MS,
   hasOwnChange,
@@ -110,9 +109,7 @@ function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
   if (unheldSince(cluster, lost.lastTransitionTime, now) < AGENT_LIMIT_MS || !hasSettled(cluster, now)) {
     return { state: 'Upgrading', message: lost.message };
   }
-  return faultOrder(cluster, lost) === 'after'
-    ? { state: 'Failed', message: lost.message, isTenantFailure: true }
-    : { state: 'Waiting', message: ANOTHER_CHANGE };
+  return { state: 'Failed', message: lost.message, isTenantFailure: true };
 }
 
 /** The time under a hold counts toward no limit, because a withheld step may be what the cluster needs. */
@@ -125,16 +122,19 @@ const isHeldByTenant = ({ reason }: Condition): boolean =>
 const pending = ({ conditions }: MemberCluster): Condition[] =>
   conditions.filter(({ type, status }) => type.endsWith('UpToDate') && status === 'False');
 
-/** The cluster's condition of a type, unless it is true or its fault is known to be older than the config. */
+/** The cluster's condition of a type, unless it is true or its fault is older than the config. */
 const newFault = (cluster: MemberCluster, type: ConditionType): Condition | undefined =>
-  cluster.conditions.find(
-    (one) => one.type === type && one.status !== 'True' && faultOrder(cluster, one) !== 'before',
-  );
+  cluster.conditions.find((one) => one.type === type && one.status !== 'True' && followsConfig(cluster, one));
 
-export function mayBlameConfig(cluster: MemberCluster): boolean {
-  const unready = newFault(cluster, 'Ready');
-  return unready !== undefined && faultOrder(cluster, unready) === 'after' && !hasTenantCause(cluster);
+/** The plan that ends a wait has applied nothing yet, so a fault that it reports is older than the config. */
+function followsConfig({ begunAt, configWait }: MemberCluster, { lastTransitionTime }: Condition): boolean {
+  const faultAt = Date.parse(lastTransitionTime);
+  const hasWaited = configWait !== undefined && configWait !== null;
+  return faultAt >= Date.parse(begunAt ?? '') && (!hasWaited || faultAt > Date.parse(configWait.until ?? ''));
 }
+
+export const mayBlameConfig = (cluster: MemberCluster): boolean =>
+  newFault(cluster, 'Ready') !== undefined && !hasTenantCause(cluster);
 
 /** Whether a begun rollout waits for something that the cluster's tenant controls, and so must not keep others waiting. */
 export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>

@@ -54,8 +54,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly begunAt?: string | null;
   /** Its spec has changed since then. */
   readonly hasChanged?: boolean;
-  /** When someone last asked for its pending changes, if that was since then or the request is still open. */
-  readonly requestedAt?: string | null;
+  /** When its platform config waited, before any of it was applied. */
+  readonly configWait?: HeldPeriod | null;
   readonly move?: StoredMove | null;
   /** Until it has ended, the names of the providers at which the control plane has machines or gets its next ones. */
   readonly providers?: readonly string[];

@@ -67,7 +67,7 @@ export const Verdict = Advice.extend({
 });
 export type Verdict = Stored<typeof Verdict>;
 
-/** A time in which a pause, a freeze or a platform restore withheld steps. Times are in ISO 8601. */
+/** A time in which work was held back, as by a pause, a freeze or a platform restore. Times are in ISO 8601. */
 export const HeldPeriod = z.object({
   from: z.string(),
   /** Absent while it lasts. */
@@ -96,8 +96,10 @@ export const StoredVerdict = Verdict.extend({
   since: z.string().optional(),
   downtime: RecordedDowntime.optional(),
   openActions: z.array(OpenAction).optional(),
-  /** The latest periods, oldest first. */
+  /** The latest periods in which a hold withheld steps, oldest first. */
   heldPeriods: z.array(HeldPeriod).optional(),
+  /** When the cluster's current platform config waited for its window or a hold, before any of it was applied. */
+  configWait: HeldPeriod.optional(),
 });
 export type StoredVerdict = Stored<typeof StoredVerdict>;
 

@@ -459,3 +459,57 @@ test.each([
   });
   expect(statusWrite(given, done, T0)?.operations).toMatchObject([{ state: 'Succeeded', message }]);
 });
+
+describe("the wait of a cluster's platform config", () => {
+  const minute = (n: number): Date => new Date(T0.getTime() + n * 60_000);
+  const lacks = (reason: ConditionDraft['reason'], type: ConditionDraft['type'] = 'ConfigUpToDate') =>
+    ({ type, status: 'False', reason, message: reason }) as const;
+  const closed = { conditions: [lacks('OutsideWindow')] };
+  const applying = { conditions: [lacks('Applying')] };
+  const paused = { ...applying, isWithheld: true } as const;
+  const apply = step('ApplyConfig', 'm', 'it is outdated', { machineId: 'm', mode: 'live' });
+  const agents = (reason: ConditionDraft['reason']) => ({
+    conditions: [lacks('Locked'), lacks(reason, 'KonnectivityUpToDate')],
+  });
+
+  /** Stores one plan each minute, from the minute in which the cluster gets another config. */
+  function waitAfter(plans: readonly Partial<ClusterPlan>[]) {
+    const earlier = { from: minute(-9).toISOString(), until: minute(-8).toISOString() };
+    let cluster: Partial<ClusterRow> = {
+      platformConfigId: 'new',
+      observedPlatformConfigId: 'old',
+      verdict: { ...NOT_PROBED, configWait: earlier },
+    };
+    for (const [index, one] of plans.entries()) {
+      const written = statusWrite(rows([], { cluster }), plan(one), minute(index));
+      const { verdict, observedPlatformConfigId } = written ?? cluster;
+      cluster = { ...cluster, verdict, observedPlatformConfigId };
+    }
+    return cluster.verdict?.configWait;
+  }
+
+  it.each([
+    ['is applied at once', [applying]],
+    ['changes nothing', [{}]],
+    ['is applied in part, and then waits for the window', [applying, closed]],
+  ])('is absent if the config %s', (_, plans) => {
+    expect(waitAfter(plans)).toBeUndefined();
+  });
+
+  it.each([
+    ['a closed window', [closed, closed]],
+    ['a window that opens and closes during a pause', [closed, paused, closed]],
+    ["a webhook that blocks the agents' restart", [agents('OutsideWindow'), agents('WebhookCanBlock')]],
+  ])('lasts through %s', (_, plans) => {
+    expect(waitAfter(plans)).toEqual({ from: minute(0).toISOString() });
+  });
+
+  it.each([
+    ['the first of two starts', [closed, applying, closed, applying]],
+    ['the end of a pause', [paused, applying]],
+    ['a config that a hold lets through', [paused, { ...paused, steps: [apply] }]],
+    ["the agents' restart", [agents('Waiting'), agents('Applying')]],
+  ])('ends with %s', (_, plans) => {
+    expect(waitAfter(plans)).toEqual({ from: minute(0).toISOString(), until: minute(1).toISOString() });
+  });
+});

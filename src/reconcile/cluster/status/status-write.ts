@@ -12,6 +12,7 @@ import { runningVersions } from '../../../domain/versions/running-versions';
 import { conditionIncidentEvents, opensIncident } from '../../../domain/notifications/condition-incidents';
 import { talosVersionsOf } from './talos-versions';
 import { recordActions } from '../../../domain/planner/status/verdict/record-actions';
+import { recordConfigWait } from '../../../domain/planner/status/verdict/record-config-wait';
 import type { StoredVerdict } from '../../../domain/planner/model/verdict';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
@@ -62,14 +63,16 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
 
 /** The stored verdict remembers what was announced. */
 function recordAlerts(
-  { verdict: before }: ClusterRow,
+  { verdict: before, platformConfigId, observedPlatformConfigId }: ClusterRow,
   plan: ClusterPlan,
   now: Date,
 ): { readonly verdict: StoredVerdict; readonly alerts: readonly ClusterEvent[] } {
   const { stored, event } = recordVerdict(before, plan.verdict, now);
   const actions = recordActions(before ?? {}, plan, now);
+  const isNewConfig = platformConfigId !== observedPlatformConfigId;
+  const configWait = recordConfigWait(before?.configWait, isNewConfig, plan, now);
   return {
-    verdict: { ...stored, ...actions.stored },
+    verdict: { ...stored, ...actions.stored, ...(configWait && { configWait }) },
     alerts: [...(event ? [event] : []), ...workerEvents(before, plan.verdict), ...actions.events],
   };
 }
