@@ -54,6 +54,7 @@ beforeEach(async () => {
   now = new Date();
   await api.sql.query(`
     TRUNCATE fleet_upgrades, fleet_upgrade_clusters, platform_configs, platform_freezes;
+    DELETE FROM machines;
     UPDATE tenants SET suspension = NULL;
     UPDATE clusters SET platform_config_id = NULL, pause = NULL, restore = NULL, delete_requested_at = NULL,
       upgrade_retried_at = NULL, hidden_nodes = false, bootstrapped_at = now(),
@@ -427,6 +428,29 @@ test("a rollback after the tenant's own change halts nothing, and the next clust
   await report([a], 'ConfigRolledBack');
   await tick();
   expect([await patches(), await runs()]).toMatchObject(['old new old', [{ state: 'Running' }]]);
+});
+
+test('a first cluster without agents keeps the patch while its konnectivity server is killed, and then parks', async () => {
+  await startWorker('new');
+  await report([a]);
+  const lost = { type: 'KonnectivityReady', status: 'False', reason: 'AgentsDisconnected', message: '' };
+  await change(a, 'conditions = conditions || $2', JSON.stringify([{ ...lost, lastTransitionTime: now }]));
+  await api.sql.query(
+    `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
+     SELECT gen_random_uuid(), tenant_id, name, '', '', id FROM clusters WHERE name = $1`,
+    [a],
+  );
+  async function killFor(minutes: number): Promise<void> {
+    const history = { konnectivityKilledAt: new Date(now.getTime() + minutes * MINUTE) };
+    await api.sql.query('UPDATE machines SET history = $1', [history]);
+    await tick(minutes);
+  }
+  await killFor(30);
+  expect(await patches()).toBe('new old old');
+  await killFor(30);
+  expect([await patches(), await runs()]).toMatchObject(['new new old', [{ state: 'Running' }]]);
+  await tick(10);
+  expect(await patches()).toBe('old new old');
 });
 
 test("a freeze holds the rollout, and a tenant's suspension does not", async () => {

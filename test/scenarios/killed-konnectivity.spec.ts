@@ -100,6 +100,11 @@ test('the kills start no repair, are not taken for an overload, and do not halt 
   expect(await boots()).toEqual(booted);
   expect(await world.state(killed)).toBe('Ready');
   expect(new Set(await world.disruptions(killed))).toEqual(new Set(['ApplyConfig']));
+  expect(await rows(`SELECT cluster_id AS id FROM machines WHERE history ? 'konnectivityKilledAt'`)).toEqual([
+    { id: killed },
+    { id: killed },
+    { id: killed },
+  ]);
   // The reconciler reads the kernel log only while an API server is down.
   for (const target of await targetsOf(killed)) {
     const facts = await talos.probe({ ...target, watchesMemory: true });

@@ -29,6 +29,9 @@ const PROBES = Prisma.sql`
                             'resumedAt', max(greatest(x.history ->> 'resumedAt', x.history ->> 'linkOutageAt')))
   FROM machines x WHERE x.cluster_id = c.id AND x.gone_at IS NULL`;
 
+const KONNECTIVITY_KILLED_AT = Prisma.sql`
+  SELECT max(x.history ->> 'konnectivityKilledAt') FROM machines x WHERE x.cluster_id = c.id`;
+
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`
   jsonb_build_object(
@@ -51,6 +54,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'failedOn', CASE WHEN c.stuck <> '[]' THEN (${FAILED_ON}) END,
     'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,
+    'konnectivityKilledAt', CASE WHEN m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
     'conditions', jsonb_path_query_array(c.conditions,

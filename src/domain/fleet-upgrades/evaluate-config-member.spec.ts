@@ -41,6 +41,18 @@ test.each([
 );
 
 test.each([
+  [0, { state: 'Upgrading', message: expect.stringContaining('killed for lack of memory') }],
+  [9, { state: 'Upgrading' }],
+  [10, { state: 'Failed', isTenantFailure: true }],
+])(
+  'a cluster that has lacked agents for 19 minutes, and whose server was killed %d minutes ago, is %j',
+  (minutes, outcome) => {
+    const cluster = lacking('KonnectivityReady', 'AgentsDisconnected', 19);
+    expect(evaluate({ ...cluster, konnectivityKilledAt: ago(minutes) })).toMatchObject(outcome);
+  },
+);
+
+test.each([
   [{ latestAt: ago(18), resumedAt: null }, 'Upgrading'],
   [{ latestAt: ago(0), resumedAt: ago(4) }, 'Upgrading'],
   [{ latestAt: ago(0), resumedAt: ago(5) }, 'Failed'],

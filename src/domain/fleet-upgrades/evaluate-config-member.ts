@@ -28,6 +28,8 @@ const AGENT_LIMIT_MS = 10 * 60_000;
 /** A cluster that takes this long makes room for others. */
 const STALLED_MS = 60 * 60_000;
 
+const SERVER_KILLED = 'agents are disconnected, because a konnectivity server was killed for lack of memory';
+
 /** Undefined if the cluster still waits for its turn. */
 export function evaluateConfigMember({
   state,
@@ -99,12 +101,16 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
 
 /**
  * A config can restart konnectivity's agents, so one that was lost since then must connect again. The agents run on
- * workers and under the tenant's policies, so one tenant's failure halts nobody else's rollout.
+ * workers and under the tenant's policies, so one tenant's failure halts nobody else's rollout. Anyone can get a
+ * server killed, so that fails no cluster: its previous config may have no memory limit.
  */
 function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
   const lost = newFault(cluster, 'KonnectivityReady');
   if (lost?.status !== 'False') {
     return undefined;
+  }
+  if (unheldSince(cluster, cluster.konnectivityKilledAt, now) < AGENT_LIMIT_MS) {
+    return { state: 'Upgrading', message: SERVER_KILLED };
   }
   if (unheldSince(cluster, lost.lastTransitionTime, now) < AGENT_LIMIT_MS || !hasSettled(cluster, now)) {
     return { state: 'Upgrading', message: lost.message };

@@ -73,6 +73,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly failsHealthCheck?: boolean;
   /** When its machines were last probed, and when probing last resumed after a break, in ISO 8601. */
   readonly probes?: { readonly latestAt: string | null; readonly resumedAt: string | null } | null;
+  /** When one of its konnectivity servers was last seen down after a kill, in ISO 8601. */
+  readonly konnectivityKilledAt?: string | null;
   /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
   readonly remainingWorkers?: 'upgrading' | 'blocked' | null;
   /** Its Talos release has failed for a cause that its tenant controls, on a machine that may be gone. */

@@ -157,6 +157,8 @@ export const MachineFacts = z.object({
   expiredLeases: z.array(z.string()).optional(),
   /** The API server could not reach a ready worker, because its konnectivity server has no agent. */
   lacksAgents: z.literal(true).optional(),
+  /** The konnectivity server is down because it was killed for lack of memory. */
+  konnectivityKilled: z.literal(true).optional(),
   blockingWebhooks: z.array(BlockingWebhook).optional(),
   /** The workers' pending requests for serving certificates, if Quorate approves those. */
   servingRequests: z.array(ServingRequest).optional(),

@@ -1,6 +1,6 @@
 import { evaluateMachineConditions, evaluateMachineHealth } from './evaluate-machine-health';
 import type { EtcdFacts, MachineFacts } from './machine-facts';
-import { remember } from './machine-history';
+import { remember, type MachineHistory } from './machine-history';
 
 const etcd: EtcdFacts = { memberId: 'aa', members: [], leaderId: 'aa', isLearner: false, alarms: [] };
 const healthy: MachineFacts = {
@@ -93,6 +93,18 @@ test('a worker is healthy without an etcd member', () => {
 describe('health history', () => {
   const at = (minute: number): Date => new Date(Date.UTC(2026, 0, 1) + minute * 60_000);
   const down: MachineFacts = { contact: 'unreachable' };
+
+  test('keeps the time of the last probe that found the konnectivity server killed', () => {
+    const killed: MachineFacts = { ...healthy, konnectivityKilled: true };
+    const times = [healthy, killed, killed, healthy].reduce<MachineHistory[]>(
+      (all, facts, minute) => [
+        ...all,
+        remember({ history: all.at(-1) ?? {} }, facts, 'control-plane', at(minute)),
+      ],
+      [],
+    );
+    expect(times.map((one) => one.konnectivityKilledAt)).toEqual([undefined, at(1), at(2), at(2)]);
+  });
 
   test('records the etcd member ID and when the machine became unreachable', () => {
     const seen = remember({ history: {} }, healthy, 'control-plane', at(0));

@@ -73,6 +73,8 @@ export const MachineHistory = StartupProgress.extend({
   /** Since when every probe of its API server has found an expired leader lease, or no konnectivity agent. */
   leaderlessSince: z.date().optional(),
   agentlessSince: z.date().optional(),
+  /** When a probe last found its konnectivity server down after a kill. */
+  konnectivityKilledAt: z.date().optional(),
   /** When a probe last showed that its API server lacks memory. Absent once that has ended. */
   overloadedAt: z.date().optional(),
   /** When that overload began. Absent if an earlier release found it. */
@@ -132,6 +134,7 @@ export function remember(
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const staleRootCaAt = facts.rootCa === 'stale' ? at : history.staleRootCaAt;
+  const konnectivityKilledAt = facts.konnectivityKilled ? at : history.konnectivityKilledAt;
   const returnedAt = hasReturned ? at : history.returnedAt;
   const nodeReturnedAt = lacksNode(previous) && facts.nodeReady !== undefined ? at : history.nodeReturnedAt;
   const discoveryOutageAt = facts.seesOnlyItself ? at : unhealthySince && history.discoveryOutageAt;
@@ -150,6 +153,7 @@ export function remember(
     ...(returnedAt && { returnedAt }),
     ...(nodeReturnedAt && { nodeReturnedAt }),
     ...(staleRootCaAt && { staleRootCaAt }),
+    ...(konnectivityKilledAt && { konnectivityKilledAt }),
     ...(memberId !== undefined && { memberId }),
     ...(bootId !== undefined && { bootId }),
     ...(schematicId !== undefined && { schematicId }),

@@ -16,18 +16,24 @@ const problemsOf = ({ name, reason = '' }: UnmetCondition): string[] =>
 const AUTOSCALER_PREFIX = `${AUTOSCALER.namespace}/${AUTOSCALER.name}-`;
 const SERVER_PREFIX = `${SERVER_POD.namespace}/${SERVER_POD.name}-`;
 
+/** Whether the konnectivity server is down because it was killed for lack of memory. */
+export async function isKonnectivityKilled(
+  connection: TalosConnection,
+  reported: readonly UnmetCondition[],
+  deadline: number,
+): Promise<boolean> {
+  const isServerDown = reported.flatMap(problemsOf).some((problem) => problem.startsWith(SERVER_PREFIX));
+  return isServerDown && (await isDownByKill(connection, SERVER_PREFIX, deadline).catch(() => false));
+}
+
 /**
  * No machine needs the autoscaler. Any client can drive the konnectivity server into its memory limit, so a kill is
  * excused too. Any other failure of that server still counts, because a new config may be its cause.
  */
-export async function withoutExcusedPods(
-  connection: TalosConnection,
+export function withoutExcusedPods(
   reported: readonly UnmetCondition[],
-  deadline: number,
-): Promise<UnmetCondition[]> {
-  const isServerDown = reported.flatMap(problemsOf).some((problem) => problem.startsWith(SERVER_PREFIX));
-  const wasKilled =
-    isServerDown && (await isDownByKill(connection, SERVER_PREFIX, deadline).catch(() => false));
+  wasKilled: boolean,
+): UnmetCondition[] {
   const excused = wasKilled ? [AUTOSCALER_PREFIX, SERVER_PREFIX] : [AUTOSCALER_PREFIX];
   return reported.filter(
     (condition) => !problemsOf(condition).every((problem) => excused.some((one) => problem.startsWith(one))),

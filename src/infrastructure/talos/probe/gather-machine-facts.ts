@@ -22,7 +22,7 @@ import { failedVolumes, waitingServices } from './read-waits';
 import { listResources, parseSpec, readResource } from '../read-resource';
 import { schematicFacts } from '../read-running-image';
 import { collect, unary, type TalosConnection } from '../connection/talos-connection';
-import { withoutExcusedPods } from './excuse-static-pods';
+import { isKonnectivityKilled, withoutExcusedPods } from './excuse-static-pods';
 
 const MachineStatus = z.object({
   stage: z.enum(MACHINE_STAGES).catch('unknown'),
@@ -162,9 +162,10 @@ export async function machineStatus(connection: TalosConnection, deadline: numbe
     await readResource(connection, ['runtime', 'MachineStatuses.runtime.talos.dev', 'machine'], deadline),
   );
   const reported = status?.unmetConditions ?? [];
-  const unmetConditions = (await withoutExcusedPods(connection, reported, deadline)).map((c) => c.name);
+  const wasKilled = await isKonnectivityKilled(connection, reported, deadline);
+  const unmetConditions = withoutExcusedPods(reported, wasKilled).map((c) => c.name);
   const ready = status?.ready === true || (reported.length > 0 && unmetConditions.length === 0);
-  return { stage, ready, unmetConditions };
+  return { stage, ready, unmetConditions, ...(wasKilled && { konnectivityKilled: true }) };
 }
 
 export async function hardware(connection: TalosConnection, deadline: number): Promise<Gathered> {
