@@ -430,6 +430,21 @@ test("a rollback after the tenant's own change halts nothing, and the next clust
   expect([await patches(), await runs()]).toMatchObject(['old new old', [{ state: 'Running' }]]);
 });
 
+test.each([
+  ['LeadersElected', 'BlockedByWebhook'],
+  ['APIServerAvailable', 'Overloaded'],
+])(
+  'a first cluster that degrades while its %s is %s halts nothing, and the next one goes',
+  async (type, reason) => {
+    await startWorker('new');
+    await report([a], 'AllApplied', 'Degraded');
+    const cause = { type, status: 'False', reason, message: reason, lastTransitionTime: now };
+    await change(a, 'conditions = conditions || $2', JSON.stringify([cause]));
+    await tick(6);
+    expect([await patches(), await runs()]).toMatchObject(['old new old', [{ state: 'Running' }]]);
+  },
+);
+
 test('a first cluster without agents keeps the patch while its konnectivity server is killed, and then parks', async () => {
   await startWorker('new');
   await report([a]);

@@ -1,3 +1,4 @@
+import { MEMBER_CONDITIONS } from '../../domain/fleet-upgrades/fleet-member';
 import { HALTS } from '../../domain/planner/status/condition-queries';
 import { Prisma } from '../../generated/prisma/client';
 
@@ -57,6 +58,5 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'konnectivityKilledAt', CASE WHEN m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
-    'conditions', jsonb_path_query_array(c.conditions,
-      '$[*] ? (@.type == "Ready" || @.type == "TalosUpToDate" || @.type == "KubernetesUpToDate" || @.type == "ConfigUpToDate"
-               || @.type == "KonnectivityUpToDate" || @.type == "KonnectivityReady")'))`;
+    'conditions', jsonb_path_query_array(c.conditions, '$[*] ? (@.type == $types[*])',
+      ${JSON.stringify({ types: MEMBER_CONDITIONS })}::jsonb))`;

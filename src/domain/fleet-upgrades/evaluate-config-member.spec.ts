@@ -53,6 +53,20 @@ test.each([
 );
 
 test.each([
+  ['BlockedByWebhook', 1, 'Upgrading'],
+  ['BlockedByWebhook', 10, 'Waiting'],
+  ['LeaseExpired', 1, 'Failed'],
+] as const)(
+  'a degraded cluster whose leases are %s, and whose server was killed %d minutes ago, is %s',
+  (reason, minutes, state) => {
+    const cluster = lacking('Ready', 'MembersUnhealthy', 19);
+    const conditions = [...cluster.conditions, ...lacking('LeadersElected', reason, 19).conditions];
+    const degraded = { ...cluster, state: 'Degraded', conditions, konnectivityKilledAt: ago(minutes) };
+    expect(evaluate(degraded)?.state).toBe(state);
+  },
+);
+
+test.each([
   [{ latestAt: ago(18), resumedAt: null }, 'Upgrading'],
   [{ latestAt: ago(0), resumedAt: ago(4) }, 'Upgrading'],
   [{ latestAt: ago(0), resumedAt: ago(5) }, 'Failed'],

@@ -81,7 +81,9 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const unready = newFault(cluster, 'Ready');
   const unreadyMs = unready === undefined ? 0 : unheldSince(cluster, unready.lastTransitionTime, now);
   const limitMs = cluster.state === 'Degraded' ? DEGRADED_LIMIT_MS : UNREADY_LIMIT_MS;
-  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now);
+  // A killed konnectivity server cuts the API server off from a webhook, and so can stop the controllers.
+  const isStoppedByKill = isBlockedByWebhook(cluster) && hasRecentKill(cluster, now);
+  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStoppedByKill;
   if (failure !== undefined || isUnhealthy) {
     // The platform's config reaches only managed machines, so it cannot have failed on others.
     const hasFailedOnManaged = failure !== undefined && cluster.failedOn?.includes('managed') !== false;
@@ -109,7 +111,7 @@ function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
   if (lost?.status !== 'False') {
     return undefined;
   }
-  if (unheldSince(cluster, cluster.konnectivityKilledAt, now) < AGENT_LIMIT_MS) {
+  if (hasRecentKill(cluster, now)) {
     return { state: 'Upgrading', message: SERVER_KILLED };
   }
   if (unheldSince(cluster, lost.lastTransitionTime, now) < AGENT_LIMIT_MS || !hasSettled(cluster, now)) {
@@ -117,6 +119,9 @@ function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
   }
   return { state: 'Failed', message: lost.message, isTenantFailure: true };
 }
+
+const hasRecentKill = (cluster: MemberCluster, now: Date): boolean =>
+  unheldSince(cluster, cluster.konnectivityKilledAt, now) < AGENT_LIMIT_MS;
 
 /** The time under a hold counts toward no limit, because a withheld step may be what the cluster needs. */
 const unheldSince = ({ heldPeriods }: MemberCluster, at: string | null | undefined, now: Date): number =>

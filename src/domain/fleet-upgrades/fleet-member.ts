@@ -6,6 +6,7 @@ import type { HeldPeriod } from '../planner/model/verdict';
 import { OVERLOADED } from '../planner/observe/health/observe-overload';
 import { UPGRADES } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
+import type { ConditionType } from '../shared/condition-names';
 import type { AskedVersions } from '../versions/version-verdict';
 
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
@@ -14,6 +15,18 @@ export type MemberState = (typeof MEMBER_STATES)[number];
 /** Why a cluster has its state, in the cases where a later decision or a label depends on that. */
 export const MEMBER_CAUSES = ['Degraded', 'NotDue', 'Restored', 'NoRestoreNeeded', 'NotRestored'] as const;
 export type MemberCause = (typeof MEMBER_CAUSES)[number];
+
+/** The only conditions of a cluster that a fleet upgrade loads. A rule that reads another one must add it here. */
+export const MEMBER_CONDITIONS: readonly ConditionType[] = [
+  'Ready',
+  'APIServerAvailable',
+  'LeadersElected',
+  'TalosUpToDate',
+  'KubernetesUpToDate',
+  'ConfigUpToDate',
+  'KonnectivityUpToDate',
+  'KonnectivityReady',
+];
 
 /** The period whose writes a restore has discarded, in ISO 8601. It begins with the backup. */
 export interface LostWrites {
