@@ -445,6 +445,18 @@ test.each([
   },
 );
 
+test('a patch that cuts off the webhooks of a cluster is not given to it again', async () => {
+  await startWorker('bad');
+  await report([a], 'AllApplied', 'Degraded');
+  const blocked = { type: 'LeadersElected', status: 'False', reason: 'BlockedByWebhook', message: '' };
+  await change(a, 'conditions = conditions || $2', JSON.stringify([{ ...blocked, lastTransitionTime: now }]));
+  await tick(6);
+  await report([a, b]);
+  await tick();
+  await tick(61);
+  expect(await patches()).toBe('old bad bad');
+});
+
 test('a first cluster without agents keeps the patch while its konnectivity server is killed, and then parks', async () => {
   await startWorker('new');
   await report([a]);

@@ -105,6 +105,9 @@ test('the kills start no repair, are not taken for an overload, and do not halt 
     { id: killed },
     { id: killed },
   ]);
+  const reached = `SELECT c.name FROM clusters c JOIN fleet_upgrade_clusters m ON m.cluster_id = c.id
+    WHERE (c.verdict #>> '{configWait,until}')::timestamptz BETWEEN m.begun_at AND m.ended_at ORDER BY 1`;
+  expect(await rows(reached)).toEqual([{ name: 'killed' }, { name: 'other' }]);
   // The reconciler reads the kernel log only while an API server is down.
   for (const target of await targetsOf(killed)) {
     const facts = await talos.probe({ ...target, watchesMemory: true });

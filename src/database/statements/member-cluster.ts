@@ -55,7 +55,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'failedOn', CASE WHEN c.stuck <> '[]' THEN (${FAILED_ON}) END,
     'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,
-    'konnectivityKilledAt', CASE WHEN m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
+    'konnectivityKilledAt', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
     'conditions', jsonb_path_query_array(c.conditions, '$[*] ? (@.type == $types[*])',

@@ -1,7 +1,7 @@
 import type { HeldPeriod } from '../planner/model/verdict';
 import type { Condition } from '../shared/condition';
 import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
-import type { MemberCluster } from './fleet-member';
+import { isLongDegraded, type MemberCluster } from './fleet-member';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (minutes: number): string => new Date(NOW.getTime() - minutes * 60_000).toISOString();
@@ -52,19 +52,40 @@ test.each([
   },
 );
 
-test.each([
-  ['BlockedByWebhook', 1, 'Upgrading'],
-  ['BlockedByWebhook', 10, 'Waiting'],
-  ['LeaseExpired', 1, 'Failed'],
-] as const)(
-  'a degraded cluster whose leases are %s, and whose server was killed %d minutes ago, is %s',
-  (reason, minutes, state) => {
+describe('a cluster that has been degraded since it got the config', () => {
+  const of = (type: Condition['type'], reason: Condition['reason']) => lacking(type, reason, 19).conditions;
+  const unsafe = of('WebhooksSafe', 'WebhookCanBlock');
+  const blocked = [...unsafe, ...of('LeadersElected', 'BlockedByWebhook')];
+  const degraded = (conditions: readonly Condition[], killedMinutesAgo: number): MemberCluster => {
     const cluster = lacking('Ready', 'MembersUnhealthy', 19);
-    const conditions = [...cluster.conditions, ...lacking('LeadersElected', reason, 19).conditions];
-    const degraded = { ...cluster, state: 'Degraded', conditions, konnectivityKilledAt: ago(minutes) };
-    expect(evaluate(degraded)?.state).toBe(state);
-  },
-);
+    return {
+      ...cluster,
+      state: 'Degraded',
+      conditions: [...cluster.conditions, ...conditions],
+      konnectivityKilledAt: ago(killedMinutesAgo),
+    };
+  };
+
+  test.each([
+    ['a blocking webhook and a recent kill keeps the config', degraded(blocked, 1), 'Upgrading', undefined],
+    ['leases that have returned after a kill keeps the config', degraded(unsafe, 1), 'Upgrading', undefined],
+    [
+      'a rollback during kills tries again later',
+      degraded([...blocked, ...of('ConfigUpToDate', 'ConfigRolledBack')], 1),
+      'Waiting',
+      undefined,
+    ],
+    ["a blocking webhook and no recent kill is its tenant's failure", degraded(blocked, 10), 'Failed', true],
+    ["a recent kill and no webhook is the config's failure", degraded([], 1), 'Failed', undefined],
+  ])('with %s', (_, cluster, state, isTenantFailure) => {
+    const outcome = evaluate(cluster);
+    expect([outcome?.state, outcome?.isTenantFailure]).toEqual([state, isTenantFailure]);
+  });
+
+  test('does not count as long degraded in any rollout while kills cut off its webhook', () => {
+    expect([1, 10].map((minutes) => isLongDegraded(degraded(unsafe, minutes), NOW))).toEqual([false, true]);
+  });
+});
 
 test.each([
   [{ latestAt: ago(18), resumedAt: null }, 'Upgrading'],

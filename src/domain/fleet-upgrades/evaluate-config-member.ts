@@ -4,17 +4,19 @@
  */
 import { CONFIG_HALTS } from '../planner/config/config-conditions';
 import { DEFERRALS } from '../planner/status/condition-queries';
-import { unheldMs } from '../planner/status/verdict/record-holds';
 import type { Condition } from '../shared/condition';
 import type { ConditionType } from '../shared/condition-names';
 import {
   DEGRADED_LIMIT_MS,
   hasOwnChange,
+  hasRecentKill,
   hasSettled,
   hasTenantCause,
   isBlockedByWebhook,
+  isStoppedByKill,
   readyOf,
   unhealthy,
+  unheldSince,
   type MemberCheck,
   type MemberCluster,
   type Outcome,
@@ -81,14 +83,14 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const unready = newFault(cluster, 'Ready');
   const unreadyMs = unready === undefined ? 0 : unheldSince(cluster, unready.lastTransitionTime, now);
   const limitMs = cluster.state === 'Degraded' ? DEGRADED_LIMIT_MS : UNREADY_LIMIT_MS;
-  // A killed konnectivity server cuts the API server off from a webhook, and so can stop the controllers.
-  const isStoppedByKill = isBlockedByWebhook(cluster) && hasRecentKill(cluster, now);
-  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStoppedByKill;
+  const isExcused = isStoppedByKill(cluster, now);
+  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isExcused;
   if (failure !== undefined || isUnhealthy) {
     // The platform's config reaches only managed machines, so it cannot have failed on others.
     const hasFailedOnManaged = failure !== undefined && cluster.failedOn?.includes('managed') !== false;
     const isBlamed =
-      (hasFailedOnManaged && !hasTenantCause(cluster)) || (isUnhealthy && mayBlameConfig(cluster));
+      (hasFailedOnManaged && !hasTenantCause(cluster) && !isExcused) ||
+      (isUnhealthy && mayBlameConfig(cluster));
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     return isBlamed
       ? { ...unhealthy(cluster), ...(failure && { message: failure.message }) }
@@ -120,13 +122,6 @@ function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
   return { state: 'Failed', message: lost.message, isTenantFailure: true };
 }
 
-const hasRecentKill = (cluster: MemberCluster, now: Date): boolean =>
-  unheldSince(cluster, cluster.konnectivityKilledAt, now) < AGENT_LIMIT_MS;
-
-/** The time under a hold counts toward no limit, because a withheld step may be what the cluster needs. */
-const unheldSince = ({ heldPeriods }: MemberCluster, at: string | null | undefined, now: Date): number =>
-  unheldMs(heldPeriods ?? [], new Date(at ?? ''), now);
-
 const isHeldByTenant = ({ reason }: Condition): boolean =>
   reason === 'Locked' || reason === 'WebhookCanBlock';
 
@@ -137,7 +132,7 @@ const pending = ({ conditions }: MemberCluster): Condition[] =>
 const newFault = (cluster: MemberCluster, type: ConditionType): Condition | undefined =>
   cluster.conditions.find((one) => one.type === type && one.status !== 'True' && followsConfig(cluster, one));
 
-/** The plan that ends a wait has applied nothing yet, so a fault that it reports is older than the config. */
+/** A fault is reported before the steps of its plan run, so one from the instant that the wait ended is older. */
 function followsConfig({ begunAt, configWait }: MemberCluster, { lastTransitionTime }: Condition): boolean {
   const faultAt = Date.parse(lastTransitionTime);
   const hasWaited = configWait !== undefined && configWait !== null;

@@ -4,6 +4,7 @@ import type { UpgradeTiming } from '../maintenance/upgrade-start';
 import type { StoredMove } from '../planner/model/move-view';
 import type { HeldPeriod } from '../planner/model/verdict';
 import { OVERLOADED } from '../planner/observe/health/observe-overload';
+import { unheldMs } from '../planner/status/verdict/record-holds';
 import { UPGRADES } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import type { ConditionType } from '../shared/condition-names';
@@ -21,6 +22,7 @@ export const MEMBER_CONDITIONS: readonly ConditionType[] = [
   'Ready',
   'APIServerAvailable',
   'LeadersElected',
+  'WebhooksSafe',
   'TalosUpToDate',
   'KubernetesUpToDate',
   'ConfigUpToDate',
@@ -138,9 +140,28 @@ export function hasSettled({ probes }: MemberCluster, now: Date): boolean {
   return !(msSince(probes?.latestAt) >= RECONNECT_MS || msSince(probes?.resumedAt) < RECONNECT_MS);
 }
 
+/** The time under a hold counts toward no limit, because a withheld step may be what the cluster needs. */
+export const unheldSince = (
+  { heldPeriods }: MemberCluster,
+  at: string | null | undefined,
+  now: Date,
+): number => unheldMs(heldPeriods ?? [], new Date(at ?? ''), now);
+
+/** Agents reconnect, and crashed controllers restart, within this time after a kill of a konnectivity server. */
+const KILL_RECOVERY_MS = 10 * 60_000;
+
+export const hasRecentKill = (cluster: MemberCluster, now: Date): boolean =>
+  unheldSince(cluster, cluster.konnectivityKilledAt, now) < KILL_RECOVERY_MS;
+
+/** Anyone can get a konnectivity server killed. That cuts off the webhooks, and one of them may then stop the controllers. */
+export const isStoppedByKill = (cluster: MemberCluster, now: Date): boolean =>
+  hasRecentKill(cluster, now) &&
+  cluster.conditions.some(({ type, status }) => type === 'WebhooksSafe' && status === 'False');
+
 export const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
   hasSettled(cluster, now) &&
   cluster.state === 'Degraded' &&
+  !isStoppedByKill(cluster, now) &&
   now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= DEGRADED_LIMIT_MS;
 
 export const unfinishedUpgrades = ({ conditions }: MemberCluster): Condition[] =>
@@ -153,6 +174,7 @@ export const isOutsideWindow = (cluster: MemberCluster): boolean =>
 export const hasOwnChange = ({ hasChanged, isRestoring, isRotating }: MemberCluster): boolean =>
   hasChanged === true || isRestoring === true || isRotating === true;
 
+/** A release or a config that cuts off the webhook looks the same, so this counts as a tenant's failure. */
 export const isBlockedByWebhook = ({ conditions }: MemberCluster): boolean =>
   conditions.some(({ reason }) => reason === 'BlockedByWebhook');
 
@@ -160,17 +182,21 @@ export const isBlockedByWebhook = ({ conditions }: MemberCluster): boolean =>
 export const hasOverload = ({ conditions }: MemberCluster): boolean =>
   conditions.some(({ reason }) => reason === OVERLOADED);
 
-/** Whether the tenant's own change, its webhook or the data that filled etcd explains why the cluster is unhealthy. */
+/** Whether the tenant's own change, or the data that filled etcd, explains why the cluster is unhealthy. */
 export const hasTenantCause = (cluster: MemberCluster): boolean =>
-  hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace' || isBlockedByWebhook(cluster);
+  hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace';
 
 export const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',
   message: `unhealthy since the upgrade: ${readyOf(cluster)?.message ?? ''}`,
-  ...(hasOverload(cluster) && { isTenantFailure: true }),
+  ...((hasOverload(cluster) || isBlockedByWebhook(cluster)) && { isTenantFailure: true }),
 });
 
 export const degraded = (cluster: MemberCluster): Outcome => ({
   ...unhealthy(cluster),
-  isTenantFailure: cluster.isSelfHosted === true || hasTenantCause(cluster) || hasOverload(cluster),
+  isTenantFailure:
+    cluster.isSelfHosted === true ||
+    hasTenantCause(cluster) ||
+    hasOverload(cluster) ||
+    isBlockedByWebhook(cluster),
 });

@@ -134,7 +134,8 @@ export function remember(
   const unhealthySince = status === 'True' ? undefined : (known ?? began);
   const hasReturned = previous?.contact === 'unreachable' && facts.contact === 'configured';
   const staleRootCaAt = facts.rootCa === 'stale' ? at : history.staleRootCaAt;
-  const konnectivityKilledAt = facts.konnectivityKilled ? at : history.konnectivityKilledAt;
+  const konnectivityKilledAt =
+    facts.konnectivityKilled && role === 'control-plane' ? at : history.konnectivityKilledAt;
   const returnedAt = hasReturned ? at : history.returnedAt;
   const nodeReturnedAt = lacksNode(previous) && facts.nodeReady !== undefined ? at : history.nodeReturnedAt;
   const discoveryOutageAt = facts.seesOnlyItself ? at : unhealthySince && history.discoveryOutageAt;

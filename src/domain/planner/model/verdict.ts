@@ -98,7 +98,7 @@ export const StoredVerdict = Verdict.extend({
   openActions: z.array(OpenAction).optional(),
   /** The latest periods in which a hold withheld steps, oldest first. */
   heldPeriods: z.array(HeldPeriod).optional(),
-  /** When the cluster's current platform config waited for its window or a hold, before any of it was applied. */
+  /** From when the cluster named its current platform config, until any of that was sent to it. */
   configWait: HeldPeriod.optional(),
 });
 export type StoredVerdict = Stored<typeof StoredVerdict>;

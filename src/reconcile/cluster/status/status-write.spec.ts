@@ -1,15 +1,17 @@
 import {
   aMachineRow,
   anOperationRow,
+  aSetRow,
   clusterRows,
   type RowValues,
 } from '../../../../test/support/cluster-rows';
+import { baselineOf } from '../../../domain/machines/config-change';
 import type { ClusterPlan } from '../../../domain/planner/model/cluster-plan';
 import { failingCondition } from '../../../domain/planner/status/failing-condition';
 import { step } from '../../../domain/planner/model/cluster-step';
 import { STEP } from '../../../domain/operations/operation-step';
 import type { ConditionDraft } from '../../../domain/shared/condition';
-import type { ClusterRow, ClusterRows } from '../cluster-rows';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { statusWrite } from './status-write';
 import { NOT_PROBED } from '../../../domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../../domain/versions/running-versions';
@@ -462,54 +464,60 @@ test.each([
 
 describe("the wait of a cluster's platform config", () => {
   const minute = (n: number): Date => new Date(T0.getTime() + n * 60_000);
-  const lacks = (reason: ConditionDraft['reason'], type: ConditionDraft['type'] = 'ConfigUpToDate') =>
-    ({ type, status: 'False', reason, message: reason }) as const;
-  const closed = { conditions: [lacks('OutsideWindow')] };
-  const applying = { conditions: [lacks('Applying')] };
-  const paused = { ...applying, isWithheld: true } as const;
-  const apply = step('ApplyConfig', 'm', 'it is outdated', { machineId: 'm', mode: 'live' });
-  const agents = (reason: ConditionDraft['reason']) => ({
-    conditions: [lacks('Locked'), lacks(reason, 'KonnectivityUpToDate')],
+  const has = (type: ConditionDraft['type'], reason: ConditionDraft['reason']) =>
+    ({ type, status: reason === 'AllApplied' ? 'True' : 'False', reason, message: reason }) as const;
+  const agents = (configs: ConditionDraft['reason'], restart: ConditionDraft['reason']) => ({
+    conditions: [has('ConfigUpToDate', configs), has('KonnectivityUpToDate', restart)],
   });
+  const baseline = baselineOf(undefined, 'control-plane');
+  const sets = [aSetRow(), aSetRow({ id: 'pool', role: 'worker' })];
 
-  /** Stores one plan each minute, from the minute in which the cluster gets another config. */
-  function waitAfter(plans: readonly Partial<ClusterPlan>[]) {
+  /** What a reconcile plans, and its one machine. */
+  type Pass = readonly [Partial<ClusterPlan>, Partial<MachineRow>?];
+
+  /** Stores a status each minute. The cluster names another config at minute 0, and the passes follow. */
+  function waitAfter(passes: readonly Pass[]) {
     const earlier = { from: minute(-9).toISOString(), until: minute(-8).toISOString() };
     let cluster: Partial<ClusterRow> = {
       platformConfigId: 'new',
       observedPlatformConfigId: 'old',
       verdict: { ...NOT_PROBED, configWait: earlier },
     };
-    for (const [index, one] of plans.entries()) {
-      const written = statusWrite(rows([], { cluster }), plan(one), minute(index));
+    for (const [index, [planned, machine]] of [[{}] as Pass, ...passes].entries()) {
+      const machines = [aMachineRow('m', { configAppliedAt: minute(-8), ...machine })];
+      const written = statusWrite(rows([], { cluster, sets, machines }), plan(planned), minute(index));
       const { verdict, observedPlatformConfigId } = written ?? cluster;
       cluster = { ...cluster, verdict, observedPlatformConfigId };
     }
     return cluster.verdict?.configWait;
   }
 
-  it.each([
-    ['is applied at once', [applying]],
-    ['changes nothing', [{}]],
-    ['is applied in part, and then waits for the window', [applying, closed]],
-  ])('is absent if the config %s', (_, plans) => {
-    expect(waitAfter(plans)).toBeUndefined();
+  it.each<[string, Pass]>([
+    ['an unreachable machine is due for the config', [{ conditions: [has('ConfigUpToDate', 'Applying')] }]],
+    ['a worker gets a config', [{}, { setId: 'pool', configAppliedAt: minute(1) }]],
+    ["a webhook blocks the agents' restart", [agents('AllApplied', 'WebhookCanBlock')]],
+    ["a pause withholds the agents' restart", [{ ...agents('AllApplied', 'Applying'), isWithheld: true }]],
+    ['an earlier restart of the agents is unfinished', [agents('OutsideWindow', 'Applying')]],
+  ])('lasts while %s', (_, pass) => {
+    expect(waitAfter([pass])).toEqual({ from: minute(0).toISOString() });
   });
 
-  it.each([
-    ['a closed window', [closed, closed]],
-    ['a window that opens and closes during a pause', [closed, paused, closed]],
-    ["a webhook that blocks the agents' restart", [agents('OutsideWindow'), agents('WebhookCanBlock')]],
-  ])('lasts through %s', (_, plans) => {
-    expect(waitAfter(plans)).toEqual({ from: minute(0).toISOString() });
-  });
-
-  it.each([
-    ['the first of two starts', [closed, applying, closed, applying]],
-    ['the end of a pause', [paused, applying]],
-    ['a config that a hold lets through', [paused, { ...paused, steps: [apply] }]],
-    ["the agents' restart", [agents('Waiting'), agents('Applying')]],
-  ])('ends with %s', (_, plans) => {
-    expect(waitAfter(plans)).toEqual({ from: minute(0).toISOString(), until: minute(1).toISOString() });
+  it.each<[string, Pass[]]>([
+    [
+      'a config that is not acknowledged',
+      [[{}], [{}, { configChange: { hash: 'h', sentAt: minute(1), baseline } }]],
+    ],
+    ['the first config of a new machine', [[{}], [{}, { configAppliedAt: minute(1) }]]],
+    [
+      'the first of two configs',
+      [
+        [{}, { configAppliedAt: minute(1) }],
+        [{}, { configAppliedAt: minute(2) }],
+      ],
+    ],
+    ["the agents' restart", [[agents('AllApplied', 'Applying')]]],
+    ["the agents' restart beside a locked machine", [[agents('Locked', 'Applying')]]],
+  ])('ends at the time of %s', (_, passes) => {
+    expect(waitAfter(passes)).toEqual({ from: minute(0).toISOString(), until: minute(1).toISOString() });
   });
 });

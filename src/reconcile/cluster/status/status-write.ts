@@ -12,8 +12,8 @@ import { runningVersions } from '../../../domain/versions/running-versions';
 import { conditionIncidentEvents, opensIncident } from '../../../domain/notifications/condition-incidents';
 import { talosVersionsOf } from './talos-versions';
 import { recordActions } from '../../../domain/planner/status/verdict/record-actions';
-import { recordConfigWait } from '../../../domain/planner/status/verdict/record-config-wait';
-import type { StoredVerdict } from '../../../domain/planner/model/verdict';
+import { endConfigWait } from '../../../domain/planner/status/verdict/end-config-wait';
+import type { HeldPeriod, StoredVerdict } from '../../../domain/planner/model/verdict';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -25,7 +25,7 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const { requested = 0, settled = 0 } = cluster.maintenance ?? {};
   const settledChanges = isSettled(plan.conditions) ? requested : settled;
   const { reachedTalos, provenTalos } = talosVersionsOf(rows, plan);
-  const { verdict, alerts } = recordAlerts(cluster, plan, now);
+  const { verdict, alerts } = recordAlerts(rows, plan, now);
   const running = runningVersions(plan.machines, cluster.runningVersions);
   const isUnchanged =
     isDeepStrictEqual(verdict, cluster.verdict) &&
@@ -63,18 +63,30 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
 
 /** The stored verdict remembers what was announced. */
 function recordAlerts(
-  { verdict: before, platformConfigId, observedPlatformConfigId }: ClusterRow,
+  rows: ClusterRows,
   plan: ClusterPlan,
   now: Date,
 ): { readonly verdict: StoredVerdict; readonly alerts: readonly ClusterEvent[] } {
+  const before = rows.cluster.verdict;
   const { stored, event } = recordVerdict(before, plan.verdict, now);
   const actions = recordActions(before ?? {}, plan, now);
-  const isNewConfig = platformConfigId !== observedPlatformConfigId;
-  const configWait = recordConfigWait(before?.configWait, isNewConfig, plan, now);
+  const configWait = configWaitOf(rows, plan, now);
   return {
     verdict: { ...stored, ...actions.stored, ...(configWait && { configWait }) },
     alerts: [...(event ? [event] : []), ...workerEvents(before, plan.verdict), ...actions.events],
   };
+}
+
+function configWaitOf(
+  { cluster, sets, machines }: ClusterRows,
+  plan: ClusterPlan,
+  now: Date,
+): HeldPeriod | undefined {
+  const isNewConfig = cluster.platformConfigId !== cluster.observedPlatformConfigId;
+  const wait = isNewConfig ? { from: now.toISOString() } : cluster.verdict?.configWait;
+  const setId = sets.find(({ role }) => role === 'control-plane')?.id;
+  const controlPlane = machines.filter((machine) => machine.setId === setId);
+  return wait && endConfigWait(wait, controlPlane, plan, now);
 }
 
 function difference(
