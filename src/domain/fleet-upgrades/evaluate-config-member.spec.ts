@@ -69,17 +69,15 @@ describe('a cluster that has been degraded since it got the config', () => {
   test.each([
     ['a blocking webhook and a recent kill keeps the config', degraded(blocked, 1), 'Upgrading', undefined],
     ['leases that have returned after a kill keeps the config', degraded(unsafe, 1), 'Upgrading', undefined],
-    [
-      'a rollback during kills tries again later',
-      degraded([...blocked, ...of('ConfigUpToDate', 'ConfigRolledBack')], 1),
-      'Waiting',
-      undefined,
-    ],
     ["a blocking webhook and no recent kill is its tenant's failure", degraded(blocked, 10), 'Failed', true],
     ["a recent kill and no webhook is the config's failure", degraded([], 1), 'Failed', undefined],
   ])('with %s', (_, cluster, state, isTenantFailure) => {
     const outcome = evaluate(cluster);
     expect([outcome?.state, outcome?.isTenantFailure]).toEqual([state, isTenantFailure]);
+  });
+
+  test('can get a corrected config while its webhook blocks leases', () => {
+    expect(isFree(degraded(blocked, 1))).toBe(true);
   });
 
   test('does not count as long degraded in any rollout while kills cut off its webhook', () => {
@@ -171,7 +169,6 @@ describe('a cluster that began 20 minutes ago, and whose config waited until 12 
       ['during the wait', 'Done', faulty(13)],
       ['in the plan that ended the wait', 'Done', faulty(12)],
       ['after the wait', 'Failed', faulty(11)],
-      ['during a wait that a changed spec ended', 'Done', { ...faulty(13), hasChanged: true }],
     ])('%s, is %s', (_, state, cluster) => {
       expect(evaluate({ ...cluster, configWait })?.state).toBe(state);
     });
@@ -183,3 +180,19 @@ test('a config that still waits is not blamed for a fault, and one that never wa
   expect(mayBlameConfig({ ...cluster, configWait: { from: ago(20) } })).toBe(false);
   expect(mayBlameConfig({ ...cluster, configWait: null })).toBe(true);
 });
+
+test.each([
+  [59, false],
+  [60, true],
+])(
+  'an unfinished cluster that began a day ago, and got its config %d minutes ago, is parked: %s',
+  (minutes, isParked) => {
+    const configWait = { from: ago(1440), until: ago(minutes) };
+    const cluster = {
+      ...lacking('KonnectivityReady', 'AgentsDisconnected', 30),
+      begunAt: ago(1440),
+      configWait,
+    };
+    expect(isConfigParked(cluster, NOW)).toBe(isParked);
+  },
+);

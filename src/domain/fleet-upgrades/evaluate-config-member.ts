@@ -12,7 +12,6 @@ import {
   hasRecentKill,
   hasSettled,
   hasTenantCause,
-  isBlockedByWebhook,
   isStoppedByKill,
   readyOf,
   unhealthy,
@@ -62,7 +61,6 @@ export const isFree = (cluster: MemberCluster): boolean =>
   cluster.isRestoring !== true &&
   cluster.isRotating !== true &&
   readyOf(cluster)?.reason !== 'NoSpace' &&
-  !isBlockedByWebhook(cluster) &&
   pending(cluster).every((one) => isHeldByTenant(one) || one.type === 'KonnectivityUpToDate');
 
 export const whyConfigWaits = (cluster: MemberCluster): string | undefined =>
@@ -83,14 +81,12 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const unready = newFault(cluster, 'Ready');
   const unreadyMs = unready === undefined ? 0 : unheldSince(cluster, unready.lastTransitionTime, now);
   const limitMs = cluster.state === 'Degraded' ? DEGRADED_LIMIT_MS : UNREADY_LIMIT_MS;
-  const isExcused = isStoppedByKill(cluster, now);
-  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isExcused;
+  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStoppedByKill(cluster, now);
   if (failure !== undefined || isUnhealthy) {
     // The platform's config reaches only managed machines, so it cannot have failed on others.
     const hasFailedOnManaged = failure !== undefined && cluster.failedOn?.includes('managed') !== false;
     const isBlamed =
-      (hasFailedOnManaged && !hasTenantCause(cluster) && !isExcused) ||
-      (isUnhealthy && mayBlameConfig(cluster));
+      (hasFailedOnManaged && !hasTenantCause(cluster)) || (isUnhealthy && mayBlameConfig(cluster));
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     return isBlamed
       ? { ...unhealthy(cluster), ...(failure && { message: failure.message }) }
@@ -148,4 +144,10 @@ export const isConfigParked = (cluster: MemberCluster, now: Date): boolean =>
   hasOwnChange(cluster) ||
   cluster.failsHealthCheck === true ||
   pending(cluster).some((condition) => DEFERRALS.includes(condition.reason) || isHeldByTenant(condition)) ||
-  unheldSince(cluster, cluster.begunAt, now) >= STALLED_MS;
+  hasTakenLong(cluster, now);
+
+/** A config that waited for its window gets its full time from then on. */
+const hasTakenLong = (cluster: MemberCluster, now: Date): boolean =>
+  [cluster.begunAt, cluster.configWait?.until ?? cluster.begunAt].every(
+    (at) => unheldSince(cluster, at, now) >= STALLED_MS,
+  );

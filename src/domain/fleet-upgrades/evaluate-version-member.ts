@@ -5,6 +5,7 @@ import {
   hasOverload,
   isBlockedByWebhook,
   isLongDegraded,
+  isStoppedByKill,
   isOutsideWindow,
   unfinishedUpgrades,
   type MemberCheck,
@@ -64,6 +65,7 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
         cluster.isTenantHalt === true ||
         failsOnOwnMachines(cluster) ||
         isBlockedByWebhook(cluster) ||
+        isStoppedByKill(cluster, now) ||
         hasOverload(cluster),
     };
   }

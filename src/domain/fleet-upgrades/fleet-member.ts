@@ -1,5 +1,5 @@
 /** A cluster in a fleet upgrade, and its health. */
-import { RECONNECT_MS } from '../machines/machine-history';
+import { KILL_RECOVERY_MS, RECONNECT_MS } from '../machines/machine-history';
 import type { UpgradeTiming } from '../maintenance/upgrade-start';
 import type { StoredMove } from '../planner/model/move-view';
 import type { HeldPeriod } from '../planner/model/verdict';
@@ -146,9 +146,6 @@ export const unheldSince = (
   at: string | null | undefined,
   now: Date,
 ): number => unheldMs(heldPeriods ?? [], new Date(at ?? ''), now);
-
-/** Agents reconnect, and crashed controllers restart, within this time after a kill of a konnectivity server. */
-const KILL_RECOVERY_MS = 10 * 60_000;
 
 export const hasRecentKill = (cluster: MemberCluster, now: Date): boolean =>
   unheldSince(cluster, cluster.konnectivityKilledAt, now) < KILL_RECOVERY_MS;

@@ -91,6 +91,13 @@ describe.each([true, false])(
         'that rolled back while a webhook blocks its leases',
         { conditions: [...ROLLED_BACK.conditions, BLOCKED] },
       ],
+      [
+        'that rolled back while kills of konnectivity cut off its webhook',
+        {
+          conditions: [...ROLLED_BACK.conditions, lacks('WebhooksSafe', 'WebhookCanBlock')],
+          konnectivityKilledAt: ago(1).toISOString(),
+        },
+      ],
       ["that is degraded after its tenant's change", { ...degraded('NotAvailable'), hasChanged: true }],
     ])('%s', (_, cluster) => {
       expect(plan([begun('bad/a', cluster)], { automatic })).toMatchObject(GOES_ON);

@@ -97,6 +97,9 @@ const MAX_PROBE_GAP_MS = 90_000;
 /** How long machines may need to reconnect once Quorate is back: to their tunnels, to discovery and to the gateway. */
 export const RECONNECT_MS = 5 * 60_000;
 
+/** Agents reconnect, and crashed controllers restart, within this time after a kill of a konnectivity server. */
+export const KILL_RECOVERY_MS = 10 * 60_000;
+
 export interface Known {
   readonly history: MachineHistory;
   readonly facts?: MachineFacts;

@@ -9,7 +9,10 @@ import {
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
 import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from '../observe/changes/config-status';
-import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/changes/observe-config-change';
+import {
+  CONFIG_CHANGE_LIMIT_MS as LIMIT_MS,
+  observeConfigChange,
+} from '../observe/changes/observe-config-change';
 import { planCluster } from '../plan-cluster';
 import { SUPERSEDE_AFTER_MS } from './plan-config-rollout';
 import { BOOT_STUCK_MS } from './plan-machine-configs';
@@ -358,5 +361,23 @@ describe('a config that is not verified in time', () => {
     ['it reboots', { contact: 'unreachable' }],
   ] as const)('is not reported as rolled back while %s', (_state, facts) => {
     expect(reasonOf(rollingBack(60_000, facts), 'ConfigAccepted')).toBe('NoneRefused');
+  });
+});
+
+describe('after a kill of a konnectivity server', () => {
+  const webhook = { configuration: 'validatingwebhookconfiguration/policy', blocks: ['leases'] } as const;
+  const killed = (given: SnapshotBuilder, minutes: number, blockingWebhooks = [webhook]): SnapshotBuilder =>
+    given
+      .seen('b', { blockingWebhooks })
+      .marked('b', { history: { ...history, konnectivityKilledAt: ago(minutes * 60_000) } });
+
+  test.each([
+    ['a crashing scheduler behind a webhook on leases', 'stalled', killed(scheduler(5), 9)],
+    ['a scheduler that still crashes 10 minutes later', 'roll-back', killed(scheduler(5), 10)],
+    ['a crashing scheduler without such a webhook', 'roll-back', killed(scheduler(5), 1, [])],
+    ['an API server that stays down', 'roll-back', killed(unready(LIMIT_MS), 1)],
+  ])('the config of a machine with %s has the outcome %s', (_, outcome, given) => {
+    const snapshot = given.build();
+    expect(observeConfigChange(snapshot, snapshot.machines[0] as MachineView)?.outcome).toBe(outcome);
   });
 });

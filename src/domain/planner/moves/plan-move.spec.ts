@@ -278,6 +278,11 @@ describe('a move without progress for 30 minutes', () => {
       withoutAgents(stalled(), 'n'),
       { message: 'the API server of n got no konnectivity agent within 30 minutes', placeWith: 'former' },
     ],
+    [
+      "its new voter's konnectivity server is being killed",
+      withoutAgents(stalled(), 'n').marked('n', { history: { healthyAt: T0, konnectivityKilledAt: ago(1) } }),
+      { isTenantCause: true },
+    ],
     ["the tenant's agents reach no member", withoutAgents(stalled(), 'abcn'), { isTenantCause: true }],
     [
       'its new machine never answers',

@@ -515,6 +515,7 @@ describe("the wait of a cluster's platform config", () => {
         [{}, { configAppliedAt: minute(2) }],
       ],
     ],
+    ['a plan with nothing left to apply', [[{ conditions: [has('ConfigUpToDate', 'AllApplied')] }]]],
     ["the agents' restart", [[agents('AllApplied', 'Applying')]]],
     ["the agents' restart beside a locked machine", [[agents('Locked', 'Applying')]]],
   ])('ends at the time of %s', (_, passes) => {

@@ -14,6 +14,7 @@ import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot'
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from '../health/is-available';
 import { hasConfig, mayReturn } from '../health/machine-health';
+import { mayKillStopControllers } from '../health/observe-controllers';
 import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { observeMembership } from '../etcd/observe-membership';
 import { activeMachines } from '../supply/member-machines';
@@ -134,6 +135,9 @@ function judge(
   }
   if (problem.component === undefined && isNodeMissingForOtherReasons(change, facts, role)) {
     return { outcome: 'stalled', message: 'the Node is missing' };
+  }
+  if (facts?.kubernetesReady === true && mayKillStopControllers(snapshot)) {
+    return { outcome: 'stalled', message: `${problem.message}, while a webhook on leases is cut off` };
   }
   const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
   return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };

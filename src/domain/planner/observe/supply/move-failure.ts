@@ -10,6 +10,7 @@ import {
 import type { MoveView } from '../../model/move-view';
 import { isVoter, controlPlaneRemovals, stayingControlPlane } from '../etcd/control-plane-removals';
 import { observeMembership } from '../etcd/observe-membership';
+import { hasKilledServer } from '../health/observe-controllers';
 import { hasTimedOut } from '../health/has-timed-out';
 import { subnetOverlapOf } from '../health/observe-subnets';
 import { clashingAddress, controlPlaneRequests, servesWorkers } from './observe-move';
@@ -143,7 +144,11 @@ function describeStall(snapshot: ClusterSnapshot): MoveFailure {
   const unready = voters.find((machine) => !servesWorkers(machine));
   if (unready !== undefined) {
     const fault = agentless.includes(unready) ? 'got no konnectivity agent' : 'was not ready';
-    return { message: `the API server of ${unready.hostname} ${fault} within ${limit}` };
+    const wasKilled = agentless.includes(unready) && hasKilledServer(snapshot, unready);
+    return {
+      message: `the API server of ${unready.hostname} ${fault} within ${limit}`,
+      ...(wasKilled && { isTenantCause: true }),
+    };
   }
   const [leaving] = controlPlaneRemovals(snapshot);
   if (leaving !== undefined) {

@@ -7,7 +7,7 @@ import type { HeldPeriod } from '../../model/verdict';
 type Planned = Pick<ClusterPlan, 'conditions' | 'isWithheld'>;
 type Configured = Pick<MachineView, 'configAppliedAt' | 'configChange'>;
 
-/** Ends an open wait when a control-plane machine has been sent a config since it began, or the agents restart. */
+/** Ends an open wait when a control-plane machine has been sent a config since it began, or none needs one. */
 export function endConfigWait(
   wait: HeldPeriod,
   controlPlane: readonly Configured[],
@@ -16,17 +16,22 @@ export function endConfigWait(
 ): HeldPeriod {
   const times = controlPlane
     .flatMap(({ configChange, configAppliedAt }) => [configChange?.sentAt, configAppliedAt])
-    .concat(restartsAgents(plan) ? now : undefined)
+    .concat(needsNoMachine(plan) ? now : undefined)
     .flatMap((at) => (at !== undefined && at >= new Date(wait.from) ? at.getTime() : []));
   return wait.until !== undefined || times.length === 0
     ? wait
     : { ...wait, until: new Date(Math.min(...times)).toISOString() };
 }
 
-/** A platform config can change konnectivity's agents alone. A restart beside pending configs is an earlier one. */
-function restartsAgents({ conditions, isWithheld }: Planned): boolean {
-  const has = (type: ConditionType, reason: ConditionReason): boolean =>
-    conditions.some((one) => one.type === type && one.reason === reason);
-  const areConfigsDone = has('ConfigUpToDate', 'AllApplied') || has('ConfigUpToDate', 'Locked');
-  return isWithheld !== true && areConfigsDone && has('KonnectivityUpToDate', 'Applying');
+/** The machines may still have the config from an earlier attempt, or it may change konnectivity's agents alone. */
+function needsNoMachine({ conditions, isWithheld }: Planned): boolean {
+  const reasonOf = (type: ConditionType): ConditionReason | undefined =>
+    conditions.find((one) => one.type === type)?.reason;
+  const configs = reasonOf('ConfigUpToDate');
+  const agents = reasonOf('KonnectivityUpToDate');
+  if (agents === undefined) {
+    return configs === 'AllApplied';
+  }
+  // A restart of the agents beside pending configs is an earlier one.
+  return agents === 'Applying' && isWithheld !== true && (configs === 'AllApplied' || configs === 'Locked');
 }
