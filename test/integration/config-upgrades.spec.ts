@@ -457,16 +457,39 @@ test('a patch that cuts off the webhooks of a cluster is not given to it again',
   expect(await patches()).toBe('old bad bad');
 });
 
+async function addMachine(name: string): Promise<void> {
+  await api.sql.query(
+    `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
+     SELECT gen_random_uuid(), tenant_id, name, '', '', id FROM clusters WHERE name = $1`,
+    [name],
+  );
+}
+
+test.each([
+  ['leases', 'Running', 'new old old'],
+  ['drains', 'Halted', 'old old old'],
+])(
+  'a first cluster that degrades during kills, with a webhook on %s, leaves the rollout %s',
+  async (blocked, state, expected) => {
+    await startWorker('new');
+    await report([a], 'AllApplied', 'Degraded');
+    await addMachine(a);
+    const facts = { blockingWebhooks: [{ configuration: 'policy', blocks: [blocked] }] };
+    await api.sql.query('UPDATE machines SET facts = $1, history = $2', [
+      facts,
+      { konnectivityKilledAt: now },
+    ]);
+    await tick(6);
+    expect([await patches(), await runs()]).toMatchObject([expected, [{ state }]]);
+  },
+);
+
 test('a first cluster without agents keeps the patch while its konnectivity server is killed, and then parks', async () => {
   await startWorker('new');
   await report([a]);
   const lost = { type: 'KonnectivityReady', status: 'False', reason: 'AgentsDisconnected', message: '' };
   await change(a, 'conditions = conditions || $2', JSON.stringify([{ ...lost, lastTransitionTime: now }]));
-  await api.sql.query(
-    `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
-     SELECT gen_random_uuid(), tenant_id, name, '', '', id FROM clusters WHERE name = $1`,
-    [a],
-  );
+  await addMachine(a);
   async function killFor(minutes: number): Promise<void> {
     const history = { konnectivityKilledAt: new Date(now.getTime() + minutes * MINUTE) };
     await api.sql.query('UPDATE machines SET history = $1', [history]);

@@ -33,6 +33,10 @@ const PROBES = Prisma.sql`
 const KONNECTIVITY_KILLED_AT = Prisma.sql`
   SELECT max(x.history ->> 'konnectivityKilledAt') FROM machines x WHERE x.cluster_id = c.id`;
 
+const HAS_LEASE_WEBHOOK = Prisma.sql`
+  SELECT bool_or(x.facts @> '{"blockingWebhooks": [{"blocks": ["leases"]}]}')
+  FROM machines x WHERE x.cluster_id = c.id AND x.gone_at IS NULL`;
+
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`
   jsonb_build_object(
@@ -56,6 +60,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,
     'konnectivityKilledAt', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
+    'hasLeaseWebhook', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${HAS_LEASE_WEBHOOK}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
     'conditions', jsonb_path_query_array(c.conditions, '$[*] ? (@.type == $types[*])',

@@ -52,10 +52,8 @@ test.each([
   },
 );
 
-describe('a cluster that has been degraded since it got the config', () => {
-  const of = (type: Condition['type'], reason: Condition['reason']) => lacking(type, reason, 19).conditions;
-  const unsafe = of('WebhooksSafe', 'WebhookCanBlock');
-  const blocked = [...unsafe, ...of('LeadersElected', 'BlockedByWebhook')];
+describe('a cluster with a webhook on leases that has been degraded since it got the config', () => {
+  const { conditions: blocked } = lacking('LeadersElected', 'BlockedByWebhook', 19);
   const degraded = (conditions: readonly Condition[], killedMinutesAgo: number): MemberCluster => {
     const cluster = lacking('Ready', 'MembersUnhealthy', 19);
     return {
@@ -63,25 +61,36 @@ describe('a cluster that has been degraded since it got the config', () => {
       state: 'Degraded',
       conditions: [...cluster.conditions, ...conditions],
       konnectivityKilledAt: ago(killedMinutesAgo),
+      hasLeaseWebhook: true,
     };
   };
 
   test.each([
-    ['a blocking webhook and a recent kill keeps the config', degraded(blocked, 1), 'Upgrading', undefined],
-    ['leases that have returned after a kill keeps the config', degraded(unsafe, 1), 'Upgrading', undefined],
-    ["a blocking webhook and no recent kill is its tenant's failure", degraded(blocked, 10), 'Failed', true],
-    ["a recent kill and no webhook is the config's failure", degraded([], 1), 'Failed', undefined],
-  ])('with %s', (_, cluster, state, isTenantFailure) => {
+    ['keeps the config while kills block its leases', degraded(blocked, 1), 'Upgrading', undefined],
+    ['keeps the config when its leases return after a kill', degraded([], 1), 'Upgrading', undefined],
+    [
+      "is its tenant's failure if its leases are blocked without a kill",
+      degraded(blocked, 10),
+      'Failed',
+      true,
+    ],
+    [
+      "is the config's failure once that webhook is gone",
+      { ...degraded([], 1), hasLeaseWebhook: false },
+      'Failed',
+      undefined,
+    ],
+  ])('%s', (_, cluster, state, isTenantFailure) => {
     const outcome = evaluate(cluster);
     expect([outcome?.state, outcome?.isTenantFailure]).toEqual([state, isTenantFailure]);
   });
 
-  test('can get a corrected config while its webhook blocks leases', () => {
+  test('can get a corrected config while its leases are blocked', () => {
     expect(isFree(degraded(blocked, 1))).toBe(true);
   });
 
-  test('does not count as long degraded in any rollout while kills cut off its webhook', () => {
-    expect([1, 10].map((minutes) => isLongDegraded(degraded(unsafe, minutes), NOW))).toEqual([false, true]);
+  test('does not count as long degraded in any rollout until 10 minutes after a kill', () => {
+    expect([1, 10].map((minutes) => isLongDegraded(degraded([], minutes), NOW))).toEqual([false, true]);
   });
 });
 

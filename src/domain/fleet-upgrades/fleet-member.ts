@@ -22,7 +22,6 @@ export const MEMBER_CONDITIONS: readonly ConditionType[] = [
   'Ready',
   'APIServerAvailable',
   'LeadersElected',
-  'WebhooksSafe',
   'TalosUpToDate',
   'KubernetesUpToDate',
   'ConfigUpToDate',
@@ -90,6 +89,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly probes?: { readonly latestAt: string | null; readonly resumedAt: string | null } | null;
   /** When one of its konnectivity servers was last seen down after a kill, in ISO 8601. */
   readonly konnectivityKilledAt?: string | null;
+  /** An admission webhook that intercepts leases can stop its controllers. */
+  readonly hasLeaseWebhook?: boolean | null;
   /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
   readonly remainingWorkers?: 'upgrading' | 'blocked' | null;
   /** Its Talos release has failed for a cause that its tenant controls, on a machine that may be gone. */
@@ -152,8 +153,7 @@ export const hasRecentKill = (cluster: MemberCluster, now: Date): boolean =>
 
 /** Anyone can get a konnectivity server killed. That cuts off the webhooks, and one of them may then stop the controllers. */
 export const isStoppedByKill = (cluster: MemberCluster, now: Date): boolean =>
-  hasRecentKill(cluster, now) &&
-  cluster.conditions.some(({ type, status }) => type === 'WebhooksSafe' && status === 'False');
+  hasRecentKill(cluster, now) && cluster.hasLeaseWebhook === true;
 
 export const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
   hasSettled(cluster, now) &&

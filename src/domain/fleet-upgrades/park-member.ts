@@ -1,6 +1,12 @@
 /** Decides which begun upgrades are parked. A parked cluster keeps its target versions, and another takes its place. */
 import type { ConditionReason } from '../shared/condition-names';
-import { hasOwnChange, unfinishedUpgrades, type FleetMember, type MemberCluster } from './fleet-member';
+import {
+  hasOwnChange,
+  isStoppedByKill,
+  unfinishedUpgrades,
+  type FleetMember,
+  type MemberCluster,
+} from './fleet-member';
 
 /** Draining and upgrading one machine takes less than this. */
 const NO_PROGRESS_MS = 30 * 60_000;
@@ -19,7 +25,10 @@ export function isUpgradeParked(
   cluster: MemberCluster,
   now: Date,
 ): boolean {
-  const isInTenantsHands = cluster.isSelfHosted === true || cluster.remainingWorkers === 'upgrading';
+  const isInTenantsHands =
+    cluster.isSelfHosted === true ||
+    cluster.remainingWorkers === 'upgrading' ||
+    isStoppedByKill(cluster, now);
   return waitsForTenant(overridesWindow, cluster) || (isInTenantsHands && hasStalled(member, now));
 }
 

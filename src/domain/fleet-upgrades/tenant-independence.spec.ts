@@ -94,7 +94,8 @@ describe.each([true, false])(
       [
         'that rolled back while kills of konnectivity cut off its webhook',
         {
-          conditions: [...ROLLED_BACK.conditions, lacks('WebhooksSafe', 'WebhookCanBlock')],
+          conditions: ROLLED_BACK.conditions,
+          hasLeaseWebhook: true,
           konnectivityKilledAt: ago(1).toISOString(),
         },
       ],
@@ -105,6 +106,10 @@ describe.each([true, false])(
 
     test.each<[string, Partial<MemberCluster>]>([
       ['that is self-hosted', { isSelfHosted: true }],
+      [
+        'whose webhook on leases is cut off by kills',
+        { hasLeaseWebhook: true, konnectivityKilledAt: ago(1).toISOString() },
+      ],
       ['with only workers left', { remainingWorkers: 'upgrading' }],
     ])('%s, once it has made no progress for 30 minutes', (_, cluster) => {
       const after = (minutes: number): FleetUpgradePlan =>

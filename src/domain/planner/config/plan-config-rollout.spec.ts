@@ -371,13 +371,18 @@ describe('after a kill of a konnectivity server', () => {
       .seen('b', { blockingWebhooks })
       .marked('b', { history: { ...history, konnectivityKilledAt: ago(minutes * 60_000) } });
 
+  const brokenKubelet = after(LIMIT_MS, {
+    ...pod('2', 'y'),
+    services: { kubelet: { state: 'Failed', healthy: false } },
+  });
+
   test.each([
-    ['a crashing scheduler behind a webhook on leases', 'stalled', killed(scheduler(5), 9)],
-    ['a scheduler that still crashes 10 minutes later', 'roll-back', killed(scheduler(5), 10)],
-    ['a crashing scheduler without such a webhook', 'roll-back', killed(scheduler(5), 1, [])],
-    ['an API server that stays down', 'roll-back', killed(unready(LIMIT_MS), 1)],
-  ])('the config of a machine with %s has the outcome %s', (_, outcome, given) => {
-    const snapshot = given.build();
-    expect(observeConfigChange(snapshot, snapshot.machines[0] as MachineView)?.outcome).toBe(outcome);
+    ['a crashing scheduler behind a webhook on leases', [], killed(scheduler(5), 9)],
+    ['a scheduler that still crashes 10 minutes later', ['RollBackConfig a'], killed(scheduler(5), 10)],
+    ['a crashing scheduler without such a webhook', ['RollBackConfig a'], killed(scheduler(5), 1, [])],
+    ['an API server that stays down', ['RollBackConfig a'], killed(unready(LIMIT_MS), 1)],
+    ['a failed kubelet', ['RollBackConfig a'], killed(brokenKubelet, 1)],
+  ])('a config that leaves its first machine with %s leads to %j', (_, steps, given) => {
+    expect(planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`)).toEqual(steps);
   });
 });

@@ -9,6 +9,7 @@ import {
   type ChangeProblem,
   type ConfigChange,
 } from '../../../machines/config-change';
+import { hasMachineFault } from '../../../machines/evaluate-machine-health';
 import { headcount } from '../../../quorum/etcd-membership';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { isUpgrading } from './observe-talos-versions';
@@ -136,7 +137,7 @@ function judge(
   if (problem.component === undefined && isNodeMissingForOtherReasons(change, facts, role)) {
     return { outcome: 'stalled', message: 'the Node is missing' };
   }
-  if (facts?.kubernetesReady === true && mayKillStopControllers(snapshot)) {
+  if (facts?.kubernetesReady === true && !hasMachineFault(facts, role) && mayKillStopControllers(snapshot)) {
     return { outcome: 'stalled', message: `${problem.message}, while a webhook on leases is cut off` };
   }
   const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
