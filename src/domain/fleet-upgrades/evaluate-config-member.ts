@@ -81,7 +81,8 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const unready = newFault(cluster, 'Ready');
   const unreadyMs = unready === undefined ? 0 : unheldSince(cluster, unready.lastTransitionTime, now);
   const limitMs = cluster.state === 'Degraded' ? DEGRADED_LIMIT_MS : UNREADY_LIMIT_MS;
-  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStoppedByKill(cluster, now);
+  const isStopped = isStoppedByKill(cluster, now);
+  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStopped;
   if (failure !== undefined || isUnhealthy) {
     // The platform's config reaches only managed machines, so it cannot have failed on others.
     const hasFailedOnManaged = failure !== undefined && cluster.failedOn?.includes('managed') !== false;
@@ -89,7 +90,11 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
       (hasFailedOnManaged && !hasTenantCause(cluster)) || (isUnhealthy && mayBlameConfig(cluster));
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     return isBlamed
-      ? { ...unhealthy(cluster), ...(failure && { message: failure.message }) }
+      ? {
+          ...unhealthy(cluster),
+          ...(failure && { message: failure.message }),
+          ...(isStopped && { isTenantFailure: true }),
+        }
       : { state: 'Waiting', message: ANOTHER_CHANGE };
   }
   const outcome: Outcome =

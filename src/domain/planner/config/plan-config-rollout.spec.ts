@@ -9,10 +9,7 @@ import {
 import type { MachineFacts } from '../../machines/machine-facts';
 import type { MachineView } from '../model/cluster-snapshot';
 import { INSTALL_ATTEMPTS, REJECTED_RETRY_MS } from '../observe/changes/config-status';
-import {
-  CONFIG_CHANGE_LIMIT_MS as LIMIT_MS,
-  observeConfigChange,
-} from '../observe/changes/observe-config-change';
+import { CONFIG_CHANGE_LIMIT_MS as LIMIT_MS } from '../observe/changes/observe-config-change';
 import { planCluster } from '../plan-cluster';
 import { SUPERSEDE_AFTER_MS } from './plan-config-rollout';
 import { BOOT_STUCK_MS } from './plan-machine-configs';
@@ -361,28 +358,5 @@ describe('a config that is not verified in time', () => {
     ['it reboots', { contact: 'unreachable' }],
   ] as const)('is not reported as rolled back while %s', (_state, facts) => {
     expect(reasonOf(rollingBack(60_000, facts), 'ConfigAccepted')).toBe('NoneRefused');
-  });
-});
-
-describe('after a kill of a konnectivity server', () => {
-  const webhook = { configuration: 'validatingwebhookconfiguration/policy', blocks: ['leases'] } as const;
-  const killed = (given: SnapshotBuilder, minutes: number, blockingWebhooks = [webhook]): SnapshotBuilder =>
-    given
-      .seen('b', { blockingWebhooks })
-      .marked('b', { history: { ...history, konnectivityKilledAt: ago(minutes * 60_000) } });
-
-  const brokenKubelet = after(LIMIT_MS, {
-    ...pod('2', 'y'),
-    services: { kubelet: { state: 'Failed', healthy: false } },
-  });
-
-  test.each([
-    ['a crashing scheduler behind a webhook on leases', [], killed(scheduler(5), 9)],
-    ['a scheduler that still crashes 10 minutes later', ['RollBackConfig a'], killed(scheduler(5), 10)],
-    ['a crashing scheduler without such a webhook', ['RollBackConfig a'], killed(scheduler(5), 1, [])],
-    ['an API server that stays down', ['RollBackConfig a'], killed(unready(LIMIT_MS), 1)],
-    ['a failed kubelet', ['RollBackConfig a'], killed(brokenKubelet, 1)],
-  ])('a config that leaves its first machine with %s leads to %j', (_, steps, given) => {
-    expect(planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`)).toEqual(steps);
   });
 });

@@ -24,7 +24,6 @@ import { whyWorkersAwaitAgents } from '../observe/changes/await-agents';
 import { awaitsTrustd } from '../observe/changes/observe-rotation';
 import { awaitedWindow } from '../observe/changes/observe-window';
 import { byHostname } from '../disruption/disruption-safety';
-import { mayKillStopControllers } from '../observe/health/observe-controllers';
 import { isMachineReady } from '../observe/health/machine-health';
 import {
   isChangeInFlight,
@@ -57,12 +56,12 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
       .map((set) => planWorkers(snapshot, set, outdated)),
   ]);
   const changing = living.find((m) => m.role === 'control-plane' && isChangeInFlight(snapshot, m));
-  // A missing Node or pod status, or a kill of konnectivity, does not count against a config, but the config is not verified.
+  // A missing Node or pod status does not count against a config, but the config is not verified either.
   const unverified = living.find(
     (m) =>
       m.role === 'control-plane' &&
       m.configChange !== undefined &&
-      (lacksNode(m.facts) || isUnverifiable(snapshot, m) || mayKillStopControllers(snapshot)),
+      (lacksNode(m.facts) || isUnverifiable(snapshot, m)),
   );
   const controlPlane = planControlPlane(snapshot, outdated, changing ?? unverified);
   return {

@@ -9,13 +9,11 @@ import {
   type ChangeProblem,
   type ConfigChange,
 } from '../../../machines/config-change';
-import { hasMachineFault } from '../../../machines/evaluate-machine-health';
 import { headcount } from '../../../quorum/etcd-membership';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from '../health/is-available';
 import { hasConfig, mayReturn } from '../health/machine-health';
-import { mayKillStopControllers } from '../health/observe-controllers';
 import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { observeMembership } from '../etcd/observe-membership';
 import { activeMachines } from '../supply/member-machines';
@@ -136,9 +134,6 @@ function judge(
   }
   if (problem.component === undefined && isNodeMissingForOtherReasons(change, facts, role)) {
     return { outcome: 'stalled', message: 'the Node is missing' };
-  }
-  if (facts?.kubernetesReady === true && !hasMachineFault(facts, role) && mayKillStopControllers(snapshot)) {
-    return { outcome: 'stalled', message: `${problem.message}, while a webhook on leases is cut off` };
   }
   const isConfigAtFault = problem.isFinal === true || isRestHealthy(snapshot, machine);
   return { ...problem, outcome: isConfigAtFault ? 'roll-back' : 'stalled' };

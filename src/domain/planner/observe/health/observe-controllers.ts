@@ -1,6 +1,5 @@
 /** What an API server can lack although it serves: leading controllers, and a path to the workers. Neither leads to a repair. */
 import type { Blocked, BlockingWebhook } from '../../../kubernetes/blocking-webhooks';
-import { KILL_RECOVERY_MS } from '../../../machines/machine-history';
 import { MINUTE_MS } from '../../../shared/units';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { activeMachines, memberMachines } from '../supply/member-machines';
@@ -40,12 +39,3 @@ export const blockingWebhooks = (snapshot: ClusterSnapshot): readonly BlockingWe
 
 export const webhookThatBlocks = (snapshot: ClusterSnapshot, what: Blocked): string | undefined =>
   blockingWebhooks(snapshot)?.find(({ blocks }) => blocks.includes(what))?.configuration;
-
-export const hasKilledServer = ({ now }: ClusterSnapshot, { history }: MachineView): boolean =>
-  history.konnectivityKilledAt !== undefined &&
-  now.getTime() - history.konnectivityKilledAt.getTime() < KILL_RECOVERY_MS;
-
-/** A killed konnectivity server cuts off the webhooks. If one intercepts leases, the controllers lose theirs and exit. */
-export const mayKillStopControllers = (snapshot: ClusterSnapshot): boolean =>
-  activeMachines(snapshot).some((machine) => hasKilledServer(snapshot, machine)) &&
-  webhookThatBlocks(snapshot, 'leases') !== undefined;

@@ -10,7 +10,7 @@ import {
 import type { MoveView } from '../../model/move-view';
 import { isVoter, controlPlaneRemovals, stayingControlPlane } from '../etcd/control-plane-removals';
 import { observeMembership } from '../etcd/observe-membership';
-import { hasKilledServer } from '../health/observe-controllers';
+import { KILL_RECOVERY_MS } from '../../../machines/machine-history';
 import { hasTimedOut } from '../health/has-timed-out';
 import { subnetOverlapOf } from '../health/observe-subnets';
 import { clashingAddress, controlPlaneRequests, servesWorkers } from './observe-move';
@@ -132,6 +132,10 @@ function lastProgressOf(snapshot: ClusterSnapshot): Date {
   ];
   return new Date(Math.max(0, ...times.map((at) => at.getTime())));
 }
+
+const hasKilledServer = ({ now }: ClusterSnapshot, { history }: MachineView): boolean =>
+  history.konnectivityKilledAt !== undefined &&
+  now.getTime() - history.konnectivityKilledAt.getTime() < KILL_RECOVERY_MS;
 
 function describeStall(snapshot: ClusterSnapshot): MoveFailure {
   const limit = `${PHASE_LIMIT_MS / MINUTE_MS} minutes`;
