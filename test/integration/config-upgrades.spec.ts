@@ -484,6 +484,42 @@ test.each([
   },
 );
 
+/** Reports a failed config of a cluster whose latest rollback was during kills that have long ended. */
+async function failAfterKills(name: string, reason = 'ConfigRolledBack'): Promise<void> {
+  await addMachine(name);
+  const rejection = { hash: 'h', message: '', at: now, rolledBack: true, duringKills: true };
+  await api.sql.query('UPDATE machines SET config_rejection = $1', [rejection]);
+  await report([name], reason);
+  await tick();
+}
+
+test.each([
+  ['ConfigRolledBack', 'Running', 'old new old'],
+  ['ConfigRejected', 'Halted', 'old old old'],
+])(
+  'a first cluster with %s, after a rollback during kills, leaves the rollout %s',
+  async (reason, state, expected) => {
+    await startWorker('new');
+    await failAfterKills(a, reason);
+    expect([await patches(), await runs()]).toMatchObject([expected, [{ state }]]);
+  },
+);
+
+test("a retry after a tenant's failure leaves a resumed rollout running, and counts that tenant again", async () => {
+  await halt();
+  await change(c, 'pause = $2', HOLD);
+  await turn('resume');
+  await tick(61);
+  await failAfterKills(b);
+  await api.sql.query('UPDATE fleet_upgrades SET forgiven_tenants = 1');
+  await report([b]);
+  await change(b, 'upgrade_retried_at = $2', new Date(now.getTime() + 1).toISOString());
+  await tick();
+  expect([await patches(), await runs()]).toMatchObject(['old bad old', [{ state: 'Running' }]]);
+  const { rows } = await api.sql.query('SELECT forgiven, forgiven_tenants FROM fleet_upgrades');
+  expect(rows).toEqual([{ forgiven: 1, forgiven_tenants: 0 }]);
+});
+
 test('a first cluster without agents keeps the patch while its konnectivity server is killed, and then parks', async () => {
   await startWorker('new');
   await report([a]);

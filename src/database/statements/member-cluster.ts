@@ -37,6 +37,10 @@ const HAS_LEASE_WEBHOOK = Prisma.sql`
   SELECT bool_or(x.facts @> '{"blockingWebhooks": [{"blocks": ["leases"]}]}')
   FROM machines x WHERE x.cluster_id = c.id AND x.gone_at IS NULL`;
 
+const ROLLED_BACK_DURING_KILLS = Prisma.sql`
+  SELECT x.config_rejection -> 'duringKills' FROM machines x
+  WHERE x.cluster_id = c.id AND x.config_rejection ->> 'at' IS NOT NULL ORDER BY x.config_rejection ->> 'at' DESC LIMIT 1`;
+
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`
   jsonb_build_object(
@@ -61,6 +65,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,
     'konnectivityKilledAt', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
     'hasLeaseWebhook', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${HAS_LEASE_WEBHOOK}) END,
+    'rolledBackDuringKills', CASE WHEN m.state = 'Upgrading' THEN (${ROLLED_BACK_DURING_KILLS}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),
     'conditions', jsonb_path_query_array(c.conditions, '$[*] ? (@.type == $types[*])',

@@ -67,12 +67,6 @@ describe('a cluster with a webhook on leases that has been degraded since it got
 
   test.each([
     ['keeps the config while kills block its leases', degraded(blocked, 1), 'Upgrading', undefined],
-    [
-      "is its tenant's failure if a machine rolls back during kills",
-      degraded(lacking('ConfigUpToDate', 'ConfigRolledBack', 19).conditions, 1),
-      'Failed',
-      true,
-    ],
     ['keeps the config when its leases return after a kill', degraded([], 1), 'Upgrading', undefined],
     [
       "is its tenant's failure if its leases are blocked without a kill",

@@ -81,19 +81,19 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   const unready = newFault(cluster, 'Ready');
   const unreadyMs = unready === undefined ? 0 : unheldSince(cluster, unready.lastTransitionTime, now);
   const limitMs = cluster.state === 'Degraded' ? DEGRADED_LIMIT_MS : UNREADY_LIMIT_MS;
-  const isStopped = isStoppedByKill(cluster, now);
-  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStopped;
+  const isUnhealthy = unreadyMs >= limitMs && hasSettled(cluster, now) && !isStoppedByKill(cluster, now);
   if (failure !== undefined || isUnhealthy) {
     // The platform's config reaches only managed machines, so it cannot have failed on others.
     const hasFailedOnManaged = failure !== undefined && cluster.failedOn?.includes('managed') !== false;
     const isBlamed =
       (hasFailedOnManaged && !hasTenantCause(cluster)) || (isUnhealthy && mayBlameConfig(cluster));
+    const followsKills = failure?.reason === 'ConfigRolledBack' && cluster.rolledBackDuringKills === true;
     // A tenant's own change must not halt the rollout for everyone, so the cluster tries again when that is over.
     return isBlamed
       ? {
           ...unhealthy(cluster),
           ...(failure && { message: failure.message }),
-          ...(isStopped && { isTenantFailure: true }),
+          ...(followsKills && { isTenantFailure: true }),
         }
       : { state: 'Waiting', message: ANOTHER_CHANGE };
   }

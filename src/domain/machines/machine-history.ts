@@ -100,6 +100,9 @@ export const RECONNECT_MS = 5 * 60_000;
 /** Agents reconnect, and crashed controllers restart, within this time after a kill of a konnectivity server. */
 export const KILL_RECOVERY_MS = 10 * 60_000;
 
+export const hasKilledServer = ({ konnectivityKilledAt }: MachineHistory, now: Date): boolean =>
+  konnectivityKilledAt !== undefined && now.getTime() - konnectivityKilledAt.getTime() < KILL_RECOVERY_MS;
+
 export interface Known {
   readonly history: MachineHistory;
   readonly facts?: MachineFacts;

@@ -34,6 +34,7 @@ export const CONFIG_REJECTION = {
   rejectedAtOnce: VALUE,
   rolledBack: VALUE,
   timedOut: VALUE,
+  duringKills: VALUE,
   curedNothing: VALUE,
   onlyNewMachines: VALUE,
   haltedOn: VALUE,

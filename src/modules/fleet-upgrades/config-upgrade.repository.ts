@@ -99,11 +99,19 @@ async function addMembers(
     where: { fleetUpgradeId },
     _max: { position: true },
   });
-  const { count: retried } = await tx.fleetUpgradeCluster.deleteMany({
-    where: { fleetUpgradeId, clusterId: { in: clusters.map(({ clusterId }) => clusterId) } },
+  const earlier = { fleetUpgradeId, clusterId: { in: clusters.map(({ clusterId }) => clusterId) } };
+  const retried = await tx.fleetUpgradeCluster.findMany({
+    select: { tenantFailure: true },
+    where: { ...earlier, state: 'Failed' },
   });
+  const ofPlatform = retried.filter(({ tenantFailure }) => tenantFailure !== true).length;
+  await tx.fleetUpgradeCluster.deleteMany({ where: earlier });
   await tx.$executeRaw`
-    UPDATE fleet_upgrades SET forgiven = greatest(0, forgiven - ${retried}) WHERE id = ${fleetUpgradeId}::uuid`;
+    UPDATE fleet_upgrades u SET forgiven = greatest(0, forgiven - ${ofPlatform}),
+      forgiven_tenants = least(coalesce(forgiven_tenants, 0), (
+        SELECT count(DISTINCT split_part(m.name, '/', 1)) FROM fleet_upgrade_clusters m
+        WHERE m.fleet_upgrade_id = u.id AND m.state = 'Failed' AND m.tenant_failure))
+    WHERE id = ${fleetUpgradeId}::uuid`;
   await tx.fleetUpgradeCluster.createMany({
     // Tenants are not told: they do not see the platform's config.
     data: clusters.map(({ clusterId, name }, index) => ({

@@ -169,3 +169,23 @@ test('a machine whose API server stays down after konnectivity was turned on reb
   expect(rollout.sent.at(-1)).toEqual({ text: LIVE_CONFIG, mode: 'reboot' });
   expect(rollout.machine.configChange).toMatchObject({ sentAt: rollout.now, undoesSentAt: T0.toISOString() });
 });
+
+test.each([
+  ['leases', 9, true],
+  ['leases', 10, undefined],
+  ['drains', 9, undefined],
+] as const)(
+  'a rollback with a webhook on %s, %d minutes after a kill of konnectivity, records duringKills as %s',
+  async (blocked, minutes, expected) => {
+    const rollout = new Rollout('new', () => 'applied');
+    await rollout.run(step('ApplyConfig', 'a', '', { machineId: 'a', mode: 'live', verify: true }));
+    rollout.now = new Date(T0.getTime() + minutes * 60_000);
+    rollout.change({
+      facts: { ...RUNNING, blockingWebhooks: [{ configuration: 'policy', blocks: [blocked] }] },
+      history: { konnectivityKilledAt: T0 },
+    });
+    await rollout.run(step('RollBackConfig', 'a', 'the scheduler is not ready', { machineId: 'a' }));
+    const { rolledBack, duringKills } = rollout.machine.configRejection ?? {};
+    expect([rolledBack, duringKills]).toEqual([true, expected]);
+  },
+);

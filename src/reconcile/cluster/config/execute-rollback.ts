@@ -2,6 +2,7 @@
 import { findFatalError } from '../../../domain/kubernetes/find-fatal-error';
 import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
 import { lacksPodStatuses, NO_POD_STATUSES } from '../../../domain/machines/config-change';
+import { hasKilledServer } from '../../../domain/machines/machine-history';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
@@ -55,6 +56,7 @@ export async function rollBackConfig(
           rolledBack: true,
           rollbacks: (failed.rollbacks ?? 0) + 1,
           ...(step.timedOut && { timedOut: true }),
+          ...(isLeaseWebhookCutOff(rows, now()) && { duringKills: true }),
         },
       });
   }
@@ -76,6 +78,12 @@ export async function rollBackConfig(
     .withEvent({ type: 'Warning', reason: 'RollbackFailed', message })
     .changeMachine(lease, id, { configChange: null });
 }
+
+const isLeaseWebhookCutOff = ({ machines }: ClusterRows, now: Date): boolean =>
+  machines.some(({ history }) => hasKilledServer(history, now)) &&
+  machines.some(
+    ({ facts }) => facts?.blockingWebhooks?.some(({ blocks }) => blocks.includes('leases')) === true,
+  );
 
 export function revertPatches(
   { store, now }: StepTools,

@@ -10,7 +10,7 @@ import {
 import type { MoveView } from '../../model/move-view';
 import { isVoter, controlPlaneRemovals, stayingControlPlane } from '../etcd/control-plane-removals';
 import { observeMembership } from '../etcd/observe-membership';
-import { KILL_RECOVERY_MS } from '../../../machines/machine-history';
+import { hasKilledServer } from '../../../machines/machine-history';
 import { hasTimedOut } from '../health/has-timed-out';
 import { subnetOverlapOf } from '../health/observe-subnets';
 import { clashingAddress, controlPlaneRequests, servesWorkers } from './observe-move';
@@ -133,10 +133,6 @@ function lastProgressOf(snapshot: ClusterSnapshot): Date {
   return new Date(Math.max(0, ...times.map((at) => at.getTime())));
 }
 
-const hasKilledServer = ({ now }: ClusterSnapshot, { history }: MachineView): boolean =>
-  history.konnectivityKilledAt !== undefined &&
-  now.getTime() - history.konnectivityKilledAt.getTime() < KILL_RECOVERY_MS;
-
 function describeStall(snapshot: ClusterSnapshot): MoveFailure {
   const limit = `${PHASE_LIMIT_MS / MINUTE_MS} minutes`;
   const membership = observeMembership(snapshot);
@@ -148,7 +144,7 @@ function describeStall(snapshot: ClusterSnapshot): MoveFailure {
   const unready = voters.find((machine) => !servesWorkers(machine));
   if (unready !== undefined) {
     const fault = agentless.includes(unready) ? 'got no konnectivity agent' : 'was not ready';
-    const wasKilled = agentless.includes(unready) && hasKilledServer(snapshot, unready);
+    const wasKilled = agentless.includes(unready) && hasKilledServer(unready.history, snapshot.now);
     return {
       message: `the API server of ${unready.hostname} ${fault} within ${limit}`,
       ...(wasKilled && { isTenantCause: true }),
