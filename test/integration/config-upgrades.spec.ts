@@ -460,7 +460,7 @@ test('a patch that cuts off the webhooks of a cluster is not given to it again',
 async function addMachine(name: string): Promise<void> {
   await api.sql.query(
     `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
-     SELECT gen_random_uuid(), tenant_id, name, '', '', id FROM clusters WHERE name = $1`,
+     SELECT gen_random_uuid(), tenant_id, gen_random_uuid(), '', '', id FROM clusters WHERE name = $1`,
     [name],
   );
 }
@@ -489,6 +489,10 @@ async function failAfterKills(name: string, reason = 'ConfigRolledBack'): Promis
   await addMachine(name);
   const rejection = { hash: 'h', message: '', at: now, rolledBack: true, duringKills: true };
   await api.sql.query('UPDATE machines SET config_rejection = $1', [rejection]);
+  // Another machine has rejected its first config since.
+  await addMachine(name);
+  const later = { hash: 'h', message: '', at: new Date(now.getTime() + 1), rejectedAtOnce: true };
+  await api.sql.query('UPDATE machines SET config_rejection = $1 WHERE config_rejection IS NULL', [later]);
   await report([name], reason);
   await tick();
 }

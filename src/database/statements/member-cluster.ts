@@ -39,7 +39,7 @@ const HAS_LEASE_WEBHOOK = Prisma.sql`
 
 const ROLLED_BACK_DURING_KILLS = Prisma.sql`
   SELECT x.config_rejection -> 'duringKills' FROM machines x
-  WHERE x.cluster_id = c.id AND x.config_rejection ->> 'at' IS NOT NULL ORDER BY x.config_rejection ->> 'at' DESC LIMIT 1`;
+  WHERE x.cluster_id = c.id AND x.config_rejection @> '{"rolledBack": true}' ORDER BY x.config_rejection ->> 'at' DESC LIMIT 1`;
 
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`

@@ -91,7 +91,7 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly konnectivityKilledAt?: string | null;
   /** An admission webhook that intercepts leases can stop its controllers. */
   readonly hasLeaseWebhook?: boolean | null;
-  /** Its latest failed config was rolled back while kills cut off such a webhook. */
+  /** Its latest config rollback began while kills cut off such a webhook. */
   readonly rolledBackDuringKills?: boolean | null;
   /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
   readonly remainingWorkers?: 'upgrading' | 'blocked' | null;

@@ -88,7 +88,7 @@ export class ConfigUpgradeRepository {
   }
 }
 
-/** A cluster that is tried again takes a new place, and its earlier failure no longer counts as acknowledged. */
+/** A cluster that is tried again takes a new place. No more failures stay acknowledged than are left. */
 async function addMembers(
   tx: Prisma.TransactionClient,
   run: { readonly tenantId: string; readonly fleetUpgradeId: string },
