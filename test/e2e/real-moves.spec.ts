@@ -65,7 +65,10 @@ test('a control plane of one machine moves across a server kill, and keeps every
 });
 
 test('a moved control plane grows at its new provider, although its alias names the old one', async () => {
+  const [old] = await refsAt('rack-2');
   await sync('shop', 'm');
+  // A resize ends when the old machine is handed over to its provider.
+  await until('the old machine is gone', STEP_MS, async () => !(await refsAt('rack-2')).includes(old!));
   expect(await machinesAt('platform', 'rack-2')).toEqual([0, 3]);
 });
 
