@@ -193,13 +193,19 @@ function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
 }
 
 /** Adds the health verdict, what is stuck, and the commands that help. */
-function addDiagnosis(snapshot: ClusterSnapshot, { waiting, ...draft }: DraftPlan): ClusterPlan {
+function addDiagnosis(
+  snapshot: ClusterSnapshot,
+  { waiting, watchedForMs, ...draft }: DraftPlan,
+): ClusterPlan {
   const { waiting: described, ...diagnosis } = diagnoseWaits(snapshot, draft.conditions, waiting);
   const workers = judgeWorkers(snapshot);
+  const health = judgeHealth(snapshot, draft.state);
   return {
     ...draft,
     ...diagnosis,
-    verdict: { ...judgeHealth(snapshot, draft.state), ...(workers && { workers }) },
+    // The probes of an idle cluster only find faults, so they would miss the end of an alarm.
+    ...(watchedForMs !== undefined && health.alarm === undefined && { watchedForMs }),
+    verdict: { ...health, ...(workers && { workers }) },
     explain: { ...draft.explain, waiting: described },
   };
 }

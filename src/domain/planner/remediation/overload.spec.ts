@@ -106,7 +106,8 @@ test('the advice passes over a size that the operator has retired', () => {
 });
 
 test('between two kills the cluster is at risk, and is not left idle', () => {
-  const { verdict, explain, watchedForMs } = planOf(xs([KILLED, 60], [killed(9, 4), 20]));
+  const discovery = { lookedAt: LATE, stale: [] };
+  const { verdict, explain, watchedForMs } = planOf(xs([KILLED, 60], [killed(9, 4), 20]).with({ discovery }));
   expect(verdict).toMatchObject({ status: 'at-risk', reason: 'Overloaded', actor: 'tenant' });
   expect(explain.waiting).toMatchObject([{ on: 'a', message: expect.stringContaining('out of memory') }]);
   expect(watchedForMs).toBeUndefined();

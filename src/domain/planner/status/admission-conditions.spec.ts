@@ -95,3 +95,16 @@ test.each([
 test('a webhook that could block a working cluster does not change its verdict', () => {
   expect(planAfter(thrice(blocking('leases'))).verdict.status).toBe('available');
 });
+
+test.each([
+  ['leases that have stayed expired', false, thrice(EXPIRED), {}],
+  ['a lease that is expired after an incident', false, [EXPIRED], { alarm: 'at-risk' }],
+  ['leases that have returned', true, [...thrice(EXPIRED), {}], { alarm: 'at-risk' }],
+] as const)('a cluster with %s is idle: %s', (_, isIdle, probes, values) => {
+  const plan = planAfter(probes, {
+    ...values,
+    konnectivity: false,
+    discovery: { lookedAt: later(600_000), stale: [] },
+  });
+  expect([plan.complete, plan.watchedForMs !== undefined]).toEqual([true, isIdle]);
+});
