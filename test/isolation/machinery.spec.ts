@@ -10,6 +10,8 @@ import { eventually, silent } from '../support/reconcile-fixture';
 
 const SECRET = 'planted0secret0value';
 const PATCH = `machine: {env: {${SECRET}: ${SECRET}}, registries: {config: {${SECRET}.test: {auth: {password: ${SECRET}}}}}}`;
+/** Requests are listed by their IDs, which grow with time. */
+const LAST_ID = 'ffffffff-ffff-7fff-bfff-ffffffffffff';
 const SHOP = 'tenants/acme/clusters/shop';
 
 let api: TestApi;
@@ -73,7 +75,7 @@ beforeAll(async () => {
     INSERT INTO config_patches (id, tenant_id, cluster_id, machine_id, name, weight, origin, content)
     SELECT id, tenant_id, cluster_id, id, 'site', 600, 'provider', '${PATCH}' FROM machines;
     INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec, phase, claimed_by, attempt, last_error)
-    SELECT gen_random_uuid(), s.tenant_id, cluster_id, s.id, provider_id, 'failing', jsonb_build_object('shape', shape), 'Failed', provider_id, 3,
+    SELECT '${LAST_ID}', s.tenant_id, cluster_id, s.id, provider_id, 'failing', jsonb_build_object('shape', shape), 'Failed', provider_id, 3,
            '{"code": "AUTH", "message": "401 from https://root:${SECRET}@pve.test with password: ${SECRET}", "at": "2026-06-01T12:00:00.000Z"}'
     FROM machine_request_sets s JOIN providers p ON p.id = provider_id AND p.hidden`);
 });
