@@ -2,6 +2,7 @@
 import { newId } from '../../src/platform/ids';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
+import { recordReboots } from '../support/record-reboots';
 
 let world: ClusterFixture;
 beforeAll(async () => {
@@ -177,6 +178,7 @@ test(
       return rows.map(({ boot }) => boot);
     };
     const before = await boots();
+    const reboots = await recordReboots(world.sql, id);
     await world.sql.query(
       `INSERT INTO config_patches (id, tenant_id, cluster_id, name, weight, origin, content)
        SELECT $1, tenant_id, id, 'env', 100, 'tenant', 'machine: {env: {A: b}}' FROM clusters WHERE id = $2`,
@@ -186,18 +188,12 @@ test(
     const succeeded = `SELECT count(*)::int AS n FROM operations WHERE cluster_id = $1 AND kind = 'update' AND state = 'Succeeded'`;
     await eventually(
       'the update is done',
-      async () => {
-        const away = await world.sql.query(
-          'SELECT 1 FROM machines WHERE cluster_id = $1 AND upgrade IS NOT NULL',
-          [id],
-        );
-        expect(away.rowCount).toBeLessThanOrEqual(1);
-        return (await world.sql.query<{ n: number }>(succeeded, [id])).rows[0]?.n === 1;
-      },
+      async () => (await world.sql.query<{ n: number }>(succeeded, [id])).rows[0]?.n === 1,
       LIMIT_MS,
     );
     const after = await boots();
     expect(after.filter((boot) => before.includes(boot))).toEqual([]);
+    expect((await reboots()).map(({ rebooting }) => rebooting)).toEqual([1, 1, 1]);
     const rejected = await world.sql.query(
       `SELECT 1 FROM events WHERE cluster_id = $1 AND reason = 'ConfigRejected'`,
       [id],

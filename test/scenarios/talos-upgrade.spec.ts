@@ -2,6 +2,7 @@
 import { ApplyConfigurationRequest_Mode as Mode } from '../../src/generated/proto/talos/machine/machine';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
+import { recordReboots } from '../support/record-reboots';
 import { TalosCaller } from '../support/simulated-cloud';
 
 let world: ClusterFixture;
@@ -62,23 +63,16 @@ test(
     await world.kubernetes(id, `${COREDNS}?fieldManager=kubectl`, { spec: { replicas: 5 } });
     await world.kubernetes(id, `${COREFILE}?fieldManager=kubectl`, { data: { Corefile: 'mine' } });
     expect(await world.stepsOn('upgraded')).not.toContain('SyncBootstrapManifests');
+    const hostnames = machinesOf('upgraded').map(({ hostname }) => hostname);
+    const reboots = await recordReboots(world.sql, id);
     await world.upgrade(id, { talosVersion: NEW }, 'upgrade');
-    const order: string[] = [];
     await eventually(
       'upgraded',
-      async () => {
-        const { rows } = await world.sql.query<{ hostname: string }>(
-          `SELECT hostname FROM machines WHERE cluster_id = $1 AND upgrade IS NOT NULL`,
-          [id],
-        );
-        expect(rows.length).toBeLessThanOrEqual(1);
-        order.push(...rows.map((m) => m.hostname).filter((hostname) => !order.includes(hostname)));
-        return ((await upgradeOf(id)) as { state: string }).state === 'Succeeded';
-      },
+      async () => (await world.operation(id, 'upgrade')) === 'Succeeded',
       LIMIT_MS,
     );
     expect(await versionsOf(id)).toEqual([NEW, NEW, NEW]);
-    expect(order).toHaveLength(3);
+    expect(await reboots()).toEqual(hostnames.sort().map((hostname) => ({ hostname, rebooting: 1 })));
     expect(await world.state(id)).toBe('Ready');
     const kept = world.cloud
       .list('lab')
