@@ -141,8 +141,9 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
     const ready: number[] = [];
     const gap = await writer.longestGapSeconds(async () => {
       await cluster.kubectl('delete validatingwebhookconfiguration policy');
-      await sql('UPDATE reconcile_keys SET due_at = now()');
       await eventually(async () => {
+        // A reconcile reuses a recent probe that still lists the webhook, and the cluster is then idle again.
+        await sql('UPDATE reconcile_keys SET due_at = now()');
         const status = await cluster.kubectl(
           'get -n kube-system daemonset/konnectivity-agent -o jsonpath={.status.numberReady}',
         );
