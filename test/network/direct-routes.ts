@@ -142,8 +142,10 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
     const gap = await writer.longestGapSeconds(async () => {
       await cluster.kubectl('delete validatingwebhookconfiguration policy');
       await eventually(async () => {
-        // A reconcile reuses a recent probe that still lists the webhook, and the cluster is then idle again.
-        await sql('UPDATE reconcile_keys SET due_at = now()');
+        // A reconcile may reuse a recent probe that still lists the webhook, and the cluster is then idle again.
+        if ((await cluster.conditions())['KonnectivityUpToDate']?.includes('would block')) {
+          await sql('UPDATE reconcile_keys SET due_at = now()');
+        }
         const status = await cluster.kubectl(
           'get -n kube-system daemonset/konnectivity-agent -o jsonpath={.status.numberReady}',
         );

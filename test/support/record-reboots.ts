@@ -7,7 +7,7 @@ export interface Reboot {
   readonly rebooting: number;
 }
 
-/** @returns a function that reads the cluster's reboots since this call, by hostname. */
+/** @returns a function that reads the cluster's reboots since this call, sorted by hostname. */
 export async function recordReboots(sql: Client, clusterId: string): Promise<() => Promise<Reboot[]>> {
   const name = `reboots_${clusterId.replaceAll('-', '')}`;
   await sql.query(`
