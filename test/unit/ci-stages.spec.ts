@@ -63,6 +63,18 @@ describe('the table of suites', () => {
     expect(specs.filter((spec) => !known.has(spec))).toEqual([]);
   });
 
+  // Hosted CI runs each stage on a fresh machine, where no other stage has installed anything.
+  test.each([
+    ['test/browser/support/browser.ts', 'chromium-headless-shell'],
+    ['test/e2e/support/prometheus.ts', 'promtool'],
+    ['test/compose/support/checkout.ts', 'git'],
+  ])('gives each suite that imports %s the program %s', (file, program) => {
+    const jest = ['node_modules/jest/bin/jest.js', '--listTests', '--findRelatedTests', file];
+    const importers = linesOf(process.execPath, ...jest).map((spec) => path.relative(ROOT, spec));
+    expect(specs).toEqual(expect.arrayContaining(importers));
+    expect(importers.filter((spec) => !suiteOfSpec(spec).needs?.includes(program))).toEqual([]);
+  });
+
   test('has no path that matches nothing', () => {
     const prefixes = suites.flatMap((suite) =>
       [suite.files, suite.covers, suite.heavy].flatMap((list) => list ?? []),

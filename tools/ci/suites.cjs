@@ -327,7 +327,7 @@ const SUITES = [
     files: ['test/services/rolling-upgrade'],
     projects: ['services'],
     prepare: 'node tools/previous-release.mjs',
-    needs: [...SERVERS, ...CLIENTS, 'haproxy'],
+    needs: [...SERVERS, ...CLIENTS, 'haproxy', 'git'],
     covers: [
       'prisma/',
       'proto/',
@@ -385,7 +385,7 @@ const SUITES = [
       'tour',
     ].map((name) => `test/e2e/${name}.spec.ts`),
     projects: ['e2e'],
-    needs: [...SANDBOX, 'promtool', 'grpcurl'],
+    needs: [...SANDBOX, 'promtool', 'grpcurl', 'chromium-headless-shell'],
     covers: [
       ...RECONCILING,
       'src/domain/access/',
@@ -522,7 +522,16 @@ const SUITES = [
     files: ['test/compose/'],
     projects: ['compose'],
     commands: ['npm run test:compose'],
-    needs: [...SANDBOX, 'debootstrap', 'iptables', 'jq', 'pebble', 'certutil', 'chromium-headless-shell'],
+    needs: [
+      ...SANDBOX,
+      'git',
+      'debootstrap',
+      'iptables',
+      'jq',
+      'pebble',
+      'certutil',
+      'chromium-headless-shell',
+    ],
     covers: [
       'test/compose/',
       'Dockerfile',
