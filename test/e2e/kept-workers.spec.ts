@@ -1,4 +1,5 @@
 /** A tenant's commands that must keep a worker in service, with the simulated Kubernetes API. The tests run in order. */
+import type { ClusterMachine } from '../../src/cli/api/api-types';
 import { guardedPod } from '../support/guarded-pod';
 import { Installation, READY_MS, until } from './support/installation';
 import { shell, STEP_MS } from './support/real-installation';
@@ -51,6 +52,13 @@ const workers = async (): Promise<string[]> =>
 const listMachines = (): Promise<string> => sh('quorate cluster machine list shop');
 const isCordoned = async (node: string): Promise<boolean> =>
   (await sh(`kubectl get node ${node} -o jsonpath={.spec.unschedulable}`)) === 'true';
+
+async function isSeenDown(name: string): Promise<boolean> {
+  const { body } = await installation.api('/tenants/demo/clusters/shop/machines');
+  const { conditions = [] } =
+    (body as { items: ClusterMachine[] }).items.find((one) => one.name === name) ?? {};
+  return conditions.some(({ type, status }) => type === 'TalosAnswers' && status === 'False');
+}
 
 const untilWaiting = (): Promise<string> =>
   until(
@@ -107,6 +115,8 @@ test('protecting a dead worker keeps its Ready successor until the worker is Rea
     const name = (await workers()).find((one) => !first.includes(one));
     return new RegExp(`^${name} .* Running +yes`, 'm').test(await listMachines()) && name;
   });
+  // A simulated successor can be Ready before the next probe of the dead worker.
+  await until('a probe finds the worker down', READY_MS, () => isSeenDown(dead));
   const protect = `quorate cluster machine protect shop ${dead} --reason test`;
   const warning = `its successor ${successor} is drained and wiped when ${dead} is Ready again`;
 
