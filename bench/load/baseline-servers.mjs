@@ -15,7 +15,9 @@ const CLUSTERS = `
   SELECT id, name, managed, spec #>> '{controlPlane,source,size}' AS size, spec #>> '{controlPlane,source,provider}' AS provider,
          hidden_nodes AS "hiddenNodes", spec ->> 'talosVersion' AS "talosVersion", spec ->> 'kubernetesVersion' AS "kubernetesVersion",
          running_versions AS "runningVersions", spec -> 'labels' AS labels, state,
-         '{"action": null, "planned": false, "since": null}' || verdict AS verdict,
+         json_build_object('status', verdict -> 'status', 'reason', verdict -> 'reason', 'message', verdict -> 'message',
+           'actor', verdict -> 'actor', 'next', verdict -> 'next', 'action', verdict -> 'action',
+           'planned', coalesce(verdict -> 'planned', 'false'), 'since', verdict -> 'since') AS verdict,
          conditions, generation, observed_generation AS "observedGeneration",
          endpoint_host AS endpoint, created_at AS "createdAt", updated_at AS "updatedAt",
          delete_requested_at AS "deleteRequestedAt", pause
