@@ -12,7 +12,7 @@ import type { AgentLog } from './sdk/agent-log';
 import type { BaseProvider } from './sdk/infra-provider';
 import { reportStartFailure, startAgent } from './sdk/run-agent';
 
-const SOFTWARE_VERSION = '0.8.0';
+const SOFTWARE_VERSION = '0.9.0';
 /** Inventories are frequent, because listing one host is cheap and users wait for new machines. */
 const INVENTORY_MS = 10_000;
 /** A Proxmox inventory reads the config and the firewall of every machine. */

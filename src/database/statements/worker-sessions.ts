@@ -3,7 +3,7 @@
  * after the worker dies or hangs. A release that changes machine configs or rollout state takes a new name, and adds
  * the last one to the list of older names.
  */
-export const WORKER_SESSION = 'quorate-leader-8';
+export const WORKER_SESSION = 'quorate-leader-9';
 export const OLDER_SESSIONS = [
   'quorate-leader',
   'quorate-leader-2',
@@ -12,6 +12,7 @@ export const OLDER_SESSIONS = [
   'quorate-leader-5',
   'quorate-leader-6',
   'quorate-leader-7',
+  'quorate-leader-8',
 ];
 
 export const OLDER_WORKERS = `

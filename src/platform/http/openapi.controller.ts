@@ -6,7 +6,7 @@ import { Route, declareRoute } from './route';
 import { RouteRegistry } from './route-registry';
 import { SharedBody } from './shared-body';
 
-export const API_VERSION = '0.8.0';
+export const API_VERSION = '0.9.0';
 
 const getOpenApi = declareRoute({
   id: 'getOpenApi',
