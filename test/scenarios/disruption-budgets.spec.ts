@@ -48,7 +48,7 @@ kind: Pod
 metadata: {name: db-0, namespace: default, labels: {app: db}}
 spec: {nodeName: ${worker}, containers: [{name: db, image: db}]}`;
   await select('UPDATE machine_sets SET drain_timeout_seconds = 1');
-  await change(`unprotected_upgrade = true, spec = jsonb_set(spec, '{manifests}', $1)`, [
+  await change(`spec = jsonb_set(spec, '{manifests}', $1)`, [
     { name: 'db', mode: 'one-time', content },
   ]);
   await until(
@@ -63,6 +63,7 @@ test(
   async () => {
     await change('maintenance = $1', { upgradedFrom: { talosVersion: [OLD] }, upgradedAt: new Date() });
     await world.upgrade(id, { talosVersion: NEW }, 'upgrade');
+    await world.waiveBackup(id);
     await until('the drain is deferred', isDeferred);
     expect(JSON.stringify(await world.kubernetes(id, `/api/v1/nodes/${worker}`))).not.toContain(
       '"unschedulable":true',

@@ -93,8 +93,8 @@ test(
     const id = await world.create('hidden', 's', 1, 0, undefined, { ...OLD, talosVersion: '1.13.8' });
     await world.hideNodes(id);
     await until(id, 'it is made', () => isReady(id));
-    await world.sql.query('UPDATE clusters SET unprotected_upgrade = true WHERE id = $1', [id]);
     await world.upgrade(id, { ...NEW, talosVersion: '1.13.9' }, 'upgrade', 'upgrade-kubernetes');
+    await world.waiveBackup(id);
     await until(id, 'it is upgraded', () => isOver(id));
     expect(await operations(id)).toEqual([
       { kind: 'upgrade', state: 'Succeeded', code: null },

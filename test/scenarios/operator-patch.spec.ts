@@ -71,8 +71,8 @@ test(
 test(
   'a failed image pull does not show the tenant the mirror',
   async () => {
-    await world.sql.query('UPDATE clusters SET unprotected_upgrade = true');
     await world.upgrade(id, { kubernetesVersion: '1.36.30' }, 'upgrade-kubernetes');
+    await world.waiveBackup(id);
     await eventually(
       'the failure',
       async () => (await world.explain(id)).includes('cannot be pulled'),

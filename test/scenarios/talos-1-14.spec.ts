@@ -85,8 +85,8 @@ test(
       expect(JSON.stringify(workloads)).toContain('coredns');
       expect(JSON.stringify(workloads)).not.toMatch(/flannel|kube-proxy/);
 
-      await world.sql.query('UPDATE clusters SET unprotected_upgrade = true WHERE id = $1', [id]);
       await world.upgrade(id, { talosVersion: '1.14.7' }, 'upgrade');
+      await world.waiveBackup(id);
       await eventually(
         'the upgrade',
         async () => (await world.operation(id, 'upgrade')) === 'Succeeded',

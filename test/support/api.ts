@@ -115,6 +115,7 @@ export async function startApi(
     TENANT_PROVIDERS: 'true',
     DATABASE_URL: database.appUrl,
     DATABASE_SYSTEM_URL: database.systemUrl,
+    BACKUPS: 'off',
     SECRETS_KEY: Buffer.alloc(32, 7).toString('base64'),
     LOG_LEVEL: 'silent',
     REQUESTS_PER_SECOND: '0',

@@ -284,6 +284,12 @@ export class ClusterFixture {
     }
   }
 
+  /** Gives the running operations the waiver of `--allow-unprotected`. */
+  async waiveBackup(clusterId: string): Promise<void> {
+    await this.sql.query('UPDATE operations SET waives_backup = true WHERE cluster_id = $1', [clusterId]);
+    await this.hint(clusterId);
+  }
+
   /** Hides the control-plane Nodes, like CONTROL_PLANE_NODES=hidden. */
   async hideNodes(clusterId: string): Promise<void> {
     await this.sql.query('UPDATE clusters SET hidden_nodes = true WHERE id = $1', [clusterId]);

@@ -125,7 +125,7 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     embeddedDiscovery: r.embeddedDiscovery,
     maintenance: maintenanceOf(r),
     createdWithTalos: r.createdWithTalos,
-    unprotectedUpgrade: r.unprotectedUpgrade,
+    unprotectedUpgrade: records.operations.some(({ waivesBackup }) => waivesBackup),
     generation: r.generation,
     observedGeneration: r.observedGeneration,
     spec: r.spec as unknown as ClusterSpec,

@@ -57,7 +57,6 @@ export interface ClusterRow extends ClusterOverview {
   readonly goodConfigRevision: number | null;
   readonly embeddedDiscovery: boolean;
   readonly createdWithTalos: string;
-  readonly unprotectedUpgrade: boolean;
   readonly explain: Partial<Omit<Explain, 'waiting'> & { readonly waiting: readonly StoredWait[] }>;
   readonly stuck: readonly StoredStuck[];
 }

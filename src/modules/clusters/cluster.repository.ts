@@ -57,7 +57,6 @@ export type NewCluster = SpecWrite & {
 };
 
 export type SpecUpdate = SpecWrite & {
-  readonly unprotectedUpgrade: boolean;
   readonly upgradeHold: StoredUpgradeHold | null;
   readonly maintenance?: MaintenanceRecord;
 };
@@ -171,7 +170,6 @@ export class ClusterRepository {
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
       ...(write.configRevision !== undefined && { configRevision: write.configRevision }),
-      unprotectedUpgrade: write.unprotectedUpgrade,
       upgradeHold: asNullableJson(write.upgradeHold),
       ...(write.maintenance && { maintenance: asJson(write.maintenance) }),
       generation: { increment: 1 },

@@ -43,6 +43,7 @@ import {
 import { PreviewProtectionHandler } from './queries/preview-protection.query';
 import { PreviewRestoreHandler } from './queries/preview-restore.query';
 import { ClusterMachineRepository } from './machines/cluster-machine.repository';
+import { BackupAvailability } from './backup-availability';
 import { RestoreChecks } from './restore-checks';
 import { WindowOverrides } from './window-overrides';
 
@@ -57,6 +58,7 @@ import { WindowOverrides } from './window-overrides';
     MachineControlController,
   ],
   providers: [
+    BackupAvailability,
     BackupRepository,
     ClusterRepository,
     ClusterMachineRepository,
@@ -93,6 +95,6 @@ import { WindowOverrides } from './window-overrides';
     WindowOverrides,
     ListClusterMachinesHandler,
   ],
-  exports: [ClusterOperations, ClusterRepository, ClusterMachineRepository, OperatorNotices, WindowOverrides],
+  exports: [BackupAvailability, ClusterOperations, ClusterRepository, ClusterMachineRepository, OperatorNotices, WindowOverrides],
 })
 export class ClustersModule {}

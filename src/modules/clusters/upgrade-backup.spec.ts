@@ -11,23 +11,22 @@ const missed = {
 } as const;
 
 test.each([
-  ['a new cluster', true, {}, 3600, '/backups'],
-  ['a cluster without scheduled backups', false, {}, 0, '/backups'],
-  ['an installation without a backup store', false, {}, 3600, undefined],
-  ['a first backup that has failed', false, { backup: { lastFailure } }, 3600, '/backups'],
-  ['a first backup that is overdue', false, { conditions: [missed] }, 3600, '/backups'],
+  ['a new cluster', true, {}, 3600, true],
+  ['a cluster without scheduled backups', false, {}, 0, true],
+  ['an installation without a backup store', false, {}, 3600, false],
+  ['a first backup that has failed', false, { backup: { lastFailure } }, 3600, true],
+  ['a first backup that is overdue', false, { conditions: [missed] }, 3600, true],
   [
     'a failure after a backup',
     true,
     { backup: { lastFailure, newest: { id: '', takenAt: '' } } },
     3600,
-    undefined,
+    false,
   ],
 ])(
   'for %s, that an upgrade can expect a backup is %s',
-  (_title, expected, cluster, backupIntervalSeconds, dir) => {
+  (_title, expected, cluster, backupIntervalSeconds, store) => {
     const features = { backupIntervalSeconds } as ClusterSpec['features'];
-    const store = { BACKUP_DIR: dir, BACKUP_BUCKET: undefined };
     expect(expectsBackup({ backup: null, conditions: [], ...cluster }, { features }, store)).toBe(expected);
   },
 );

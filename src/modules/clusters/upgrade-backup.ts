@@ -1,5 +1,4 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
-import type { Config } from '../../platform/config/config';
 import type { ClusterOverview } from './cluster-rows';
 
 /**
@@ -9,9 +8,9 @@ import type { ClusterOverview } from './cluster-rows';
 export function expectsBackup(
   { backup, conditions }: Pick<ClusterOverview, 'backup' | 'conditions'>,
   after: Pick<ClusterSpec, 'features'>,
-  { BACKUP_DIR, BACKUP_BUCKET }: Pick<Config['values'], 'BACKUP_DIR' | 'BACKUP_BUCKET'>,
+  hasStore: boolean,
 ): boolean {
-  const isScheduled = (BACKUP_DIR ?? BACKUP_BUCKET) !== undefined && after.features.backupIntervalSeconds > 0;
+  const isScheduled = hasStore && after.features.backupIntervalSeconds > 0;
   const isFailing =
     backup?.lastFailure !== undefined || conditions.some(({ reason }) => reason === 'BackupMissed');
   return backup?.newest !== undefined || (isScheduled && !isFailing);

@@ -121,6 +121,14 @@ export class OperationRepository {
     return count > 0;
   }
 
+  async waiveBackup(tx: TenantTx, id: string): Promise<void> {
+    await clientOf(tx).operation.updateMany({ where: { id }, data: { waivesBackup: true } });
+  }
+
+  async isBackupWaived(tx: TenantTx, clusterId: string): Promise<boolean> {
+    return (await newest(tx, { clusterId, waivesBackup: true, state: UNFINISHED })) !== undefined;
+  }
+
   /** The newest operation that applied the template, excluding remediations. */
   findNewest(tx: TenantTx, clusterId: string): Promise<OperationRow | undefined> {
     return newest(tx, { clusterId, kind: { in: [...TEMPLATE_KINDS] } });

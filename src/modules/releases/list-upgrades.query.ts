@@ -7,7 +7,7 @@ import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { Config } from '../../platform/config/config';
+import { BackupAvailability } from '../clusters/backup-availability';
 import { expectsBackup } from '../clusters/upgrade-backup';
 import { VersionRules } from './version-rules';
 
@@ -32,7 +32,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     private readonly clusters: ClusterRepository,
     private readonly machines: ClusterMachineRepository,
     private readonly rules: VersionRules,
-    private readonly config: Config,
+    private readonly backups: BackupAvailability,
   ) {}
 
   async execute({ tenantId, cluster: name }: ListUpgrades): Promise<ClusterUpgrades> {
@@ -47,7 +47,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     const kubernetesSpan = cluster.kubernetesSpan ?? undefined;
     const living = { talosVersion, kubernetesVersion, observedTalos, kubernetesSpan };
     const found = listUpgrades(living, context);
-    const isProtected = expectsBackup(cluster, spec, this.config.values);
+    const isProtected = expectsBackup(cluster, spec, await this.backups.hasStore());
     return {
       talosVersion,
       kubernetesVersion,

@@ -28,7 +28,7 @@ export class StandbyClaims {
     this.repository.countSync(tx, offer.poolId, id === undefined ? 'misses' : 'hits');
     return id === undefined
       ? undefined
-      : this.clusters.update(tx, id, { ...write, unprotectedUpgrade: false, upgradeHold: null });
+      : this.clusters.update(tx, id, { ...write, upgradeHold: null });
   }
 
   /** Adds to the preview of a creation whether the sync would claim a standby. */

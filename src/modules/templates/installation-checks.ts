@@ -7,6 +7,9 @@ import type { Violation } from '../../domain/shared/errors';
 import { readVersion } from '../../domain/versions/parse-version';
 import { Config } from '../../platform/config/config';
 import { unusableAddresses } from '../../platform/config/public-addresses';
+import { BackupAvailability } from '../clusters/backup-availability';
+import type { ClusterRow } from '../clusters/cluster-rows';
+import { expectsBackup } from '../clusters/upgrade-backup';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import { ExtensionCatalogue } from './ports/extension-catalogue';
 
@@ -17,6 +20,13 @@ export const MANAGED_DISABLED: Violation = {
   remedy: 'Set machines or machineClass in ControlPlane, or ask the platform operator to enable them.',
 };
 
+const NO_BACKUP_STORE: Violation = {
+  path: 'ControlPlane.managed',
+  code: 'BACKUP_STORE_MISSING',
+  reason: 'This installation has no backup store, so the control plane could not be backed up.',
+  remedy: 'Ask the platform operator to set BACKUP_BUCKET or BACKUP_DIR, or BACKUPS=off to run without backups.',
+};
+
 /** Reports the template fields that this installation does not support, so that they are not silently ignored. */
 @Injectable()
 export class InstallationChecks {
@@ -24,6 +34,7 @@ export class InstallationChecks {
     private readonly config: Config,
     private readonly catalogue: ManagedCatalogue,
     private readonly extensions: ExtensionCatalogue,
+    private readonly backups: BackupAvailability,
   ) {}
 
   /** It may call the Image Factory, so call it outside a transaction. */
@@ -47,6 +58,17 @@ export class InstallationChecks {
       ],
       warnings: [...fields.warnings, ...endpoints.warnings, ...(images?.warnings ?? [])],
     };
+  }
+
+  /** The checks for a new cluster only. A stored cluster still syncs without a backup store. */
+  async checkCreate(spec: ClusterSpec): Promise<Violation[]> {
+    const { MANAGED_CONTROL_PLANES, BACKUPS } = this.config.values;
+    const needsStore = isManaged(spec) && MANAGED_CONTROL_PLANES && BACKUPS !== 'off';
+    return needsStore && !(await this.backups.hasStore()) ? [NO_BACKUP_STORE] : [];
+  }
+
+  async expectsBackup(cluster: ClusterRow, after: ClusterSpec): Promise<boolean> {
+    return expectsBackup(cluster, after, await this.backups.hasStore());
   }
 
   /** Gives the same error for a provider that does not exist and for a hidden one. */

@@ -45,7 +45,6 @@ import {
   type TemplateVerdict,
 } from './ports/template-compiler';
 import { confirmToken, previewToken } from './preview-sync';
-import { expectsBackup } from '../clusters/upgrade-backup';
 import { HaltCheck, warnOfHalt } from './halt-check';
 import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
@@ -259,7 +258,7 @@ export class SyncPlanner {
         ...versions.violations,
         ...review.images,
         ...despiteVersions(review.configs, versions.violations),
-        ...placed(compiled, violations),
+        ...placed(compiled, [...violations, ...(await this.installation.checkCreate(spec))]),
       ],
       warnings: [
         ...versions.warnings,
@@ -315,7 +314,7 @@ export class SyncPlanner {
     // A field that could not be read would look like a change.
     const isWhole = errors.length === 0;
     const immutable = isWhole ? await this.refuseImmutable(tx, existing, spec) : [];
-    const allowUnprotected = terms.allowUnprotected || expectsBackup(existing, spec, this.config.values);
+    const allowUnprotected = terms.allowUnprotected || (await this.installation.expectsBackup(existing, spec));
     const unavailable =
       isWhole && versions.violations.length === 0
         ? refuseUnavailableChange({ before, after: spec, allowUnprotected })

@@ -13,6 +13,7 @@ import { ServiceAddressesModule } from '../service-addresses/service-addresses.m
 import { SizesModule } from '../sizes/sizes.module';
 import { StandbysModule } from '../standbys/standbys.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
+import { BackupWaivers } from './backup-waivers';
 import { ClassAdmission } from './class-admission';
 import { ClusterRevisionRepository } from './cluster-revision.repository';
 import { ExportTemplateHandler } from './commands/export-template.command';
@@ -71,6 +72,7 @@ import { TemplatesController } from './templates.controller';
     { provide: TemplateCompiler, useClass: DomainTemplateCompiler },
     SyncPlanner,
     TemplateReferencesRepository,
+    BackupWaivers,
     InstallationChecks,
     ClassAdmission,
     CreationDefaults,

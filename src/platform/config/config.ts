@@ -174,8 +174,14 @@ export const ConfigSchema = z.object({
   SECRETS_KEY_SECOND: text
     .refine((v) => v === undefined || isKey(v), KEY_HINT)
     .describe('Decrypt-only key for a [key rotation](../how-to/rotate-keys.md).'),
+  BACKUPS: z
+    .enum(['on', 'off'])
+    .default('on')
+    .describe(
+      '`off` allows new managed clusters without a backup store, although nothing is backed up. It has no effect with a store.',
+    ),
   BACKUP_DIR: text.describe(
-    'Backup directory shared by all `worker` and `api` processes. Keep it off the disks that hold machines. Without it or a bucket, there are no backups.',
+    'Backup directory shared by all `worker` and `api` processes. Keep it off the disks that hold machines.',
   ),
   BACKUP_BUCKET: text.describe(
     'Existing S3 bucket, used instead of `BACKUP_DIR`. Have it abort incomplete uploads after a day.',

@@ -51,6 +51,7 @@ const SHOWN: Shown = {
   WORKER_NAME: plain,
   WORKER_CONCURRENCY: plain,
   KEY_POOL_SIZE: plain,
+  BACKUPS: plain,
   BACKUP_DIR: plain,
   BACKUP_BUCKET: plain,
   BACKUP_BUCKET_ENDPOINT: address,

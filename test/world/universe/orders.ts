@@ -13,6 +13,7 @@ import { NEWEST_CONFIG_REVISION } from '../../../src/domain/platform-config/conf
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
 import { ClusterMachineRepository } from '../../../src/modules/clusters/machines/cluster-machine.repository';
 import type { ClusterRow } from '../../../src/modules/clusters/cluster-rows';
+import type { OperationKind } from '../../../src/domain/operations/step-table';
 import { OperationRepository } from '../../../src/modules/operations/operation.repository';
 import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
 import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
@@ -82,18 +83,23 @@ export class Orders {
   ): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
       const spec = revise(cluster.spec);
-      const terms = { unprotectedUpgrade: true, upgradeHold: null };
       const changed = await this.clusters.update(tx, cluster.id, {
         ...writeOf(spec),
         maintenance: recordChange(cluster.maintenance, [cluster.spec, spec], platform, new Date()),
-        ...terms,
+        upgradeHold: null,
       });
       if (platform === undefined && changesMachines(cluster.spec, spec)) {
         this.asked(name);
         await this.clusters.requestChanges(tx, cluster.id, true);
       }
-      await this.operations.start(tx, changed, 'update', 'tenant');
+      await this.startUnprotected(tx, changed, 'update');
     });
+  }
+
+  /** Starts an operation as a tenant who passes `--allow-unprotected`. */
+  private async startUnprotected(tx: TenantTx, cluster: ClusterRow, kind: OperationKind): Promise<void> {
+    const { id } = await this.operations.start(tx, cluster, kind, 'tenant');
+    await this.running.waiveBackup(tx, id);
   }
 
   autoscale(tenant: Tenant, name: string, range: AutoscaleRange): Promise<void> {
@@ -112,7 +118,7 @@ export class Orders {
     return this.on(tenant, name, async (tx, cluster) => {
       this.asked(name);
       await this.clusters.retryUpgrade(tx, cluster.id, new Date());
-      await this.operations.start(tx, cluster, 'update', 'tenant');
+      await this.startUnprotected(tx, cluster, 'update');
     });
   }
 
@@ -172,7 +178,7 @@ export class Orders {
         };
         this.asked(name);
         await this.clusters.rotateCa(tx, cluster.id, word);
-        await this.operations.start(tx, cluster, 'rotate-ca', 'tenant');
+        await this.startUnprotected(tx, cluster, 'rotate-ca');
       }
     });
   }

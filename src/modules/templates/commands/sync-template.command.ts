@@ -28,6 +28,7 @@ import { StandbyClaims } from '../../standbys/standby-claims';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
+import { BackupWaivers } from '../backup-waivers';
 import { changeOf } from '../check-writers';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { CreationDefaults } from '../creation-defaults';
@@ -81,6 +82,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly overrides: WindowOverrides,
     private readonly restores: RestoreAdmission,
     private readonly exports: ExportLog,
+    private readonly waivers: BackupWaivers,
   ) {}
 
   async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
@@ -90,6 +92,9 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms, writer });
       await this.restores.admit(tx, plan, terms.role);
       const isKept = plan.action === 'none' && plan.existing !== undefined;
+      if (isKept && terms.allowUnprotected) {
+        await this.waivers.waiveOpenWork(tx, invocation, plan.existing);
+      }
       const operation = isKept
         ? await this.keep(tx, invocation, plan.existing, source)
         : await this.write(tx, invocation, plan, { compiled, terms });
@@ -152,7 +157,6 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
         : await this.clusters.update(tx, existing.id, {
             ...write,
             ...fixes,
-            unprotectedUpgrade: isUnprotected(plan, existing, terms),
             maintenance: recordChange(
               existing.maintenance,
               [existing.spec, spec],
@@ -164,7 +168,9 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
           });
     await this.requestChanges(tx, plan, terms);
     const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
-    const operation = await this.operations.startInOrder(tx, cluster, kinds, invocation.actor);
+    const operation = await this.waivers.start(tx, plan, terms, () =>
+      this.operations.startInOrder(tx, cluster, kinds, invocation.actor),
+    );
     await this.planner.admit(tx, compiled, plan, cluster.id);
     await this.audit.allowed(tx, invocation, `cluster.${kinds[0]}`, `cluster/${cluster.name}`, {
       generation: cluster.generation,
@@ -224,14 +230,7 @@ function beginFrom(source: BackupRow, spec: ClusterSpec, invocation: Invocation)
   };
 }
 
-const isUpgrade = ({ spec }: SyncPlan, { spec: before }: ClusterRow): boolean =>
-  spec.talosVersion !== before.talosVersion;
-
 function kindsOf({ spec }: SyncPlan, existing: ClusterRow): readonly [OperationKind, ...OperationKind[]] {
   const [first, ...later] = upgradeKinds(existing.spec, spec);
   return first === undefined ? ['update'] : [first, ...later];
 }
-
-/** A user's consent to upgrade without a backup lasts until the target version changes. */
-const isUnprotected = (plan: SyncPlan, existing: ClusterRow, { allowUnprotected }: ChangeTerms): boolean =>
-  allowUnprotected || (!isUpgrade(plan, existing) && existing.unprotectedUpgrade);
