@@ -29,16 +29,17 @@ function port<T extends object>(name: string, methods: Partial<T> = {}): T {
   });
 }
 
-/** By default the time is T0, the secrets are placeholders, and the store ignores the event of a write. */
+/** By default the time is T0, the secrets are placeholders, the lease is held, and the store ignores the event of a write. */
 export function stepTools(values: ToolValues = {}): StepTools {
   const tools: StepTools = {
     now: () => T0,
     ...values,
     settings: { ...SETTINGS, ...values.settings },
-    store: port(
-      'store',
-      values.store?.withEvent ? values.store : { withEvent: () => tools.store, ...values.store },
-    ),
+    store: port('store', {
+      withEvent: () => tools.store,
+      confirmLease: async () => undefined,
+      ...values.store,
+    }),
     secrets: port('secrets', values.secrets ?? { load: async () => PLACEHOLDER_SECRETS }),
     autoscalerCertificates: port('autoscalerCertificates', values.autoscalerCertificates),
     platformConfigs: port('platformConfigs', values.platformConfigs),

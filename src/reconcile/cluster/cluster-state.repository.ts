@@ -288,6 +288,8 @@ export abstract class ClusterStateRepository {
   abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;
+  /** Writes nothing. @throws FencedOut if the lease was lost. */
+  abstract confirmLease(lease: Lease): Promise<void>;
   abstract recordClaims(lease: Lease, setId: string, claims: Claims): Promise<void>;
   /** @throws a `stale` error if a command has changed the cluster since `rows` were read. */
   abstract recordDeparture(

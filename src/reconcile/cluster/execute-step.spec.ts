@@ -129,28 +129,3 @@ test("a restore of a claimed cluster deletes stale Nodes with either of its name
   await executeStep(tools, step, rows, {} as Lease);
   expect(deleted).toEqual(stale);
 });
-
-test.each([
-  ['20 seconds is sent', 20_000, 1],
-  ['longer is not sent, because the lease may have expired', 20_001, 0],
-])('a first config whose preparation took %s', async (_what, suspendedMs, sends) => {
-  let now = NOW;
-  const applyConfig = jest.fn(async () => ({ outcome: 'applied', message: '' }) as const);
-  const tools = stepTools({
-    now: () => now,
-    store: {
-      recordKubernetes: async () => void (now = new Date(NOW.getTime() + suspendedMs)),
-      recordConfig: async () => undefined,
-    },
-    talos: {
-      readRunningImage: async () => ({ platform: 'metal', secureBoot: false, schematicId: '' }),
-      listDisks: async () => [aDisk('sda')],
-      applyConfig,
-    },
-  });
-  const rows = clusterRows({ machines: [aMachineRow('m')] });
-  const step = plan('ApplyConfig', 'm', '', { machineId: 'm', mode: 'maintenance' });
-  const executed = executeStep(tools, step, rows, {} as Lease);
-  await (sends === 0 ? expect(executed).rejects.toMatchObject({ code: 'STEP_TIMED_OUT' }) : executed);
-  expect(applyConfig).toHaveBeenCalledTimes(sends);
-});

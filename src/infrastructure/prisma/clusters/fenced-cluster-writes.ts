@@ -30,6 +30,10 @@ export abstract class FencedClusterWrites extends ClusterStateRepository {
     });
   }
 
+  confirmLease(lease: Lease): Promise<void> {
+    return this.fenced.run(lease, () => Promise.resolve());
+  }
+
   changeCluster(lease: Lease, cluster: ClusterFields): Promise<void> {
     return writeRowChange(this.prisma, lease, { id: lease.id, cluster }, this.pendingEvent);
   }

@@ -16,12 +16,8 @@ import { sendConfig } from './send-config';
 import { awaitedTalosOf } from './successor-inputs';
 import { findMachine, findSet } from '../step-target';
 import { normal, oneLine } from '../step-events';
-import { DomainError } from '../../../domain/shared/errors';
 import { upgradesKubeProxy } from '../../../domain/machine-config/render/kubernetes-images';
 import type { MachineChange } from '../cluster-state.repository';
-
-/** The minimum time for which the reconcile lease stays valid after a write has checked it. */
-const LEASE_CERTAIN_MS = 20_000;
 
 export async function applyConfig(
   tools: StepTools,
@@ -29,7 +25,7 @@ export async function applyConfig(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, talos, now } = tools;
+  const { store, now } = tools;
   const machine = findMachine(rows, machineId);
   const { role } = findSet(rows, machine.setId);
   const { versions } = kubernetesOf(rows, role, machine);
@@ -39,7 +35,6 @@ export async function applyConfig(
       await deleteFormerRecords(tools, rows, machine);
     }
   }
-  const fencedAt = now();
   if (mode === 'maintenance' || !isDeepStrictEqual(versions, machine.kubernetes?.versions)) {
     await store.recordKubernetes(lease, machineId, { versions });
   }
@@ -49,15 +44,7 @@ export async function applyConfig(
   } else if (machine.configChange !== undefined) {
     await store.changeMachine(lease, machineId, { configChange: null });
   }
-  // The lease may have expired while this process was suspended. A late config could put secrets on a wiped machine.
-  if (mode === 'maintenance' && now().getTime() - fencedAt.getTime() > LEASE_CERTAIN_MS) {
-    throw new DomainError(
-      'unavailable',
-      'STEP_TIMED_OUT',
-      `preparing the config of ${machine.hostname} took too long`,
-    );
-  }
-  const verdict = await sendConfig(talos, config, mode);
+  const verdict = await sendConfig(tools, lease, config, mode);
   if (verdict.outcome !== 'applied') {
     return recordRejection(tools, lease, rows, machine, { ...verdict, hash: config.hash });
   }
@@ -90,7 +77,7 @@ export async function rebootIntoConfig(
   await store.changeMachine(lease, machineId, {
     upgrade: { kind: 'config', target: version, bootId, sentAt: now() },
   });
-  const verdict = await sendConfig(talos, config, 'reboot');
+  const verdict = await sendConfig(tools, lease, config, 'reboot');
   if (verdict.outcome !== 'applied') {
     await store.recordUpgradeEnd(lease, machineId, null);
     return recordRejection(tools, lease, rows, machine, { ...verdict, hash: config.hash });

@@ -61,14 +61,14 @@ export async function rollBackConfig(
       });
   }
   const config = { target, text: openConfig(previous.sealed, target.secrets, id), faults: [] };
-  let verdict = await sendConfig(talos, config, 'live');
+  let verdict = await sendConfig(tools, lease, config, 'live');
   if (verdict.outcome === 'needs-reboot') {
     const { talosVersion = rows.cluster.spec.talosVersion, bootId = '' } = facts ?? {};
     await warnOfInstalledImage(tools, step, rows, lease);
     await store.changeMachine(lease, id, {
       upgrade: { kind: 'config', target: talosVersion, bootId, sentAt: now() },
     });
-    verdict = await sendConfig(talos, config, 'reboot');
+    verdict = await sendConfig(tools, lease, config, 'reboot');
   }
   if (verdict.outcome === 'applied') {
     return store.recordConfig(lease, id, { configHash: previous.hash, configAppliedAt: now() });

@@ -92,7 +92,7 @@ export async function upgradeComponent(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { store, talos, now } = tools;
+  const { store, now } = tools;
   const { machineId, component, others, from, to, replaces } = upgrade;
   const machine = findMachine(rows, machineId);
   const { versions: before } = current(rows, machine);
@@ -115,7 +115,7 @@ export async function upgradeComponent(
     .withEvent(normal('UpgradeStarted', `${machine.hostname}: upgrading ${name} ${from} to ${to}`))
     .recordKubernetes(lease, machineId, { versions, sent }, to);
   const next = await renderForMachine(tools, rows, withVersions(machine, versions), 'live');
-  const { outcome, message } = await sendConfig(talos, next, 'live');
+  const { outcome, message } = await sendConfig(tools, lease, next, 'live');
   if (outcome === 'applied') {
     return store.recordConfig(lease, machineId, { configHash: next.hash, configAppliedAt: now() });
   }
