@@ -185,7 +185,7 @@ test.each([
   expect(warnings.find(({ code }) => code === 'AUTOSCALE_ABOVE_QUOTA')?.reason).toBe(reason);
 });
 
-test('two clusters that grow at once share one quota, and a suspension stops all growth', async () => {
+test('two clusters that grow at once share one quota, and a suspension stops all scaling', async () => {
   await world.operator('PUT', 'tenants/globex/quota', { classes: { small: 3 } });
   const clusters = [await world.create('globex', 'a', RANGE), await world.create('globex', 'b', RANGE)];
   const answers = await Promise.all(clusters.map(({ call }) => call('nodeGroupIncreaseSize', grow(2))));
@@ -202,7 +202,13 @@ test('two clusters that grow at once share one quota, and a suspension stops all
   expect((await world.operator('POST', 'tenants/globex:suspend', { reason: 'unpaid' })).status).toBe(200);
   expect(await call('nodeGroupIncreaseSize', grow(1))).toMatch(/the tenant is suspended/);
   await call('refresh');
+  const grown = clusters[answers.findIndex((answer) => typeof answer !== 'string')]!;
+  await grown.call('refresh');
+  expect(await grown.call('nodeGroups')).toEqual({ nodeGroups: [{ id: 'batch', minSize: 2, maxSize: 2 }] });
+  expect(await grown.call('nodeGroupDeleteNodes', { id: 'batch', nodes: [] })).toMatch(
+    /the tenant is suspended/,
+  );
   expect((await events('globex', 'a')) + (await events('globex', 'b'))).toContain(
-    'pool batch cannot grow: the tenant is suspended',
+    'pool batch keeps its size: the tenant is suspended',
   );
 });

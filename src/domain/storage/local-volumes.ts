@@ -15,6 +15,9 @@ export interface MachineStorage {
   readonly volumes: readonly LocalVolume[] | undefined;
 }
 
+export const holdsClaim = ({ volumes = [] }: MachineStorage): boolean =>
+  volumes.some(({ claim }) => claim !== undefined);
+
 interface Cluster {
   readonly managed: boolean;
   readonly bootstrappedAt?: Date | undefined;

@@ -79,7 +79,7 @@ export function createAutoscalerService({
       return { nodeInfo: bytes, nodeBytes: bytes };
     }),
     nodeGroupIncreaseSize: command((caller, { id, delta }) =>
-      pools.scale(caller, id, (snapshot, group) => growPool(snapshot, group, delta)),
+      pools.scale(caller, id, (_snapshot, group) => growPool(group, delta)),
     ),
     nodeGroupDecreaseTargetSize: command((caller, { id, delta }) =>
       pools.scale(caller, id, (snapshot, group) => cancelGrowth(snapshot, group, delta)),

@@ -67,7 +67,7 @@ function call(world: World, snapshot: ClusterSnapshot, group: NodeGroup): Scalin
   const isRestarted = (id: string): boolean => restarting.some((m) => m.nodeProviderId === id);
   const luck = group.instances.some(({ id }) => isRestarted(id)) ? 1 : random.roll();
   if (luck < 0.4) {
-    return noted(world, growPool(snapshot, group, random.between(1, 2)));
+    return noted(world, growPool(group, random.between(1, 2)));
   }
   if (luck < 0.5) {
     return checked(world, cancelGrowth(snapshot, group, -1), []);

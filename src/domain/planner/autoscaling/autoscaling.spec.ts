@@ -2,7 +2,7 @@ import { A_CONFIG_CHANGE, T0, type SnapshotBuilder } from '../../../../test/supp
 import { LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import type { Condition } from '../../shared/condition';
 import type { PoolNodesRecord } from '../model/autoscaling-view';
-import type { ClusterView, MachineView } from '../model/cluster-snapshot';
+import type { ClusterView, MachineSetView, MachineView } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import { listNodeGroups, type Headroom, type NodeGroup } from './node-groups';
 import { planPoolNodes } from './plan-pool-nodes';
@@ -96,9 +96,7 @@ test.each<Partial<ClusterView>>([{ pause: word }, { freeze: word }, { deleteRequ
     const given = pool().with(hold);
     expect(groupOf(given)).toMatchObject({ minSize: 2, maxSize: 2 });
     expect(() => remove(given, node('x'))).toThrow(expect.objectContaining({ code: 'SCALING_REFUSED' }));
-    expect(() => growPool(given.build(), groupOf(given), 1)).toThrow(
-      expect.objectContaining({ code: 'SCALING_REFUSED' }),
-    );
+    expect(() => growPool(groupOf(given), 1)).toThrow(expect.objectContaining({ code: 'SCALING_REFUSED' }));
   },
 );
 
@@ -107,7 +105,7 @@ test.each([
   [-1, 'delta must be positive'],
   [4, 'has a maximum of 5 machines'],
 ])('growth by %i is refused: %s', (delta, message) => {
-  expect(() => growPool(pool().build(), groupOf(pool()), delta)).toThrow(message);
+  expect(() => growPool(groupOf(pool()), delta)).toThrow(message);
 });
 
 test('lowering the target cancels only what has no machine, the unrequested first', () => {
@@ -141,6 +139,41 @@ test.each<[Partial<Headroom>, number, string | undefined]>([
     maxSize,
     reason,
   ]);
+});
+
+describe('a pool that could not get a worker back', () => {
+  const supply = { providerId: 'p', shape: { cpus: 2, memoryBytes: 4, diskBytes: 8 }, offeredClass: 'small' };
+  const offered = (values: Partial<MachineSetView> = {}): SnapshotBuilder =>
+    pool().set({
+      id: 'pool',
+      name: 'batch',
+      role: 'worker',
+      sourceKind: 'class',
+      replicas: 2,
+      autoscale: { min: 0, max: 2 },
+      supply,
+      ...values,
+    });
+
+  test.each<[string, SnapshotBuilder, Partial<Headroom>, string]>([
+    ['its tenant is suspended', offered(), { isSuspended: true }, 'TenantSuspended'],
+    [
+      'its class is no longer offered',
+      offered(),
+      { classes: new Map([['small', { machines: 9, isAvailable: false }]]) },
+      'NoCapacity',
+    ],
+    ['its class is gone', offered({ supply: undefined }), {}, 'NoCapacity'],
+  ])('because %s keeps its size, and says why', (_, given, room, reason) => {
+    const group = groupOf(given, { ...ROOM, ...room });
+    expect(group).toMatchObject({ minSize: 2, maxSize: 2, cap: { reason } });
+    expect(() => removeNodes(given.build(), group, [node('x')], [])).toThrow('pool batch keeps its size');
+    expect(() => cancelGrowth(given.build(), group, -1)).toThrow('pool batch keeps its size');
+  });
+
+  test('because its tenant is beyond a quota may still shrink', () => {
+    expect(groupOf(offered(), { ...ROOM, machines: -1 }).minSize).toBe(0);
+  });
 });
 
 test('WorkersReady ignores a scale-up, but not the minimum or a machine that failed', () => {

@@ -1,5 +1,5 @@
 /** The autoscaler removes a machine only if it was just seen to hold no claimed local volume. */
-import { describeVolumes, type MachineStorage } from '../../storage/local-volumes';
+import { describeVolumes, holdsClaim, type MachineStorage } from '../../storage/local-volumes';
 import type { MachineSetView } from '../model/cluster-snapshot';
 
 /** Why the machine must stay; undefined if it holds no claimed volume. */
@@ -13,9 +13,6 @@ export function whyVolumesKeep(storage: readonly MachineStorage[], hostname: str
     ? undefined
     : `it holds the claimed local ${claimed.length === 1 ? 'volume' : 'volumes'} ${describeVolumes(claimed)}`;
 }
-
-export const holdsClaim = ({ volumes = [] }: MachineStorage): boolean =>
-  volumes.some(({ claim }) => claim !== undefined);
 
 /** The pool's holders after those in `checked` were looked at again. One that no longer exists has no storage. */
 export const remainingHolders = (

@@ -39,18 +39,23 @@ export interface NodeGroup {
   readonly set: MachineSetView;
   readonly minSize: number;
   readonly maxSize: number;
+  /** Why the pool may neither grow nor shrink now. */
+  readonly hold: string | undefined;
   /** What keeps `maxSize` below the template's maximum. */
   readonly cap: GrowthLimit | undefined;
   readonly instances: readonly Instance[];
 }
 
 export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): NodeGroup[] {
-  const isHeld = whyHeld(snapshot) !== undefined;
+  const clusterHold = whyHeld(snapshot);
   return snapshot.sets.flatMap((set): NodeGroup[] => {
     const { autoscale, replicas } = set;
     if (autoscale === undefined) {
       return [];
     }
+    const stop = whyCannotRegrow(set, headroom);
+    const hold = clusterHold ?? stop?.message;
+    const isHeld = hold !== undefined;
     const { room, cap } = roomFor(set, headroom);
     // With both limits at the target, the autoscaler drains no Node and asks for none.
     const minSize =
@@ -62,15 +67,8 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
         ? replicas
         : Math.min(autoscale.max, replicas + Math.max(0, room));
     const instances = listInstances(snapshot, set, replicas - minSize);
-    return [
-      {
-        set,
-        minSize,
-        maxSize,
-        cap: !isHeld && replicas + Math.max(0, room) < autoscale.max ? cap : undefined,
-        instances,
-      },
-    ];
+    const limit = stop ?? (replicas + Math.max(0, room) < autoscale.max ? cap : undefined);
+    return [{ set, minSize, maxSize, hold, cap: clusterHold === undefined ? limit : undefined, instances }];
   });
 }
 
@@ -126,18 +124,27 @@ const limitOf = ({ name }: MachineSetView, reason: GrowthLimit['reason'], why: s
   message: `pool ${name} cannot grow: ${why}`,
 });
 
-function roomFor(
-  set: MachineSetView,
-  { isSuspended, machines, classes }: Headroom,
-): { room: number; cap: GrowthLimit } {
+/** A pool that could not get a worker back gives up none, or one quiet night would leave it at its minimum. */
+function whyCannotRegrow(
+  { name, supply }: MachineSetView,
+  { isSuspended, classes }: Headroom,
+): GrowthLimit | undefined {
+  const stop = (reason: GrowthLimit['reason'], why: string): GrowthLimit => ({
+    reason,
+    message: `pool ${name} keeps its size: ${why}`,
+  });
+  if (isSuspended) {
+    return stop('TenantSuspended', 'the tenant is suspended');
+  }
+  const offer = supply?.offeredClass === undefined ? undefined : classes.get(supply.offeredClass);
+  return supply === undefined || offer?.isAvailable === false
+    ? stop('NoCapacity', 'its machine class cannot supply new machines now')
+    : undefined;
+}
+
+function roomFor(set: MachineSetView, { machines, classes }: Headroom): { room: number; cap: GrowthLimit } {
   const className = set.supply?.offeredClass;
   const offer = className === undefined ? undefined : classes.get(className);
-  if (isSuspended) {
-    return { room: 0, cap: limitOf(set, 'TenantSuspended', 'the tenant is suspended') };
-  }
-  if (set.supply === undefined || offer?.isAvailable === false) {
-    return { room: 0, cap: limitOf(set, 'NoCapacity', 'its machine class cannot supply new machines now') };
-  }
   const [room, quota] =
     offer !== undefined && offer.machines <= machines
       ? [offer.machines, `machines of class ${className}`]

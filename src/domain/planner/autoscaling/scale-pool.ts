@@ -3,13 +3,13 @@ import type { Transition } from '../../machines/departure';
 import { counted } from '../../shared/counted';
 import { DomainError } from '../../shared/errors';
 import { firstFew } from '../../shared/first-few';
-import type { MachineStorage } from '../../storage/local-volumes';
+import { holdsClaim, type MachineStorage } from '../../storage/local-volumes';
 import { beginDeparture } from '../disruption/departure-transitions';
 import type { GrowthLimit } from '../model/autoscaling-view';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
-import { holdsClaim, remainingHolders, whyVolumesKeep } from './keep-volumes';
+import { remainingHolders, whyVolumesKeep } from './keep-volumes';
 import { failureOf, type Instance, type NodeGroup } from './node-groups';
-import { whyHeld, whyProtected } from './protect-machine';
+import { whyProtected } from './protect-machine';
 
 /** Written in one transaction, so that no reconcile replaces a removed machine or removes another. */
 export interface PoolChange {
@@ -36,8 +36,7 @@ const FAILURE_SHOWN_MS = 30 * 60_000;
 
 const refused = (message: string): DomainError => new DomainError('refused', 'SCALING_REFUSED', message);
 
-function requireScalable(snapshot: ClusterSnapshot): void {
-  const hold = whyHeld(snapshot);
+function requireScalable({ hold }: NodeGroup): void {
   if (hold !== undefined) {
     throw refused(hold);
   }
@@ -49,13 +48,10 @@ function requireCount(count: number, sign: string): void {
   }
 }
 
-export function growPool(
-  snapshot: ClusterSnapshot,
-  { set, maxSize, cap }: NodeGroup,
-  delta: number,
-): Scaling {
+export function growPool(group: NodeGroup, delta: number): Scaling {
+  const { set, maxSize, cap } = group;
   requireCount(delta, 'positive');
-  requireScalable(snapshot);
+  requireScalable(group);
   const replicas = set.replicas + delta;
   if (replicas > maxSize) {
     throw refused(cap?.message ?? `pool ${set.name} has a maximum of ${counted(maxSize, 'machine')}`);
@@ -69,7 +65,7 @@ export function growPool(
 /** Lowers the target by cancelling instances that have no machine, newest first. */
 export function cancelGrowth(snapshot: ClusterSnapshot, group: NodeGroup, delta: number): Scaling {
   requireCount(-delta, 'negative');
-  requireScalable(snapshot);
+  requireScalable(group);
   const pending = group.instances.filter(
     ({ state, machine }) => state === 'creating' && machine === undefined,
   );
@@ -94,7 +90,7 @@ export function removeNodes(
   nodes: readonly NamedNode[],
   storage: readonly MachineStorage[],
 ): Scaling {
-  requireScalable(snapshot);
+  requireScalable(group);
   const instances = new Map(group.instances.map((instance) => [instance.id, instance]));
   const removed = new Set<Instance>();
   const refusals: string[] = [];
