@@ -76,7 +76,7 @@ updateStrategy: # rollout of config changes
   type: Rolling
   rolling:
     maxParallelism: 1
-drainTimeout: 5m # how long the drain of one worker may take
+# drainTimeout: 20m # after this long, a scale-down or repair overrides disruption budgets
 maxSurge: 1 # new workers that join before old ones leave; 0 removes an old one first
 repair:
   enabled: true

@@ -80,12 +80,11 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
     where: { clusterId, machineSetId: { in: sets.map(({ id }) => id) } },
   });
   for (const request of requests) {
-    const mayHoldEtcd =
-      NOT_WIPED.some((reason) => reason === request.gateReason) &&
-      controlPlane.some(({ id }) => id === request.requestSetId);
+    const isWorker = !controlPlane.some(({ id }) => id === request.requestSetId);
+    const mayHoldEtcd = !isWorker && NOT_WIPED.some((reason) => reason === request.gateReason);
     const terms = mayHoldEtcd
       ? deprovisionTerms(cluster, request)
-      : plainTerms(cluster.isDeleting, request.keepDisk && hasDataDisk(request));
+      : plainTerms(cluster.isDeleting, request.keepDisk && (isWorker || hasDataDisk(request)));
     if (terms.onlyIfStopped !== request.onlyIfStopped || terms.keepDisk !== request.keepDisk) {
       // Clear the request's retry delay, because the provider's refusal applied to the old conditions.
       await tx.machineRequest.updateMany({

@@ -14,6 +14,9 @@ export const Claims = z.object({
 });
 export type Claims = Stored<typeof Claims>;
 
+/** After this many failed listings in a row, a removal no longer waits for one. */
+export const MOST_LISTING_FAILURES = 20;
+
 /** A sync removed workers of this pool and added others, so each old worker waits for a new one. */
 export const Swap = z.object({
   /** How many of this pool's workers had to leave at the latest sync. */

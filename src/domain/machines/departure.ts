@@ -131,6 +131,6 @@ export const showsRemoval = (
 export interface Transition {
   readonly machineId: string;
   readonly to: Departure;
-  /** The provider is asked to keep the data disk for a day. */
+  /** The provider is asked to keep the worker's disks for a day. */
   readonly keepsDataDisk?: true;
 }

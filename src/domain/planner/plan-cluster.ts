@@ -52,6 +52,7 @@ import { explainVolumes } from './status/volume-status';
 import { withoutServiceLoss } from './disruption/without-service-loss';
 import { withLongProbes } from './remediation/probe-before-reboot';
 import { withUrgency } from './status/urgency';
+import { withListedClaims } from './provision/await-claims';
 import { awaitProviders } from './provision/await-providers';
 import type { Explain } from './model/plan';
 import type { Wait } from './model/wait';
@@ -134,7 +135,7 @@ function applyGuards(snapshot: ClusterSnapshot, planned: readonly ClusterStep[])
   steps = skipBootstrapOnRemediated(steps);
   steps = withholdSecrets(snapshot, steps);
   steps = withLongProbes(snapshot, steps);
-  const serving = withoutServiceLoss(snapshot, { steps, waiting: [] });
+  const serving = withListedClaims(snapshot, withoutServiceLoss(snapshot, { steps, waiting: [] }));
   const journalled = awaitJournal(snapshot, serving.steps);
   return { steps: journalled.steps, waiting: [...journalled.waiting, ...serving.waiting] };
 }

@@ -30,7 +30,7 @@ export function deprovisionTerms(
       };
 }
 
-/** The terms of any other machine. A data disk that a repair keeps stays until it expires, unless its cluster is deleted. */
+/** The terms of any other machine. The disks that are kept for their data stay until they expire, unless the cluster is deleted. */
 export const plainTerms = (isDeleting: boolean, keepsDataDisk: boolean): DeprovisionTerms => ({
   ...UNCONDITIONAL,
   keepDisk: keepsDataDisk && !isDeleting,

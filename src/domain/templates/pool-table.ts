@@ -76,11 +76,15 @@ const POOL_SETTINGS: { readonly [Name in SettingName]-?: SettingRules<NonNullabl
     read: readDrainTimeout,
     print: printInterval,
     inForce: (seconds, key) => ({
-      [key]: orDefault(seconds && printDuration(seconds), printDuration(DRAIN_SECONDS.default)),
+      [key]: orDefault(
+        seconds && printDuration(seconds),
+        `${printDuration(DRAIN_SECONDS.default)}, or as long as a budget holds`,
+      ),
     }),
     schema: {
       type: 'string',
-      description: 'How long the drain of one worker may take: 30s to 6h; 5m by default.',
+      description:
+        'How long the drain of one worker may take: 30s to 6h; 5m by default. If set, a scale-down or repair then overrides disruption budgets, unless the worker holds data.',
     },
     whenBlank: 'a drain may take 5m',
     changes: 'nothing',

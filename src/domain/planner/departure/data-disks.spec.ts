@@ -88,10 +88,11 @@ describe('the health checks', () => {
 
 describe('a disruption budget', () => {
   it('holds a machine with a data disk beyond the drain limit, until a person forces it', () => {
-    expect(stepsOf(pool(2, {}, false).leaving('x').marked('x', { drain: BLOCKED }))).toEqual([
+    const limit = { drainLimitMs: 30_000 };
+    expect(stepsOf(pool(2, limit, false).leaving('x').marked('x', { drain: BLOCKED }))).toEqual([
       'GiveUpDrain x',
     ]);
-    const given = pool(2)
+    const given = pool(2, limit)
       .leaving('x', stored('Draining', { isHeld: true }))
       .marked('x', { drain: BLOCKED });
     expect([stepsOf(given), stuckOf(given)]).toEqual([['DrainNode x'], ['x DisruptionBudget true']]);

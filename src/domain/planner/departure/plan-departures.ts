@@ -66,7 +66,7 @@ function planHold(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     allows(departure, 'hold') &&
     !departure.isHeld &&
     isDataHeld(snapshot, machine)
-    ? record(snapshot, machine, 'hold', 'a disruption budget or a health check holds its data disk')
+    ? record(snapshot, machine, 'hold', 'a disruption budget or a health check holds its data')
     : NOTHING;
 }
 

@@ -1,5 +1,5 @@
 /**
- * A working machine with a data disk stays in service until the previous one is gone, and the template's health checks
+ * A working machine that holds data stays in service until the previous one is gone, and the template's health checks
  * have passed. Its storage system can then rebuild the replicas in between.
  */
 import { waitFor, type Contribution } from '../model/cluster-plan';
@@ -7,7 +7,7 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { findServerForRemoval } from '../observe/health/find-api-server';
-import { currentDeparture, dataDiskDepartures } from '../observe/supply/observe-data-disks';
+import { currentDeparture, dataDiskDepartures, holdsData } from '../observe/supply/observe-data-disks';
 import { awaitHealthChecks, runningRound } from './await-health-checks';
 import { memberMachines } from '../observe/supply/member-machines';
 
@@ -34,7 +34,9 @@ export function awaitTurn(snapshot: ClusterSnapshot, machine: MachineView): Cont
   if (first !== machine) {
     return waitFor({ on: hostname, cause: 'DataDiskQueue', first: first.hostname, isRebooting: false });
   }
-  const rebooting = memberMachines(snapshot).find((other) => other.hasDataDisk && isUpgrading(other));
+  const rebooting = memberMachines(snapshot).find(
+    (other) => isUpgrading(other) && (other.hasDataDisk ?? holdsData(snapshot, other)),
+  );
   return rebooting === undefined
     ? awaitRemovalChecks(snapshot, machine)
     : waitFor({ on: hostname, cause: 'DataDiskQueue', first: rebooting.hostname, isRebooting: true });

@@ -11,6 +11,7 @@ import { hasConfig } from '../observe/health/machine-health';
 import { isProviderOffline } from '../observe/supply/observe-requests';
 import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
 import { announceWipe } from './announce-wipe';
+import { keepsLocalVolumes } from './departure-transitions';
 import { isBeingRemoved } from '../observe/supply/read-departure';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
@@ -54,6 +55,13 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
     : WAITING;
 }
 
+/** A reset would wipe the local volumes for which the provider keeps the disks. */
+function chooseEnd(snapshot: ClusterSnapshot, machine: MachineView, requestedAt: Date): End {
+  const end = checkEnd(snapshot.now, machine, requestedAt);
+  const isKept = snapshot.cluster.deleteRequestedAt === undefined && keepsLocalVolumes(snapshot, machine);
+  return end === 'reset' && isKept ? 'ResetSkipped' : end;
+}
+
 const latest = (one: Date, other: Date): Date => (other > one ? other : one);
 
 /**
@@ -95,7 +103,7 @@ export function planMachineTeardown(
   request: MachineRequestView | undefined,
   requestedAt: Date,
 ): Contribution {
-  const end = checkEnd(snapshot.now, machine, requestedAt);
+  const end = chooseEnd(snapshot, machine, requestedAt);
   const { id: machineId, hostname } = machine;
   const wiping = machine.resetSentAt === undefined ? announceWipe(snapshot, machine) : {};
   if (end === 'reset') {

@@ -63,7 +63,7 @@ test.each<[string, SnapshotBuilder, string]>([
   ],
   [
     'whose Talos API hangs is destroyed after its drain',
-    leaving(HUNG).marked('w', { drain: { ...blocked, left: [], endedAt: LATE } }),
+    leaving(HUNG).marked('w', { drain: { ...blocked, left: [], budgets: [], endedAt: LATE } }),
     'OpenGate',
   ],
   [
@@ -171,7 +171,8 @@ test.each([
   '%d minutes after an outage of Quorate, a drain that passed its limit meanwhile takes the step %s',
   (minutes, expected) => {
     const history = { healthyAt: T0, resumedAt: ago(minutes * MINUTE_MS) };
-    expect(outcomeOf(leaving({}, { history, drain: blocked }))).toEqual([expected]);
+    const drain = { ...blocked, budgets: [], blockedAt: undefined };
+    expect(outcomeOf(leaving({}, { history, drain }))).toEqual([expected]);
   },
 );
 

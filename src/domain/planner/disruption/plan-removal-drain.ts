@@ -1,18 +1,18 @@
 /**
  * Drains a machine before it is removed. That needs only an API server, so it does not depend on the machine's Talos API.
- * Only a confirmed outage or a person skips the drain. A worker that a new one replaces, or that has a data disk, waits
- * for its budgets without a limit.
+ * Only a confirmed outage or a person skips the drain. A worker waits for its disruption budgets without a limit,
+ * unless its pool's `drainTimeout` overrides them.
  */
+import { isRevocable } from '../../machines/departure';
 import { waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { findServerForRemoval } from '../observe/health/find-api-server';
 import { mayServe } from '../observe/health/is-available';
 import { isChangingWhileLeaving, isNodeDown, mayRunPods } from '../observe/health/observe-node';
-import { leavesWithData } from '../observe/supply/observe-data-disks';
-import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
+import { holdsData } from '../observe/supply/observe-data-disks';
 import { isBeingReplaced } from '../observe/supply/observe-turnover';
-import { describeTimeout, DRAIN_LIMIT_MS, draining, drainLimitOf, evictPods } from './plan-drain';
+import { describeTimeout, draining, drainLimitOf, evictPods } from './plan-drain';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import type { NodeDrain } from '../model/stored/machine-removal';
 
@@ -35,7 +35,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
   if (via === undefined) {
     return draining(machine, waitFor({ on: hostname, cause: 'KubernetesApi', machine }));
   }
-  const limitMs = limitOf(snapshot, machine);
+  const limitMs = drainLimitOf(snapshot, machine);
   if (
     drain !== undefined &&
     triedForMs(snapshot, machine, drain) >= limitMs &&
@@ -57,27 +57,40 @@ export const awaitsApiServer = (snapshot: ClusterSnapshot, machine: MachineView)
 /** Whether a worker's removal waits, because the API server fails or refuses the calls that drain it. */
 export const isDrainFailing = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.drain?.failure !== undefined &&
-  awaitsSuccess(snapshot, machine) &&
+  awaitsSuccess(machine) &&
   needsDrain(snapshot, machine) &&
   whySkipDrain(snapshot, machine) === undefined;
 
-/** A failed attempt evicts nothing. Only a control plane's repair and a quota must not depend on a tenant's webhook. */
-const awaitsSuccess = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.role === 'worker' &&
-  (!isRepairedBeyondQuota(snapshot, machine) || leavesWithData(snapshot, machine));
+/** A failed attempt evicts nothing. Only a control plane's repair must not depend on a tenant's webhook. */
+const awaitsSuccess = ({ role }: MachineView): boolean => role === 'worker';
 
-const keepsBudgets = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  isBeingReplaced(snapshot, machine) || leavesWithData(snapshot, machine);
+/** A pool's own `drainTimeout` overrides a budget, but not for a worker that holds data or is being replaced. */
+function keepsBudgets(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const hasOwnLimit = snapshot.sets.some(
+    ({ id, drainLimitMs }) => id === machine.setId && drainLimitMs !== undefined,
+  );
+  return (
+    machine.role === 'worker' &&
+    (!hasOwnLimit || isBeingReplaced(snapshot, machine) || holdsData(snapshot, machine))
+  );
+}
 
 /** A failed attempt does not show that the budgets are satisfied. */
 export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.drain?.endedAt === undefined &&
+  !hasDrainEnded(snapshot, machine) &&
   ((machine.drain?.budgets?.length ?? 0) > 0 || machine.drain?.failure !== undefined) &&
   keepsBudgets(snapshot, machine) &&
   whySkipDrain(snapshot, machine) === undefined;
 
 const needsDrain = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.drain?.endedAt === undefined && mayRunPods(snapshot, machine);
+  !hasDrainEnded(snapshot, machine) && mayRunPods(snapshot, machine);
+
+/** A drain that was given up against a budget, as for a reboot, does not allow a wipe that must keep to the budget. */
+function hasDrainEnded(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+  const { endedAt, budgets = [] } = machine.drain ?? {};
+  const isRefused = budgets.length > 0 && isRevocable(machine.departure) && keepsBudgets(snapshot, machine);
+  return endedAt !== undefined && !isRefused;
+}
 
 function whySkipDrain(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
   if (machine.drainSkipAsked !== undefined) {
@@ -93,17 +106,11 @@ function whySkipDrain(snapshot: ClusterSnapshot, machine: MachineView): string |
   return isKnown && isNodeDown(snapshot, machine) ? 'its Node is down' : undefined;
 }
 
-/** No quota holds up a repair, so a tenant's long drains must not let the repaired machines pile up. */
-function limitOf(snapshot: ClusterSnapshot, machine: MachineView): number {
-  const limitMs = drainLimitOf(snapshot, machine);
-  return isRepairedBeyondQuota(snapshot, machine) ? Math.min(limitMs, DRAIN_LIMIT_MS) : limitMs;
-}
-
 /** How long evictions have been tried. Pods get the whole time again after an outage of the control plane. */
 function triedForMs(snapshot: ClusterSnapshot, machine: MachineView, drain: NodeDrain): number {
-  // So do the pods that a budget has held back in a replacement.
+  // So do the pods that a budget has held back.
   const blockedAt = keepsBudgets(snapshot, machine) ? drain.blockedAt : undefined;
-  const failedAt = awaitsSuccess(snapshot, machine) ? drain.failedAt : undefined;
+  const failedAt = awaitsSuccess(machine) ? drain.failedAt : undefined;
   const starts = [drain.startedAt, blockedAt, failedAt, snapshot.cluster.availableSince];
   return drain.triedAt.getTime() - Math.max(...starts.map((at) => at?.getTime() ?? 0));
 }

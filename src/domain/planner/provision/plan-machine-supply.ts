@@ -76,6 +76,9 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView): Contribution
 function planUnwanted(snapshot: ClusterSnapshot, set: MachineSetView): Contribution[] {
   const { machines, ...choice } = chooseUnnamed(snapshot, set);
   const ends = machines.map((m) => {
+    if (m.departure.state === 'Stranded') {
+      return waitFor({ on: m.hostname, cause: 'DataDisk', machine: m });
+    }
     // A listed worker's removal time is not recorded, so its reset deadline counts from when it became unreachable.
     const downSince = m.facts?.contact === 'unreachable' ? m.history.outages?.talos?.since : undefined;
     const since = downSince ?? (m.facts?.contact === 'maintenance' ? m.firstSeenAt : snapshot.now);

@@ -213,20 +213,14 @@ describe('with a quota of three machines of the class small', () => {
     },
   );
 
-  test.each([
-    [4, 'DrainNode'],
-    [5, 'GiveUpDrain'],
-  ])(
-    'a repaired worker with a long drain timeout, when the tenant has %i, gets %s after an hour',
-    (held, type) => {
-      const drain = { startedAt: T0, triedAt: ago(9_000), left: ['default/web'], budgets: ['default/web'] };
-      const given = small(pool(1, 'rr', { supply, drainLimitMs: 6 * 3_600_000 }))
-        .leaving('w0')
-        .marked('w0', { drain })
-        .remediated({ hostname: 'w0', setId: 'w', endedAt: LATE });
-      expect(planWith(given, held).steps).toMatchObject([{ type, target: 'w0' }]);
-    },
-  );
+  test('a repaired worker keeps its whole drain timeout beyond the allowance', () => {
+    const drain = { startedAt: T0, triedAt: ago(9_000), left: ['default/web'], budgets: ['default/web'] };
+    const given = small(pool(1, 'rr', { supply, drainLimitMs: 6 * 3_600_000 }))
+      .leaving('w0')
+      .marked('w0', { drain })
+      .remediated({ hostname: 'w0', setId: 'w', endedAt: LATE });
+    expect(planWith(given, 5).steps).toMatchObject([{ type: 'DrainNode', target: 'w0' }]);
+  });
 });
 
 test('the autoscaler cannot empty a pool for which old workers wait', () => {
@@ -318,9 +312,9 @@ describe('a drain that has taken an hour', () => {
 
   test.each<[string, SnapshotBuilder, boolean]>([
     [
-      'is given up against a budget in a plain removal',
+      'waits for a budget in a plain removal',
       pool(0, 'r').leaving('w0').marked('w0', { drain: blocked }),
-      true,
+      false,
     ],
     ['waits for a budget in a roll', rolled().marked('w0', { drain: blocked }), false],
     [

@@ -1,6 +1,6 @@
 /**
  * Chooses the workers whose removal begins now. Old workers leave as new ones become ready, and others at the pace of
- * their pool's `deleteStrategy`. Those with data disks leave one at a time.
+ * their pool's `deleteStrategy`. Those that hold data leave one at a time.
  */
 import type { DepartureReason } from '../../machines/departure';
 import type { MachineQuota } from '../../quota/machine-quotas';
@@ -16,7 +16,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../model/cluster-snapshot';
-import { hasDataDisks } from '../observe/supply/observe-data-disks';
+import { hasDataDisks, holdsData } from '../observe/supply/observe-data-disks';
 import { findFullQuota, mayRemoveFirst } from '../observe/supply/observe-quota';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { whyNeeded } from '../observe/health/needed-machines';
@@ -127,7 +127,8 @@ export function chooseUnnamed(
   }
   const emptying = begun.filter((machine) => isEmptying(snapshot, machine));
   const { count, waiting } = paceRemoval(snapshot, set, emptying.length);
-  const next = queue.slice(0, count);
+  const holder = [...emptying, ...queue].find((machine) => holdsData(snapshot, machine));
+  const next = queue.filter((machine) => machine === holder || !holdsData(snapshot, machine)).slice(0, count);
   const selectsByLabel = snapshot.cluster.spec.workers.some(
     ({ name, source }) => name === set.name && source.kind === 'class',
   );

@@ -1,4 +1,5 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
+import { isRevocable } from '../../machines/departure';
 import { isTalosDown } from '../../machines/machine-outages';
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
@@ -36,7 +37,7 @@ import { rebuildSource } from '../observe/etcd/observe-backups';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
 import { dataDiskDepartures, mayServeData } from '../observe/supply/observe-data-disks';
-import { isRepairedBeyondQuota } from '../observe/supply/observe-quota';
+import { roomBesideRepaired } from '../observe/supply/observe-quota';
 import { observeSuccession } from '../observe/supply/observe-succession';
 import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
@@ -192,24 +193,34 @@ function refuseLastServer(snapshot: ClusterSnapshot, machine: MachineView, no: S
 }
 
 /**
- * A machine with a data disk may wait for its removal without a limit, and no quota holds up a repair. So repairs
- * must not pile up such machines.
+ * A worker may wait for its removal without a limit, and no quota holds up a repair. So repairs must not pile up such
+ * workers. One that is down leaves at once, so its repair waits only for its own pool, and only beyond the allowance.
  */
 function refuseQueueing(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
-  const held = dataDiskDepartures(snapshot).find(
-    ({ machine: other }) =>
-      other.setId === machine.setId &&
-      mayServeData(snapshot, other) &&
-      (mayServeData(snapshot, machine) || isRepairedBeyondQuota(snapshot, other)),
+  if (machine.role !== 'worker') {
+    return undefined;
+  }
+  const mayBeHeld = mayServeData(snapshot, machine);
+  const ahead = dataDiskDepartures(snapshot).find(
+    ({ machine: other }) => mayBeHeld && other.setId === machine.setId && mayServeData(snapshot, other),
   );
-  const stranded = snapshot.machines.find(
+  if (ahead !== undefined) {
+    return no('MachineBeingDeleted', `${ahead.machine.hostname}, which holds data, is still leaving`);
+  }
+  const usesUpQuota = (other: MachineView): boolean =>
+    mayBeHeld
+      ? roomBesideRepaired(snapshot, other) <= 0
+      : other.setId === machine.setId && roomBesideRepaired(snapshot, other) < 0;
+  const held = snapshot.machines.find(
     (other) =>
-      other.setId === machine.setId &&
-      other.departure.state === 'Stranded' &&
-      isRepairedBeyondQuota(snapshot, other),
+      isRevocable(other.departure) &&
+      (other.departure.state === 'Stranded' || mayServeData(snapshot, other)) &&
+      usesUpQuota(other),
   );
-  const leaving = held?.machine ?? stranded;
-  return leaving && no('MachineBeingDeleted', `${leaving.hostname}, which has a data disk, is still leaving`);
+  return (
+    held &&
+    no('MachineBeingDeleted', `${held.hostname} is still leaving, and the quota allows no further worker`)
+  );
 }
 
 /** Refuses what a user, the template or the circuit breaker has ruled out. */

@@ -112,7 +112,7 @@ const CAUSES: Readonly<Record<DepartureReason, string>> = {
 const STAGES: Readonly<Record<BegunDeparture['state'], string>> = {
   Waiting: 'waiting to leave',
   Draining: 'being drained',
-  Stranded: 'down with its data disk, and waiting to leave',
+  Stranded: 'down with its data, and waiting to leave',
   Wiping: 'being wiped',
   Returning: 'returning to service once its Node is Ready',
 };

@@ -3,6 +3,7 @@ import { formatTime } from '../../shared/format-time';
 import { oncePer } from '../../shared/once-per';
 import { compareVersions, minorOf, readVersion } from '../../versions/parse-version';
 import type { ClusterSnapshot, MachineRequestView, MachineView } from '../model/cluster-snapshot';
+import { holdsData } from '../observe/supply/observe-data-disks';
 import { mayServe } from '../observe/health/is-available';
 import { MANAGED_BOOT_BLOCKED, NOT_MACHINE_FAULT } from '../remediation/replacement-rules';
 import { checkMachineAction } from './check-actions';
@@ -54,14 +55,10 @@ export const adviseForcing = (
   forceable: true,
 });
 
-export const offerForce = (
-  { cluster }: ClusterSnapshot,
-  { hostname, hasDataDisk }: MachineView,
-  advice: string,
-): Advised => ({
+export const offerForce = (snapshot: ClusterSnapshot, machine: MachineView, advice: string): Advised => ({
   ...tenantActs(
-    `${advice} To delete the machine${hasDataDisk ? ' and its data disk' : ''} now:`,
-    TENANT_COMMANDS.forceDelete(cluster.name, hostname),
+    `${advice} To delete the machine${holdsData(snapshot, machine) ? ' and its data' : ''} now:`,
+    TENANT_COMMANDS.forceDelete(snapshot.cluster.name, machine.hostname),
   ),
   forceable: true,
 });

@@ -180,7 +180,7 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     ],
     ["the platform's config, before a CA rotation", rebooting({}, { caRotation: word }), 'DeferDrain'],
     ['a phase of a CA rotation', rebooting({}, { caRotation: { ...word, turnsLeft: 2 } }), 'GiveUpDrain'],
-    ['a removal', leaving(5), 'GiveUpDrain'],
+    ['a removal', leaving(5), 'DrainNode'],
     ['a removal from a pool that allows 20 minutes', leaving(5, 20 * MINUTE), 'DrainNode'],
     ['a removal from a pool that allows 2 minutes', leaving(2, 2 * MINUTE), 'GiveUpDrain'],
   ])('for %s leads to the expected step', (_, given, step) => {

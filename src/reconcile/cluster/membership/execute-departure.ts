@@ -62,7 +62,7 @@ export function remediate(
 ): Promise<void> {
   const { requestId, target: hostname, reason, because: message, attempt, arithmetic, restoreFrom } = step;
   const start = { requestId, hostname, reason, message, attempt, arithmetic, at: now() };
-  const kept = step.keepsDataDisk ? '; its provider is asked to keep the data disk for a day' : '';
+  const kept = step.keepsDataDisk ? '; its provider is asked to keep its disks for a day' : '';
   const notice = `${hostname}: ${message}; replacing the machine (attempt ${attempt})${kept}`;
   return store
     .withEvent(warning('Remediating', notice))

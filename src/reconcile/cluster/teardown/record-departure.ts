@@ -32,8 +32,7 @@ function eventOf(
     return warning('WorkerStranded', `${target}: ${because}`);
   }
   return (
-    keepsDataDisk &&
-    normal('DataDiskKept', `${target}: its provider is asked to keep the data disk for a day`)
+    keepsDataDisk && normal('DataDiskKept', `${target}: its provider is asked to keep its disks for a day`)
   );
 }
 

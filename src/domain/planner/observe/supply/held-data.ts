@@ -1,4 +1,4 @@
-/** Decides whether a leaving worker's data disk must stay, although its Node is down. */
+/** Decides whether a leaving worker's data must stay, although its Node is down. */
 import { isDepartureUnderWay } from '../../../machines/departure';
 import { hasOutageFor } from '../../../machines/machine-outages';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
@@ -7,10 +7,10 @@ import { isNodeDown } from '../health/observe-node';
 import { maxUnhealthyWorkers, unhealthyLimitOf } from '../health/unhealthy-machines';
 import { holdsData, mayServeData } from './observe-data-disks';
 
-/** Whether a disruption budget or a health check holds the worker's data disk, or has held it. */
+/** Whether a disruption budget or a health check holds the worker's data, or has held it. */
 export function isDataHeld(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { departure, drain } = machine;
-  if (departure.state === 'InService' || !holdsData(machine)) {
+  if (departure.state === 'InService' || !holdsData(snapshot, machine)) {
     return false;
   }
   return departure.isHeld || awaitsHealthChecks(snapshot, machine) || drain?.blockedAt !== undefined;
@@ -36,7 +36,7 @@ export function whyDataStays(snapshot: ClusterSnapshot, machine: MachineView): s
   const { departure, drainSkipAsked, destroyed, gone } = machine;
   if (
     !isDepartureUnderWay(departure) ||
-    !holdsData(machine) ||
+    !holdsData(snapshot, machine) ||
     drainSkipAsked !== undefined ||
     destroyed === true
   ) {
@@ -74,4 +74,4 @@ function whyNoRepair(snapshot: ClusterSnapshot, machine: MachineView): string | 
 
 /** Tells the tenant why a stranded worker stays. */
 export const describeStranding = (snapshot: ClusterSnapshot, machine: MachineView): string =>
-  `its Node is down, and its data disk stays, because ${whyDataStays(snapshot, machine) ?? 'the outage is not confirmed'}`;
+  `its Node is down, and its data stays, because ${whyDataStays(snapshot, machine) ?? 'the outage is not confirmed'}`;

@@ -1,10 +1,22 @@
-/** Which of a pool's workers hold claimed local volumes. They leave last. */
+/** Which of a pool's workers hold claimed local volumes, according to the pool's latest listing. */
+import { MOST_LISTING_FAILURES, type Claims } from '../../../clusters/turnover';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { isWorking } from '../health/observe-node';
 
+type Pools = Pick<ClusterSnapshot, 'sets'>;
+type Member = Pick<MachineView, 'setId' | 'hostname'>;
+
+const claimsOf = ({ sets }: Pools, { setId }: Member): Claims | undefined =>
+  sets.find(({ id }) => id === setId)?.turnover?.claims;
+
+/** While the Kubernetes API keeps failing to list the volumes, any worker may have one. */
+export function mayHoldClaims(pools: Pools, machine: Member): boolean {
+  const { holders = [], failures = 0 } = claimsOf(pools, machine) ?? {};
+  return holders.includes(machine.hostname) || failures >= MOST_LISTING_FAILURES;
+}
+
+/** Such a worker leaves last. */
 export const worksWithClaims = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
   machine !== undefined &&
-  snapshot.sets.some(
-    ({ id, turnover }) => id === machine.setId && turnover?.claims?.holders.includes(machine.hostname),
-  ) &&
+  claimsOf(snapshot, machine)?.holders.includes(machine.hostname) === true &&
   isWorking(snapshot, machine);

@@ -1,8 +1,9 @@
 /**
- * Finds the workers with data disks that are leaving. They may hold replicas of the same data, also across pools, so the
+ * Finds the leaving workers that hold data. They may hold replicas of the same data, also across pools, so the
  * working ones take turns.
  */
 import { oncePer } from '../../../shared/once-per';
+import { holdsClaim, type MachineStorage } from '../../../storage/local-volumes';
 import {
   requestOf,
   type ClusterSnapshot,
@@ -10,6 +11,7 @@ import {
   type MachineView,
 } from '../../model/cluster-snapshot';
 import { isNodeDown, mayRunPods } from '../health/observe-node';
+import { mayHoldClaims } from './observe-claims';
 import { removalBeganAt } from './read-departure';
 
 export interface Turn {
@@ -26,15 +28,24 @@ export const hasDataDisks = ({ machines }: ClusterSnapshot, { id }: MachineSetVi
 export const mayServeData = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   mayRunPods(snapshot, machine) && !isNodeDown(snapshot, machine);
 
-/** A worker that has never worked holds no data. */
-export const holdsData = ({ hasDataDisk, role, history }: MachineView): boolean =>
-  hasDataDisk === true && role === 'worker' && history.healthyAt !== undefined;
+/**
+ * Whether a worker has a data disk or claimed local volumes. One that has never worked holds no data. The snapshot's
+ * claims are listed only during a removal, so a caller that asks before one must pass what it has just `listed`.
+ */
+export function holdsData(snapshot: ClusterSnapshot, machine: MachineView, listed?: MachineStorage): boolean {
+  const { hasDataDisk, role, history } = machine;
+  const hasClaims =
+    listed === undefined
+      ? mayHoldClaims(snapshot, machine)
+      : listed.volumes === undefined || holdsClaim(listed);
+  return role === 'worker' && history.healthyAt !== undefined && (hasDataDisk === true || hasClaims);
+}
 
 /** Oldest first. A worker that is stranded, or whose deletion waits for a person, holds nobody up. */
 export const dataDiskDepartures = oncePer((snapshot: ClusterSnapshot): readonly Turn[] => {
   const departures = snapshot.machines.flatMap((machine): Turn[] => {
     const { requestId, departure, drainSkipAsked } = machine;
-    const takesTurn = holdsData(machine) && departure.state !== 'Stranded';
+    const takesTurn = holdsData(snapshot, machine) && departure.state !== 'Stranded';
     const request = takesTurn ? requestOf(snapshot, requestId) : undefined;
     const requestedAt = removalBeganAt(request);
     if (requestedAt === undefined || request?.undecided !== undefined) {
@@ -48,11 +59,6 @@ export const dataDiskDepartures = oncePer((snapshot: ClusterSnapshot): readonly 
     (a, b) => a.requestedAt.getTime() - b.requestedAt.getTime() || (a.machine.id < b.machine.id ? -1 : 1),
   );
 });
-
-/** Whether a working machine with a data disk is leaving. Only a person overrides its disruption budgets. */
-export const leavesWithData = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  dataDiskDepartures(snapshot).some((one) => one.machine.id === machine.id) &&
-  mayServeData(snapshot, machine);
 
 /** The departure whose turn it is: one that has begun, or else the oldest. */
 export function currentDeparture(snapshot: ClusterSnapshot): Turn | undefined {

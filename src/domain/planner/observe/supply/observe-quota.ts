@@ -62,14 +62,16 @@ export function mayRemoveFirst(snapshot: ClusterSnapshot, set: MachineSetView): 
   return isRequested || poolQuotas(snapshot, set).every(hasRoomThen);
 }
 
-/** Whether a repair has replaced the machine, and its tenant is beyond a quota and its allowance. */
-export function isRepairedBeyondQuota(
+/**
+ * How many more machines the quotas of a repaired worker allow, with their allowance. It is negative beyond that, and
+ * infinite for a worker that no repair has replaced.
+ */
+export function roomBesideRepaired(
   { quotas = [], requests, remediations }: ClusterSnapshot,
   { requestId }: MachineView,
-): boolean {
+): number {
   const request = requests.find(({ id }) => id === requestId);
-  return (
-    remediations.some((remediation) => remediation.requestId === requestId) &&
-    quotasOf(quotas, request?.offeredClass).some((quota) => quota.held > quota.limit + surgeAllowance(quota))
-  );
+  const isRepaired = remediations.some((remediation) => remediation.requestId === requestId);
+  const counting = isRepaired ? quotasOf(quotas, request?.offeredClass) : [];
+  return Math.min(...counting.map((quota) => quota.limit + surgeAllowance(quota) - quota.held));
 }

@@ -269,7 +269,7 @@ export const observeSwap = oncePer((snapshot: ClusterSnapshot): SwapProgress => 
   return { awaited, credit: gained - removed };
 });
 
-/** Whether a new worker takes this one's place. Its drain then keeps to every disruption budget, however long that takes. */
+/** Whether a new worker takes this one's place. No `drainTimeout` then overrides a disruption budget. */
 export function isBeingReplaced(
   { sets, requests }: ClusterSnapshot,
   { setId, requestId, role, replacementAsked, departure }: MachineView,

@@ -6,6 +6,7 @@ import {
   type Departure,
   type DepartureReason,
 } from '../../../machines/departure';
+import { hasOutage } from '../../../machines/machine-outages';
 import {
   listedIds,
   requestOf,
@@ -15,6 +16,7 @@ import {
   type MachineSetView,
   type MachineView,
 } from '../../model/cluster-snapshot';
+import { mayHoldClaims } from './observe-claims';
 
 interface Records extends Pick<ClusterSnapshot, 'sets' | 'requests' | 'remediations'> {
   readonly cluster: Pick<ClusterView, 'spec'>;
@@ -47,7 +49,7 @@ export function readDeparture(records: Records, machine: Machine): Departure {
     return IN_SERVICE;
   }
   if (set.sourceKind === 'machines') {
-    return readListed(set, machine);
+    return readListed(records, set, machine);
   }
   const request = requestOf(records, machine.requestId);
   const stored = request?.storedDeparture ?? IN_SERVICE;
@@ -69,13 +71,36 @@ export const surplusReasonOf = ({ turnover }: MachineSetView): DepartureReason =
   turnover?.swap === undefined ? 'ScaleDown' : 'Roll';
 
 /** A worker without a machine request leaves for as long as its pool does not list it. */
-function readListed(set: MachineSetView, machine: Machine): Departure {
+function readListed(records: Records, set: MachineSetView, machine: Machine): Departure {
   if (listedIds(set).has(machine.id)) {
     return IN_SERVICE;
   }
-  const beforeWipe = machine.drain === undefined ? 'Waiting' : 'Draining';
-  const state = wasReset(machine) ? 'Wiping' : beforeWipe;
-  return { state, reason: surplusReasonOf(set), isHeld: false, overridesProtection: true };
+  const isHeld = machine.drain?.blockedAt !== undefined && mayHoldClaims(records, machine);
+  return {
+    state: listedStateOf(machine, isHeld),
+    reason: surplusReasonOf(set),
+    isHeld,
+    overridesProtection: true,
+  };
+}
+
+function listedStateOf(machine: Machine, isHeld: boolean): BegunDeparture['state'] {
+  if (wasReset(machine)) {
+    return 'Wiping';
+  }
+  if (machine.drain === undefined) {
+    return 'Waiting';
+  }
+  return isHeld && isDownWithDisks(machine) ? 'Stranded' : 'Draining';
+}
+
+/** A budget may let the pods of a Node that is not Ready go, so the end of such a drain counts like a confirmed outage. */
+function isDownWithDisks(machine: Machine): boolean {
+  const { facts, gone, drain, drainSkipAsked } = machine;
+  const isGivenUp = gone || facts?.contact === 'maintenance' || drainSkipAsked !== undefined;
+  return (
+    !isGivenUp && facts?.nodeReady !== true && (hasOutage(machine, 'node') || drain?.endedAt !== undefined)
+  );
 }
 
 function infer(

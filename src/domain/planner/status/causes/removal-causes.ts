@@ -7,7 +7,7 @@ import type { MachineView, ClusterSnapshot } from '../../model/cluster-snapshot'
 import type { RemovalWait } from '../../model/wait';
 import { describeVolumes } from '../../observe/health/describe-waits';
 import { describeStranding } from '../../observe/supply/held-data';
-import { leavesWithData } from '../../observe/supply/observe-data-disks';
+import { isBeingReplaced } from '../../observe/supply/observe-turnover';
 import { TENANT_COMMANDS } from '../advised-commands';
 import { tenantActs } from '../remedies';
 import { offerForce, adviseReplacement, adviseForcing, adviseOnMachine } from '../stuck-advice';
@@ -45,7 +45,7 @@ export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
   DisruptionBudget: {
     summary: "a PodDisruptionBudget holds the worker's removal",
     tenantText: ({ machine, drain }, snapshot) =>
-      `its ${leavesWithData(snapshot, machine) ? 'removal' : 'replacement'} waits${blockedBy(drain)}`,
+      `its ${isBeingReplaced(snapshot, machine) ? 'replacement' : 'removal'} waits${blockedBy(drain)}`,
     actor: 'tenant',
     remedy: 'Let the budget allow an eviction, or force the removal.',
     advise: ({ machine }, snapshot) =>
@@ -66,21 +66,21 @@ export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
     notifyAfterMs: 0,
   },
   DataDisk: {
-    summary: 'a leaving worker is down, and its data disk stays',
+    summary: 'a leaving worker is down, and its data stays',
     text: ({ machine }, snapshot) => describeStranding(snapshot, machine),
     actor: 'tenant',
-    remedy: 'Recover the machine, or force its removal, which deletes the disk.',
+    remedy: 'Recover the machine, or force its removal, which deletes its data.',
     advise: ({ machine }, snapshot) =>
       offerForce(snapshot, machine, 'The removal goes on when the machine returns.'),
     stuck: { kind: 'Machine', after: 0 },
     notifyAfterMs: NOTIFY_DELAY_MS,
   },
   DataDiskQueue: {
-    summary: 'machines with data disks go down one at a time',
+    summary: 'workers that hold data go down one at a time',
     text: ({ first, isRebooting }) =>
       isRebooting
-        ? `it leaves when ${first}, which also has a data disk, has rebooted`
-        : `machines with data disks leave one at a time, and ${first} is first`,
+        ? `it leaves when ${first}, which also holds data, has rebooted`
+        : `workers that hold data leave one at a time, and ${first} is first`,
     actor: 'nobody',
   },
   ChecksInUse: {
@@ -95,7 +95,7 @@ export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
   },
   ListingVolumes: {
     summary:
-      'waiting for the Kubernetes API to list the volumes, because workers with claimed local volumes leave last',
+      'waiting for the Kubernetes API to list the volumes, because workers with claimed local volumes leave by stricter rules',
     actor: 'nobody',
   },
   MachineNeeded: {
