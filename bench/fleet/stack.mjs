@@ -154,6 +154,7 @@ class Stack {
       IMAGE_FACTORY_URL: `${this.#simulatorUrl('default')}/image-factory/`,
       DATABASE_URL: login('quorate_app'),
       DATABASE_SYSTEM_URL: login('quorate_system'),
+      CONTROL_PLANE_NODES: 'registered',
       SECRETS_KEY: randomBytes(32).toString('base64'),
       BACKUP_DIR: path.join(this.dir, 'backups'),
       // Snapshots of modeled etcd cannot be restored into a real one.

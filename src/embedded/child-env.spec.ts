@@ -9,6 +9,8 @@ const installation = {
   databaseUrl: 'postgresql://127.0.0.1/quorate',
 } as Installation;
 
+const LIBVIRT = { host: '192.0.2.1', name: '192.0.2.1', machineNetwork: '192.0.2.1/24' };
+
 afterEach(() => jest.restoreAllMocks());
 
 test.each([
@@ -20,3 +22,15 @@ test.each([
   jest.replaceProperty(process, 'env', env);
   expect(serverEnv(installation).BACKUP_DRILLS).toBe(expected);
 });
+
+test.each([
+  ['simulated', LOOPBACK, {}, 'registered'],
+  ['real', LIBVIRT, {}, 'hidden'],
+  ['real', LIBVIRT, { CONTROL_PLANE_NODES: 'registered' }, 'hidden'],
+])(
+  'on %s machines at %j with the environment %j, control-plane nodes are %s',
+  (_, network, env, expected) => {
+    jest.replaceProperty(process, 'env', env);
+    expect(serverEnv({ ...installation, network }).CONTROL_PLANE_NODES).toBe(expected);
+  },
+);

@@ -42,6 +42,8 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         METRICS_SERVER_NOTICE:
           'metrics-server cannot be tried here: simulated machines run no pods, and no namespace can be deleted while it is on.',
         SERVICE_ADDRESSES_NOTICE: 'These addresses are simulated: nothing answers at them.',
+        // No pod runs on a simulated machine, and a newcomer expects the control plane in `kubectl get nodes`.
+        CONTROL_PLANE_NODES: process.env.CONTROL_PLANE_NODES ?? 'registered',
         // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
         // A restore drill needs a snapshot of a real etcd.
@@ -50,6 +52,7 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
     : {
         IMAGE_FACTORY_URL: process.env.IMAGE_FACTORY_URL || 'https://factory.talos.dev',
         TENANT_MACHINE_NETWORKS: machineNetwork,
+        CONTROL_PLANE_NODES: 'hidden',
         DISCOVERY_PORT: process.env.DISCOVERY_PORT || String(ports.discovery),
       };
 

@@ -203,7 +203,7 @@ describe('an installation for untrusted tenants', () => {
   });
 
   test('creates managed control planes with hidden nodes', async () => {
-    const api = await createTestApi({ CONTROL_PLANE_NODES: 'hidden' });
+    const api = await createTestApi({ CONTROL_PLANE_NODES: '' });
     const token = await api.token('acme', 'operator');
     const body = { template: managed('shared') };
     await api.send('POST', 'tenants/acme/templates:sync', { token, body });

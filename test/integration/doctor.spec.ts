@@ -111,19 +111,19 @@ it('without a backup store it warns that clusters could be lost, and fails no ch
   );
 });
 
-it('with several tenants, registered nodes are a warning that fails no check', async () => {
-  expect(await doctor({ ...env, CONTROL_PLANE_NODES: '' })).toMatch(
-    /^warn {2}nodes: There are 2 tenants.* Set CONTROL_PLANE_NODES=hidden for new clusters\.$/,
+it('names the clusters with registered nodes or without konnectivity, and fails no check', async () => {
+  expect(await doctor({ ...env, CONTROL_PLANE_NODES: 'registered' })).toMatch(
+    /^warn {2}nodes: CONTROL_PLANE_NODES=registered exposes new clusters/,
   );
   const token = await api.token('acme', 'operator');
   await api.send('POST', 'tenants/acme/templates:sync', {
     token,
     body: { template: managedTemplate('old') },
   });
-  expect(await doctor(env)).toMatch(
-    /^warn {2}nodes: .*machines\. 1 cluster keeps registered nodes until recreated\.$/,
-  );
+  expect(await doctor(env)).toMatch(/^warn {2}nodes: 1 cluster has registered .*: acme\/old\./);
   await api.sql.query('UPDATE clusters SET hidden_nodes = true');
+  expect(await doctor(env)).toMatch(/^warn {2}nodes: 1 cluster has no konnectivity.*: acme\/old\./);
+  await api.sql.query('UPDATE clusters SET konnectivity_default = true');
 });
 
 it("warns of a platform agent's problem and of what it cannot do, until it is revoked", async () => {

@@ -4,11 +4,11 @@ import { createTestApi, managedTemplate } from '../support/api';
 const LINK_URL = 'https://link.example.com';
 
 test.each([
-  [null, {}, { hidden: false, konnectivity: false }],
-  [null, { LINK_URL }, { hidden: false, konnectivity: true }],
-  ['basic', { CONTROL_PLANE_NODES: 'hidden' }, { hidden: true, konnectivity: false }],
-  ['production', { CONTROL_PLANE_NODES: '' }, { hidden: true, konnectivity: true }],
-  ['production', { CONTROL_PLANE_NODES: 'registered' }, { hidden: false, konnectivity: true }],
+  [null, { CONTROL_PLANE_NODES: '' }, { hidden: true, konnectivity: true }],
+  ['basic', { CONTROL_PLANE_NODES: '' }, { hidden: true, konnectivity: true }],
+  ['basic', { CONTROL_PLANE_NODES: 'registered' }, { hidden: false, konnectivity: false }],
+  ['basic', { CONTROL_PLANE_NODES: 'registered', LINK_URL }, { hidden: true, konnectivity: true }],
+  ['production', { CONTROL_PLANE_NODES: 'registered' }, { hidden: true, konnectivity: true }],
 ])(
   'with the profile %s and the settings %j, a managed cluster gets %j',
   async (profile, settings, expected) => {

@@ -86,12 +86,13 @@ test('a worker joins over UDP, and appears with its labels, hardware and kernel 
     hidden.bootWorker(),
     registered.bootWorker('--label', 'site=home'),
     hidden.sync({ metricsServer: true }),
-    registered.sync({ diskEncryption: true, konnectivity: false }),
+    registered.sync({ diskEncryption: true }),
   ]);
   // In place of a second installation: the setting is copied to the cluster at creation, and no machine exists yet.
-  await platform.installation.sql('UPDATE clusters SET hidden_nodes = false WHERE name = $1', [
-    registered.name,
-  ]);
+  await platform.installation.sql(
+    'UPDATE clusters SET hidden_nodes = false, konnectivity_default = false WHERE name = $1',
+    [registered.name],
+  );
   platform.startAgent();
   await eventually(() =>
     expect(registered.describeWorker()).resolves.toMatchObject({

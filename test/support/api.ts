@@ -113,6 +113,8 @@ export async function startApi(
 ): Promise<NestFastifyApplication> {
   const config = loadConfig({
     TENANT_PROVIDERS: 'true',
+    // As under `npm start`.
+    CONTROL_PLANE_NODES: 'registered',
     DATABASE_URL: database.appUrl,
     DATABASE_SYSTEM_URL: database.systemUrl,
     BACKUPS: 'off',

@@ -127,6 +127,7 @@ export class ClusterFixture {
       DISCOVERY_URL: cloud.info().discoveryEndpoint,
       DISCOVERY_PORT: new URL(cloud.discoveryEndpoint).port,
       IMAGE_FACTORY_URL: cloud.info().imageFactory,
+      CONTROL_PLANE_NODES: 'registered',
       LOG_LEVEL: 'silent',
       MACHINE_OUTAGE_SECONDS: '1',
       BACKUP_DIR: join(dir, 'backups'),
@@ -290,7 +291,7 @@ export class ClusterFixture {
     await this.hint(clusterId);
   }
 
-  /** Hides the control-plane Nodes, like CONTROL_PLANE_NODES=hidden. */
+  /** Hides the control-plane Nodes, as on real machines. */
   async hideNodes(clusterId: string): Promise<void> {
     await this.sql.query('UPDATE clusters SET hidden_nodes = true WHERE id = $1', [clusterId]);
   }

@@ -31,7 +31,6 @@ export class WorkingInstallation {
   private constructor(readonly api: TestApi) {
     this.env = {
       BACKUP_DIR: mkdtempSync(path.join(tmpdir(), 'doctor-')),
-      CONTROL_PLANE_NODES: 'hidden',
       IMAGE_FACTORY_URL: 'https://factory.example',
       KUBERNETES_RELEASES_URL: 'https://releases.example',
       SECRETS_KEY,

@@ -29,7 +29,9 @@ export async function startWorker(
   env: NodeJS.ProcessEnv,
   { modules = [], intervals, override = (builder) => builder }: WorkerOptions = {},
 ): Promise<TestingModule> {
-  const imports = [PlatformModule.withConfig(loadConfig(env), new Metrics()), WorkerModule, ...modules];
+  // Standbys get the same nodes as the clusters of the test API.
+  const config = loadConfig({ CONTROL_PLANE_NODES: 'registered', ...env });
+  const imports = [PlatformModule.withConfig(config, new Metrics()), WorkerModule, ...modules];
   const worker = await override(withShortKeys(Test.createTestingModule({ imports })))
     .overrideProvider(JobIntervals)
     .useValue(Object.assign(new JobIntervals(), SHORT, intervals))

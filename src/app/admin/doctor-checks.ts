@@ -41,7 +41,7 @@ import { findBacklog } from './check-backlog';
 import { checkProbes } from './check-probes';
 import { openPlatform } from './open-platform';
 import { checkProviders, findAgentProblems } from './check-provider-agents';
-import { findRegisteredNodes } from './check-registered-nodes';
+import { findExposedClusters } from './check-exposed-clusters';
 import { findStaleCatalogues } from './check-releases';
 import { findMisspelledSettings } from './check-setting-names';
 import { findSilentAuditLogs } from './check-silent-audit-logs';
@@ -125,7 +125,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     needs: 'schema',
     fix: CONNECTION_FIX,
     warns: true,
-    run: () => findRegisteredNodes(values),
+    run: () => findExposedClusters(values),
   },
   {
     name: 'audit logs',

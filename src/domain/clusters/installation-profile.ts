@@ -6,7 +6,7 @@ export type InstallationProfile = (typeof INSTALLATION_PROFILES)[number];
 export interface InstallationDefaults {
   /** Installations without a recorded profile are basic. */
   readonly profile: InstallationProfile | null | undefined;
-  /** The operator's explicit setting, which wins over the profile. */
+  /** `npm start` asks for `registered` on simulated machines. */
   readonly controlPlaneNodes: 'registered' | 'hidden' | undefined;
   readonly hasLink: boolean;
 }
@@ -16,14 +16,15 @@ export interface ManagedDefaults {
   readonly konnectivityDefault: boolean;
 }
 
+/**
+ * Simulated machines run no container, so they need no protection from pods and have no konnectivity. A production
+ * installation, or one that real machines can reach through the link, ignores a request for registered nodes.
+ */
 export function managedDefaults({
   profile,
   controlPlaneNodes,
   hasLink,
 }: InstallationDefaults): ManagedDefaults {
-  const isProduction = profile === 'production';
-  return {
-    hiddenNodes: controlPlaneNodes === undefined ? isProduction : controlPlaneNodes === 'hidden',
-    konnectivityDefault: isProduction || hasLink,
-  };
+  const isSimulated = controlPlaneNodes === 'registered' && profile !== 'production' && !hasLink;
+  return { hiddenNodes: !isSimulated, konnectivityDefault: !isSimulated };
 }

@@ -76,7 +76,11 @@ export const FEATURES = {
   },
   konnectivity: {
     read: readKonnectivity,
-    schema: { type: 'boolean', description: 'Lets a managed API server reach workers behind NAT.' },
+    schema: {
+      type: 'boolean',
+      description:
+        'A managed API server reaches its workers through their agents. Hidden control planes require it.',
+    },
     whenBlank: 'the default from the creation of the cluster applies',
     whenAbsent: null,
     isExplicit: true,

@@ -13,6 +13,7 @@ import type { StoredRemedy } from '../../domain/planner/model/remedy';
 import type { RunningFilter, RunningVersions } from '../../domain/versions/running-versions';
 import type { DescribedWait, WaitCause } from '../../domain/planner/model/wait';
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
+import type { ConfigFeatures } from '../../domain/templates/config-features';
 import type { VersionSpan } from '../../domain/versions/version-verdict';
 
 /** What the API shows of a cluster. It omits the template, patches and manifests, which can take megabytes. */
@@ -53,6 +54,7 @@ export interface ClusterRow extends ClusterOverview {
   /** The reconciler's records, by manifest name. One with a hash has been applied. */
   readonly manifests: Readonly<Record<string, { readonly hash?: string }>>;
   readonly konnectivityDefault: boolean;
+  readonly goodFeatures?: ConfigFeatures | null;
   readonly configRevision: number | null;
   readonly goodConfigRevision: number | null;
   readonly embeddedDiscovery: boolean;

@@ -171,6 +171,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
       spec: row.spec,
       createdWithTalos: row.createdWithTalos,
       konnectivityDefault: row.konnectivityDefault,
+      goodFeatures: row.goodFeatures,
       bootstrappedAt: row.bootstrappedAt,
       configRevision: runningRevision(row),
     };

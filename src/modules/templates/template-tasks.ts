@@ -5,6 +5,7 @@ import { differsOnlyInFormat } from '../../domain/clusters/differs-in-format';
 import type { ManagedDefaults } from '../../domain/clusters/installation-profile';
 import { refuseEtcdDowngrade } from '../../domain/clusters/refuse-etcd-downgrade';
 import { renderResources } from '../../domain/clusters/render-resources';
+import { refuseTurningOff } from '../../domain/konnectivity/refuse-turning-off';
 import { listNetworks, networkOf, type TargetNetwork } from '../../domain/network/configured-networks';
 import { warnOfKeptImages } from '../../domain/schematic/list-image-changes';
 import { manifestConsequences } from '../../domain/preview/manifest-consequences';
@@ -80,7 +81,10 @@ async function review({
     (parsed ??= parse({ ...source, sizes: 'unknown' })).locate(path);
   const placed = (found: readonly Violation[]): Violation[] =>
     found.map((one) => ({ ...nearestPlace(locate, one.path), ...one }));
-  const contents = placed(await checkContents(spec, before));
+  const contents = placed([
+    ...(await checkContents(spec, before)),
+    ...refuseTurningOff(spec, defaults, stored),
+  ]);
   if (!canRenderConfigs(errors)) {
     const nothing = {
       images: [],

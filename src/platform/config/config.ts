@@ -256,7 +256,7 @@ export const ConfigSchema = z.object({
   CONTROL_PLANE_NODES: text
     .pipe(z.enum(['registered', 'hidden']).optional())
     .describe(
-      'Whether new managed control planes are `registered` as Nodes or `hidden`. If empty, the [installation profile](../how-to/deploy.md#profiles) decides.',
+      '`npm start` sets `registered` for simulated machines, so that `kubectl get nodes` lists new control planes. Otherwise they are [hidden](../how-to/hardening.md#hide-control-plane-nodes), as they always are with the production profile or `LINK_URL`.',
     ),
   MANAGED_CONFIG_PATCH: text
     .transform((v, context) => {

@@ -45,6 +45,7 @@ export class ReplicatedInstallation {
       DATABASE_URL: database.appUrl,
       DATABASE_SYSTEM_URL: database.systemUrl,
       DATABASE_POOL: '4',
+      CONTROL_PLANE_NODES: 'registered',
       SECRETS_KEY: randomBytes(32).toString('base64'),
       BACKUP_DIR: `${this.dir}/backups`,
       BACKUP_DRILLS: 'false',

@@ -1,3 +1,4 @@
+import type { ConfigFeatures } from '../../../domain/templates/config-features';
 import type { AccessRole } from '../../../domain/access/roles';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
@@ -58,6 +59,7 @@ export interface StoredCluster {
   readonly spec: ClusterSpec;
   readonly createdWithTalos: string;
   readonly konnectivityDefault: boolean;
+  readonly goodFeatures?: ConfigFeatures | null | undefined;
   readonly bootstrappedAt: Date | null;
   /** The revision of the config fixes that its machines have. */
   readonly configRevision?: number;
