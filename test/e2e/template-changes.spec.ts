@@ -25,7 +25,7 @@ async function run(command: string, template: string): Promise<string> {
 }
 
 async function sync(template: string, machines: number): Promise<string> {
-  const output = await run('sync --wait', template);
+  const output = await run('sync --yes --wait', template);
   expect(output).toMatch(/^exit 0/);
   await until(
     `${machines} workers`,
@@ -87,9 +87,10 @@ test('a worker with its own hostname is drained, and its Node is deleted', async
   await untilStatus(node, 404);
 });
 
-test('a wipe is announced, and --no-destroy refuses it', async () => {
+test('a wipe needs consent, and --no-destroy refuses it despite --yes', async () => {
   await sync(fixture('wipe-1'), 2);
-  expect(await run('sync --no-destroy', fixture('wipe-2'))).toMatch(/^exit 1.*would wipe machines/s);
+  expect(await run('sync', fixture('wipe-2'))).toMatch(/^exit 5.*CONSENT_REQUIRED.*--accept destroy/s);
+  expect(await run('sync --yes --no-destroy', fixture('wipe-2'))).toMatch(/^exit 1.*would wipe machines/s);
   expect(await run('sync --no-destroy', fixture('wipe-1'))).toMatch(/^exit 0/);
   expect(await workers()).toHaveLength(2);
   expect(await sync(fixture('wipe-2'), 1)).toMatch(/Destroys: 1 machine of pool workers .*orchard-workers-/);

@@ -58,6 +58,7 @@ export const PREVIEW = {
   violations: [],
   groups: [],
   consequences: [],
+  effects: [],
   token: 'tok',
 };
 

@@ -14,7 +14,7 @@ describe("a template's writers", () => {
   const settings = async (name: string): Promise<unknown> =>
     (await acme.get(`clusters/${name}/settings`)).body;
   const warningsOf = ({ body }: Answered): unknown[] =>
-    (body.warnings as { code: string }[]).filter(({ code }) => /REVERTS|UNDONE/.test(code));
+    (body.warnings as { code: string }[]).filter(({ code }) => code === 'UNDONE_BY_SYNC');
   const upgrade = (name: string): Promise<Answered> =>
     acme.api.send('POST', `tenants/acme/clusters/${name}/upgrade:start`, {
       token: acme.operator,
@@ -22,14 +22,14 @@ describe("a template's writers", () => {
       headers: { 'x-quorate-writer': 'command' },
     });
 
-  test('a file that reverts a form is refused with noRevert, and otherwise warned', async () => {
+  test('a file that reverts a form is refused with noRevert, and otherwise needs consent', async () => {
     await write('file', managed('shop'));
     await write('console', managed('shop', LABELED));
     expect(await settings('shop')).toMatchObject({
       lastWriter: { kind: 'console' },
       syncedFrom: { kind: 'file', fileName: 'demo.yaml' },
     });
-    const reason = expect.stringMatching(/token:\S+ changed with the console: Cluster.labels.team\.$/);
+    const reason = expect.stringMatching(/token:\S+ changed with the console: Cluster.labels.team$/);
     for (const query of ['?noRevert=true', '?noRevert=true&dryRun=true']) {
       expect(await write('file', managed('shop'), query)).toMatchObject({
         status: 409,
@@ -38,7 +38,8 @@ describe("a template's writers", () => {
     }
     expect((await acme.get('clusters/shop')).body.labels).toEqual({ team: 'shop' });
 
-    expect(warningsOf(await write('file', managed('shop')))).toMatchObject([{ reason }]);
+    expect((await write('file', managed('shop'))).body).toMatchObject({ code: 'CONSENT_REQUIRED', errors: [{ reason }] });
+    await write('file', managed('shop'), '?accept=revert');
     expect((await acme.get('clusters/shop')).body.labels).toEqual({});
     expect(await settings('shop')).toMatchObject({ lastWriter: { kind: 'file' } });
   });

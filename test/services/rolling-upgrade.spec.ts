@@ -246,7 +246,7 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   await installation.stop('worker/2');
   expect(await rows(PROXIED_MACHINES)).toHaveLength(2);
   await sql.query('DROP FUNCTION keep_member CASCADE');
-  await sync('existing', 'm', 1);
+  await api('clusters/existing:scale', { machines: { workers: 1 } });
   await operationsFinish('single');
 
   await sync('last-replicas');

@@ -118,6 +118,18 @@ describe("the guide's example", () => {
     expect(await get(`${SHOP}/settings`)).toMatchObject({ lastWriter: { kind: 'terraform' } });
   });
 
+  test('a template that the plan could not preview gets no consent, and the next plan shows its effects', async () => {
+    shop.write('late.tf', 'resource "terraform_data" "size" { input = "size: 0" }');
+    const [before, after] = ['file("${path.module}/cluster.yaml")', 'replace(file("cluster.yaml"), "size: 1", terraform_data.size.output)'];
+    shop.edit('main.tf', before, after);
+    expect(await shop.tofu(APPLY)).toMatch(/^exit 1 .*the apply stops before it/);
+    expect(await get(SHOP)).toMatchObject({ pools: [{ size: 1 }] });
+    expect(await shop.succeed('plan')).toMatch(/effects += \[.*"destroy: 1 machine of pool general wiped/);
+    shop.edit('main.tf', after, before);
+    shop.remove('late.tf');
+    await shop.succeed(APPLY);
+  });
+
   test('an update that times out fails, and the next apply waits for the same operation', async () => {
     await post(`${SHOP}:pause`, { reason: 'holds the operation' });
     shop.edit('sysctls.yaml', '262144', '524288');

@@ -139,6 +139,21 @@ describe("a tenant's other resources", () => {
     ]);
   });
 
+  test('an update of an imported webhook keeps the header that the state lacks', async () => {
+    const url = 'https://alerts.quorate.test/hook';
+    await post(`${DEMO}/webhooks`, { name: 'alerts', url, events: ['cluster.down'], authHeader: 'X-Key: s3cret' });
+    const other = await configured(
+      `resource "quorate_webhook" "a" {\n name = "alerts"\n url = "${url}"\n events = ["cluster.down"]\n}`,
+    );
+    await other.succeed('import quorate_webhook.a alerts');
+    other.edit('main.tf', '"cluster.down"', '"cluster.down", "cluster.recovered"');
+    await other.succeed(APPLY);
+    expect(await get(`${DEMO}/webhooks/alerts`)).toMatchObject({
+      events: ['cluster.down', 'cluster.recovered'],
+      authHeaderName: 'X-Key',
+    });
+  });
+
   test('a lifetime for an imported token that never expires gives it one', async () => {
     await post(`${DEMO}/tokens`, { name: 'endless', role: 'viewer' });
     const other = await configured(

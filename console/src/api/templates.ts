@@ -1,4 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
+import { kindsOfEffects } from '../../../src/domain/shared/effect';
 import { unwrap, api, type Schemas } from './client';
 
 export type Preview = Schemas['SyncPreview'];
@@ -25,11 +26,20 @@ export const previewQuery = (tenant: string, draft: Draft, generation: number) =
     gcTime: 30_000,
   });
 
-/** Only a previewed draft is synced: the server rejects the sync if the cluster changed since the preview. */
-export const syncTemplate = (tenant: string, draft: Draft, previewToken: string) =>
+/** The query that consents to a preview. The server refuses the change if it would do anything else. */
+export const consentTo = ({
+  effects,
+  token,
+}: Pick<Preview, 'effects'> & Partial<Pick<Preview, 'token'>>): { accept?: string; previewToken?: string } => ({
+  ...(effects.length > 0 && { accept: kindsOfEffects(effects).join() }),
+  ...(typeof token === 'string' && { previewToken: token }),
+});
+
+/** Only a previewed draft is synced. */
+export const syncTemplate = (tenant: string, draft: Draft, preview: Preview) =>
   unwrap(
     api.POST('/api/v1/tenants/{tenant}/templates:sync', {
-      params: { path: { tenant }, query: { previewToken } },
+      params: { path: { tenant }, query: consentTo(preview) },
       body: draft,
     }),
   );

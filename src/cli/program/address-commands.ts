@@ -18,7 +18,7 @@ export function declareAddressCommands(cluster: Command): void {
     about: 'Set the number of service addresses; a lower one releases the newest',
     summary: 'Set the number of service addresses',
     examples: ['quorate cluster address scale shop 1'],
-    options: CHANGE('do not ask before an address is released'),
+    options: CHANGE(),
     run: () => load().scale,
   });
   leaf(address, {

@@ -2,7 +2,7 @@
  * Declares one command. Its code is loaded on use, for a fast startup, with `require` because `import()` needs a file
  * suffix.
  */
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import type * as sessions from '../commands/session';
 import type { Terminal } from '../terminal/terminal';
 
@@ -57,9 +57,22 @@ export const pathOf = (command: Command): string =>
 /** The placeholders of flags that take a comma-separated list. */
 const LIST = /<(dates|days|labels|limits|names|shares|taints|tenants|types|verdicts|versions)>$/;
 
+/** The placeholders of flags that name one file or folder. */
+const PATH = /<(export|file|folder|path)>$/;
+
+function onlyOnePath(value: string, earlier: string | undefined): string {
+  if (earlier !== undefined) {
+    throw new InvalidArgumentError(`It was already given as ${earlier}. Run the command once for each.`);
+  }
+  return value;
+}
+
 /** A list flag that is repeated adds to its earlier values, but replaces its default. */
 function declare(flags: string, about: string): Option {
   const made = new Option(flags, about);
+  if (PATH.test(flags)) {
+    return made.argParser(onlyOnePath);
+  }
   let typed: string | undefined;
   return LIST.test(flags)
     ? made.argParser((value: string) => (typed = typed === undefined ? value : `${typed},${value}`))

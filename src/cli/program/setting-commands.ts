@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import type * as maintenance from '../commands/maintenance/maintenance-actions';
 import type * as actions from '../commands/templates/setting-actions';
+import { CONSENT } from './consent-options';
 import { option, group, leaf, required } from './declare-leaf';
 import { WAIT } from './template-commands';
 
@@ -10,7 +11,7 @@ const loadMaintenance = (): typeof maintenance =>
 
 const SETTING = (): Option[] => [
   option('--dry-run', 'show the changes without applying them'),
-  option('--yes', 'apply the changes without asking'),
+  ...CONSENT(),
   ...WAIT(),
 ];
 

@@ -2,6 +2,7 @@ import type { Command, Option } from 'commander';
 import type * as actions from '../commands/templates/template-actions';
 import type * as views from '../commands/templates/template-views';
 import type * as offline from '../template/validate-offline';
+import { CONSENT } from './consent-options';
 import { group, leaf, option, required } from './declare-leaf';
 import type * as conversion from '../commands/templates/convert-action';
 import type * as starters from '../commands/templates/init-action';
@@ -28,11 +29,11 @@ const CONVERSION = (): Option[] => [
     'keep the classes and machines that you lack, instead of using the offered class',
   ),
 ];
-export const CHANGE = (yes = 'do not ask before machines are wiped'): Option[] => [
+export const CHANGE = (): Option[] => [
   option('--dry-run', 'show the changes without applying them'),
   option('--preview-token <token>', 'apply only if the changes still match this preview'),
-  option('--yes', yes),
-  option('--no-destroy', 'fail if the change would wipe machines or delete data'),
+  ...CONSENT(),
+  option('--no-destroy', 'fail if the change would wipe machines or delete data, even with --yes'),
   ...WAIT(),
 ];
 export const CONFIRM = (): Option[] => [
@@ -125,13 +126,13 @@ export function declareTemplateCommands(program: Command): void {
     examples: [
       'quorate template sync -f cluster.yaml --wait',
       'quorate template sync -f cluster.yaml --dry-run',
-      'quorate template sync -f cluster.yaml --no-destroy --no-revert',
+      'quorate template sync -f cluster.yaml --accept destroy,minor',
       'quorate template sync --convert -f omni-cluster.yaml --wait',
     ],
     options: [
       FILE(),
-      ...CHANGE('do not ask before a minor upgrade, a wipe or a revert'),
-      option('--no-revert', 'fail if the sync would revert what the console, a command or Terraform changed'),
+      ...CHANGE(),
+      option('--no-revert', "fail if the sync would revert another writer's changes, even with --yes"),
       ...TERMS(),
       ...[option('--convert', 'convert the template first, as template convert does'), ...CONVERSION()].map(
         (one) => one.helpGroup('Conversion:'),

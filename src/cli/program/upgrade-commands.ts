@@ -2,6 +2,7 @@ import type { Command, Option } from 'commander';
 import type * as actions from '../commands/upgrades/upgrade-actions';
 import type * as clusters from '../commands/clusters/cluster-actions';
 import type * as controls from '../commands/clusters/cluster-control-actions';
+import { CONSENT } from './consent-options';
 import { option, leaf, group } from './declare-leaf';
 import { WAIT } from './template-commands';
 import { REASON } from './cluster-control-commands';
@@ -32,7 +33,7 @@ export function declareUpgradeCommands(cluster: Command): void {
     options: [
       ...VERSIONS(),
       option('--dry-run', 'show whether it is allowed, what it waits for, and the machine order'),
-      option('--yes', 'do not ask before an upgrade to another minor version'),
+      ...CONSENT(),
       ...WAIT(),
     ],
     run: () => load().upgrade,

@@ -47,12 +47,27 @@ export function refuseImmutableChange({
     ...(moved ? [providerChange(was.provider)] : []),
     ...(before.features.diskEncryption === after.features.diskEncryption ? [] : [ENCRYPTION]),
     ...(before.features.workloadIdentity && !after.features.workloadIdentity ? [WORKLOAD_IDENTITY] : []),
+    ...(namesAnotherBackup(before, after) ? [bootstrapChange(after.name)] : []),
     ...sources,
   ];
   return occupied.has(before.controlPlane.name) && wantsNone(after) ? [...all, LAST_MACHINE] : all;
 }
 
 const wantsNone = (spec: ClusterSpec): boolean => listMachineSets(spec)[0]?.replicas === 0;
+
+/** The field may stay after the creation, or be removed. */
+function namesAnotherBackup(before: ClusterSpec, after: ClusterSpec): boolean {
+  const was = before.controlPlane.bootstrapSpec;
+  const is = after.controlPlane.bootstrapSpec;
+  return is !== undefined && (is.snapshot !== was?.snapshot || is.clusterUUID !== was.clusterUUID);
+}
+
+const bootstrapChange = (cluster: string): Violation => ({
+  path: 'ControlPlane.bootstrapSpec',
+  code: 'BOOTSTRAP_IMMUTABLE',
+  reason: `bootstrapSpec restores a backup only into a new cluster, and ${cluster} exists already.`,
+  remedy: `Remove it, or give the template a new name. To restore one of this cluster's own backups, run: quorate backup restore ${cluster} BACKUP`,
+});
 
 const ENCRYPTION: Violation = {
   path: 'Cluster.features.diskEncryption',

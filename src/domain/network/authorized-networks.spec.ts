@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { parseTemplate } from '../templates/parse-template';
 import { printTemplate } from '../templates/print-template';
-import { isInNetworks, parseNetworks, warnOfLockout, warnOfOpening } from './authorized-networks';
+import { addedNetworks, isInNetworks, parseNetworks, warnOfLockout } from './authorized-networks';
 
 test.each([
   ['192.0.2.127', '192.0.2.0/25', true],
@@ -57,15 +57,16 @@ test("a caller at the address of one of the cluster's machines gets no warning",
 });
 
 test.each([
-  [['192.0.2.0/24'], undefined, 'every address'],
-  [['192.0.2.0/24'], ['192.0.2.0/24', '0.0.0.0/0'], 'every IPv4 address'],
-  [['192.0.2.0/24'], ['128.0.0.0/1', '10.0.0.0/8', '0.0.0.0/1'], 'every IPv4 address'],
-  [['0.0.0.0/0'], undefined, 'every IPv6 address'],
-  [['192.0.2.0/24'], ['0.0.0.0/1', '192.0.0.0/2'], undefined],
-  [undefined, ['0.0.0.0/0'], undefined],
-  [undefined, undefined, undefined],
-])('a change from %j to %j opens the API to %s', (before, after, opened) => {
-  expect(warnOfOpening(before, after).map(({ reason }) => /every (IPv. )?address/.exec(reason)?.[0])).toEqual(
-    opened === undefined ? [] : [opened],
-  );
+  [['192.0.2.0/24'], undefined, ['0.0.0.0/0', '::/0']],
+  [['192.0.2.0/24'], ['192.0.2.0/24', '198.51.100.7'], ['198.51.100.7']],
+  [['192.0.2.0/24'], ['192.0.2.0/23'], ['192.0.2.0/23']],
+  [['0.0.0.0/0'], undefined, ['::/0']],
+  [['0.0.0.0/0'], ['2001:db8::/32'], ['2001:db8::/32']],
+  [['192.0.2.0/24'], ['192.0.2.128/25', '::ffff:192.0.2.7'], []],
+  [['192.0.2.128/25', '10.0.0.0/8', '192.0.2.0/25'], ['192.0.2.0/24'], []],
+  [['192.0.2.0/26', '192.0.2.128/25'], ['192.0.2.0/24'], ['192.0.2.0/24']],
+  [undefined, ['0.0.0.0/0'], []],
+  [undefined, undefined, []],
+])('a change from %j to %j adds the networks %j', (before, after, added) => {
+  expect(addedNetworks(before, after)).toEqual(added);
 });

@@ -1,7 +1,7 @@
 /** The client addresses from which the gateway passes connections to a cluster's API servers. */
 import type { Violation } from '../shared/errors';
 import { overlaps, parseAddress, parsePrefix, type Prefix } from '../shared/ip-address';
-import { coversFamily } from './network-size';
+import { covers } from './network-size';
 
 const PATH = 'Cluster.features.authorizedNetworks';
 export const MAX_AUTHORIZED_NETWORKS = 250;
@@ -25,26 +25,15 @@ export function isInNetworks(address: string, networks: readonly Prefix[]): bool
   return client !== undefined && networks.some((network) => overlaps(network, client));
 }
 
-/** Warns if a change admits every address of an IP family, which the list in force does not. */
-export function warnOfOpening(
-  before: readonly string[] | undefined,
-  after: readonly string[] | undefined,
-): Violation[] {
-  const isOpen = (list: readonly string[] | undefined, length: 4 | 16): boolean =>
-    list === undefined || coversFamily(parseNetworks(list), length);
-  const opened = ([4, 16] as const).filter((length) => !isOpen(before, length) && isOpen(after, length));
-  const family = opened.length > 1 ? '' : opened[0] === 4 ? 'IPv4 ' : 'IPv6 ';
-  return opened.length === 0
-    ? []
-    : [
-        {
-          path: PATH,
-          code: 'API_OPENED',
-          reason: `This change opens the Kubernetes API to everyone: every ${family}address may connect.`,
-          remedy:
-            'Unless you intend this, list only the networks of your clients in features.authorizedNetworks.',
-        },
-      ];
+const EVERY_ADDRESS = ['0.0.0.0/0', '::/0'];
+
+/** The networks of `after` with an address that `before` does not admit. Without a list, every address is admitted. */
+export function addedNetworks(
+  before: readonly string[] = EVERY_ADDRESS,
+  after: readonly string[] = EVERY_ADDRESS,
+): string[] {
+  const admitted = parseNetworks(before);
+  return after.filter((text) => parseNetworks([text]).some((network) => !covers(admitted, network)));
 }
 
 /** Warns if a change of the list leaves out the address from which it is requested. */

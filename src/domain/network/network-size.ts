@@ -16,18 +16,18 @@ export function printPrefix({ bytes, bits }: Prefix): string {
   return `${address.replace(/(?:^|:)0(?::0)+$/, '::')}/${bits}`;
 }
 
-/** Whether the networks together contain every address of IPv4 (4 bytes) or of IPv6 (16 bytes). */
-export function coversFamily(networks: readonly Prefix[], length: 4 | 16): boolean {
+function addressesOf(network: Prefix): { readonly first: bigint; readonly end: bigint } {
+  const first = masked(network).bytes.reduce((sum, byte) => 256n * sum + BigInt(byte), 0n);
+  return { first, end: first + (1n << BigInt(8 * network.bytes.length - network.bits)) };
+}
+
+/** Whether the networks together contain every address of `wanted`. */
+export function covers(networks: readonly Prefix[], wanted: Prefix): boolean {
   const ranges = networks
-    .filter(({ bytes }) => bytes.length === length)
-    .map((network) => ({
-      first: masked(network).bytes.reduce((sum, byte) => 256n * sum + BigInt(byte), 0n),
-      size: 1n << BigInt(8 * length - network.bits),
-    }))
+    .filter(({ bytes }) => bytes.length === wanted.bytes.length)
+    .map(addressesOf)
     .sort((a, b) => Number(a.first - b.first));
-  const firstGap = ranges.reduce(
-    (next, { first, size }) => (first <= next && first + size > next ? first + size : next),
-    0n,
-  );
-  return firstGap === 1n << BigInt(8 * length);
+  const all = addressesOf(wanted);
+  const firstGap = ranges.reduce((next, { first, end }) => (first <= next && end > next ? end : next), all.first);
+  return firstGap >= all.end;
 }

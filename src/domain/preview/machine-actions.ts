@@ -37,10 +37,10 @@ export interface GroupWithAction extends ConfigGroup {
   readonly skipped: readonly string[];
 }
 
-const hasMark = (machine: PreviewedMachine, kind: MarkKind): boolean =>
+export const hasMark = (machine: PreviewedMachine, kind: MarkKind): boolean =>
   machine.marks?.some((mark) => mark.kind === kind) === true;
 
-const isLocked = ({ machines }: ClusterSpec, machine: PreviewedMachine): boolean =>
+export const isLocked = ({ machines }: ClusterSpec, machine: PreviewedMachine): boolean =>
   hasMark(machine, 'lock') || machines.some(({ machineId, locked }) => locked && machineId === machine.id);
 
 type Part = 'talosVersion' | 'kubernetesVersion';

@@ -1,5 +1,5 @@
-/** Names the minor upgrades of a change that cannot be undone. */
-import { isManaged, type ClusterSpec } from '../clusters/cluster-spec';
+/** Names the minor upgrades of a change. None of them can be undone. */
+import type { ClusterSpec } from '../clusters/cluster-spec';
 import { isMinorUp, minorOf } from '../versions/parse-version';
 
 export function minorUpgrades(before: ClusterSpec, after: ClusterSpec): string[] {
@@ -8,7 +8,7 @@ export function minorUpgrades(before: ClusterSpec, after: ClusterSpec): string[]
     return isMinorUp(before[key], after[key]) ? [what] : [];
   };
   return [
-    ...(isManaged(after) ? upgrade('Talos', 'talosVersion') : []),
+    ...upgrade('Talos', 'talosVersion'),
     ...upgrade('Kubernetes', 'kubernetesVersion'),
   ];
 }

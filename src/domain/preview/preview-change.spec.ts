@@ -140,6 +140,7 @@ describe('the consequences of a change', () => {
         'Talos 1.13.9 to 1.14.0: each machine reboots once; the control plane first, one machine at a time, the etcd leader last, then workers',
         expect.stringContaining('TCP 4460'),
         'the Kubernetes API is unavailable for a few minutes during each reboot, because the control plane has 1 machine; workloads keep running',
+        'Talos 1.13 to 1.14 is a minor upgrade, which cannot be undone',
       ],
     ],
   ])('%s', (_what, after, expected) => {
@@ -184,7 +185,7 @@ test.each<[string, string, Partial<ClusterSpec>, string[]]>([
   ['managed', 'patch releases', { talosVersion: '1.13.10', kubernetesVersion: '1.36.3' }, []],
   ['managed', 'the next Talos', { talosVersion: '1.14.1' }, ['Talos 1.13 to 1.14']],
   ['managed', 'an earlier Kubernetes', { kubernetesVersion: '1.35.3' }, []],
-  ['self-hosted', 'the next Talos', { talosVersion: '1.14.1' }, []],
+  ['self-hosted', 'the next Talos', { talosVersion: '1.14.1' }, ['Talos 1.13 to 1.14']],
   ['self-hosted', 'the next Kubernetes', { kubernetesVersion: '1.37.0' }, ['Kubernetes 1.36 to 1.37']],
 ])('a change of a %s cluster to %s names these irreversible upgrades', (kind, _, versions, expected) => {
   const before = spec(kind === 'managed' ? '---\nkind: ControlPlane\nmanaged: {enabled: true}\n' : OWN);

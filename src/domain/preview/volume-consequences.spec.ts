@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { parseTemplate } from '../templates/parse-template';
 import { previewRestore } from './dry-run';
-import { listLeavingMachines, type RunningMachine } from './list-consequences';
+import { listLeavingMachines, type RunningMachine } from './leaving-machines';
 import { removalConsequences } from './volume-consequences';
 
 const A = '11111111-1111-1111-1111-111111111111';

@@ -32,7 +32,7 @@ export class StandbyClaims {
   }
 
   /** Adds to the preview of a creation whether the sync would claim a standby. */
-  async explain(preview: SyncPreview): Promise<SyncPreview> {
+  async explain<P extends Pick<SyncPreview, 'plan' | 'consequences'>>(preview: P): Promise<P> {
     const {
       plan,
       consequences: [controlPlane, ...workers],

@@ -4,16 +4,14 @@ import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { operationHeaders } from '../operations/operation-headers';
 import { invocationOf } from '../../platform/http/invocation-of';
-import { SyncTemplate, type SyncedTemplate } from './commands/sync-template.command';
+import { SyncTemplate } from './commands/sync-template.command';
 import { createCluster, type ClusterOrder } from './create-cluster.schemas';
-import { previewToken, unlessRefused } from './preview-sync';
+import { unlessRefused } from './preview-sync';
 import { DraftTemplate } from './queries/draft-template.query';
-import { CompileTemplate } from './queries/compile-template.query';
 import { PreviewTemplate } from './queries/preview-template.query';
 import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
 import { classPath, TEMPLATE_PATHS, type NamedInput } from '../../domain/shared/name-inputs';
 import { previewInRequestTerms, syncInRequestTerms } from './in-request-terms';
-import type { TemplateSource } from './ports/template-compiler';
 
 const TERMS = { allowDowngrade: false, allowUnprotected: false };
 
@@ -46,18 +44,11 @@ export class CreateClusterController {
       );
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
-    const synced = await syncInRequestTerms(inputsOf(body), this.sync(call, source));
+    const terms = { ...TERMS, previewToken: query.previewToken };
+    const command = new SyncTemplate(invocationOf(call), { ...source, basis: null }, terms);
+    const synced = await syncInRequestTerms(inputsOf(body), this.commands.execute(command));
     return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(tenant, synced.operation),
     });
-  }
-
-  private async sync(call: Call<typeof createCluster>, source: TemplateSource): Promise<SyncedTemplate> {
-    const { tenant, query } = call;
-    // This preview token fails the sync if another request has created the cluster meanwhile.
-    const token =
-      query.previewToken ??
-      previewToken(await this.queries.execute(new CompileTemplate(tenant.id, source)), undefined, TERMS);
-    return this.commands.execute(new SyncTemplate(invocationOf(call), source, TERMS, token));
   }
 }

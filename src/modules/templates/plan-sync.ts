@@ -9,7 +9,6 @@ import { refuseImmutableChange, type FormerSource } from '../../domain/clusters/
 import { refuseUnavailableChange } from '../../domain/templates/refuse-unavailable-change';
 import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
 import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
-import { warnOfOpening } from '../../domain/network/authorized-networks';
 import { NO_PENDING_REMOVALS, predictRemovals } from '../../domain/preview/pending-removals';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { wantedAddresses } from '../../domain/service-addresses/plan-addresses';
@@ -44,7 +43,7 @@ import {
   type TemplateSource,
   type TemplateVerdict,
 } from './ports/template-compiler';
-import { confirmToken, previewToken } from './preview-sync';
+import { refuseStaleRequest, requestToken } from './preview-token';
 import { HaltCheck, warnOfHalt } from './halt-check';
 import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
@@ -142,12 +141,8 @@ export class SyncPlanner {
     const { spec, existing, review } = compiled;
     const inspected = existing && (await this.inspector.inspect(existing.id));
     const removals = inspected ? predictRemovals(inspected.snapshot, spec) : NO_PENDING_REMOVALS;
-    const token = confirmToken(
-      previewToken(compiled, existing, options),
-      removals,
-      spec.name,
-      options.previewToken,
-    );
+    const token = requestToken(compiled, existing, options);
+    refuseStaleRequest(compiled, existing, token, options.previewToken);
     if (existing === undefined && currentReach() !== undefined) {
       // The error must not reveal whether a cluster outside the token's scope exists.
       const message = `this token's cluster scope does not include ${spec.name}`;
@@ -177,11 +172,9 @@ export class SyncPlanner {
       await this.sizes.check(tx.tenantId, { spec, existing });
       await this.ports.admit(tx.tenantId, compiled, existing);
     }
-    const networks = [existing?.spec, spec].map((one) => one?.features.authorizedNetworks);
     const halts = action === 'none' ? await this.halts.list(tx, existing) : [];
     const others = [
       ...checkWriters({ spec, existing, action }, options),
-      ...placed(compiled, warnOfOpening(networks[0], networks[1])),
       ...review.warnings,
       ...halts.map(warnOfHalt),
       ...warnOfHolds(existing),
@@ -197,6 +190,7 @@ export class SyncPlanner {
       action,
       growth,
       removals,
+      objects: review.objects,
       halts,
       warnings: [...warnings, ...others],
     };

@@ -1,17 +1,9 @@
-import { createHash } from 'node:crypto';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { protectionAfterSync } from '../../domain/clusters/deletion-protection';
 import { immediateStart } from '../../domain/preview/immediate-start';
-import {
-  listConsequences,
-  withRunningCounts,
-  type RunningMachine,
-} from '../../domain/preview/list-consequences';
-import {
-  NO_PENDING_REMOVALS,
-  pendingConsequences,
-  type PendingRemovals,
-} from '../../domain/preview/pending-removals';
+import type { RunningMachine } from '../../domain/preview/leaving-machines';
+import { listConsequences, withRunningCounts } from '../../domain/preview/list-consequences';
+import { NO_PENDING_REMOVALS, pendingConsequences } from '../../domain/preview/pending-removals';
 import {
   listUpgradeActions,
   withActions,
@@ -20,9 +12,10 @@ import {
   type UpgradeAction,
 } from '../../domain/preview/machine-actions';
 import type { ConfigGroup } from '../../domain/preview/preview-configs';
+import type { Effect } from '../../domain/shared/effect';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRow } from '../clusters/cluster-rows';
-import type { ChangeTerms, CompiledTemplate, TemplateReview } from './ports/template-compiler';
+import type { TemplateReview } from './ports/template-compiler';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds } from './warn-of-holds';
 import type { Consequence } from '../../domain/shared/consequence';
@@ -40,6 +33,8 @@ export interface SyncPreview {
   /** By machine name. */
   readonly upgradeActions: ReadonlyMap<string, UpgradeAction>;
   readonly consequences: readonly Consequence[];
+  /** What the sync needs consent for. */
+  readonly effects: readonly Effect[];
 }
 
 /** Previews a template sync. A refused change gets a diff too, because that helps to explain the refusal. */
@@ -52,7 +47,7 @@ export function previewSync(
   outcome: SyncPlan | DomainError,
   running: readonly RunningMachine[],
   upgradesInPlace: boolean,
-): SyncPreview {
+): Omit<SyncPreview, 'effects'> {
   const refused = outcome instanceof DomainError;
   const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
   const machines = running.map((one) => ({ ...one, isWantedAgain: removals.withdrawn.includes(one.name) }));
@@ -104,51 +99,4 @@ export function unlessRefused(preview: SyncPreview): SyncPreview {
     throw preview.refusal;
   }
   return preview;
-}
-
-/**
- * Computes a preview token from the cluster's current state, the requested spec and the accepted risks. A sync that
- * carries the token fails if any of them has changed.
- */
-export function previewToken(
-  { digest, spec }: CompiledTemplate,
-  existing: ClusterRow | undefined,
-  { allowDowngrade, allowUnprotected }: ChangeTerms,
-): string {
-  const base = existing === undefined ? null : [existing.id, existing.generation];
-  return createHash('sha256')
-    .update(
-      JSON.stringify([
-        base,
-        digest,
-        spec.talosVersion,
-        spec.kubernetesVersion,
-        allowDowngrade,
-        allowUnprotected,
-      ]),
-    )
-    .digest('base64url');
-}
-
-/**
- * Extends a token by the workers that the preview promises to keep, so that the sync fails if one was wiped meanwhile.
- * Throws PREVIEW_STALE unless `agreed` is that token, or the plain one of a change that showed no preview.
- */
-export function confirmToken(
-  plain: string,
-  { withdrawn }: PendingRemovals,
-  name: string,
-  agreed: string | undefined,
-): string {
-  const token =
-    withdrawn.length === 0
-      ? plain
-      : createHash('sha256')
-          .update([plain, ...withdrawn].join())
-          .digest('base64url');
-  if (agreed !== undefined && agreed !== token && agreed !== plain) {
-    const message = `cluster ${name} or its template has changed since the preview; nothing was changed`;
-    throw new DomainError('stale', 'PREVIEW_STALE', message);
-  }
-  return token;
 }

@@ -48,10 +48,11 @@ export class ScaleClusterController {
   private async change(call: Omit<Call<typeof scaleCluster>, 'body'>, revise: Revision): Promise<Scaled> {
     const { params, query } = call;
     if (query.dryRun === 'true') {
-      const preview = await this.queries.execute(new PreviewScale(call.tenant.id, params.cluster, revise));
+      const preview = await this.queries.execute(new PreviewScale(call.tenant.id, params.cluster, revise, call.writer));
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
-    const command = new ScaleCluster(invocationOf(call), params.cluster, revise, query.previewToken);
+    const { accept, previewToken } = query;
+    const command = new ScaleCluster(invocationOf(call), params.cluster, revise, { accept, previewToken });
     const synced = await this.commands.execute(command);
     return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),

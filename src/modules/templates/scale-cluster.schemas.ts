@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { MAX_SERVICE_ADDRESSES } from '../../domain/service-addresses/address-range';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
+import { Accept } from './consent.schemas';
 import { PreviewToken, PreviewView, SyncedView } from './templates.schemas';
 import { Name } from '../../platform/http/names';
 
@@ -53,6 +54,7 @@ const change = {
   params: ClusterParams,
   query: z.strictObject({
     dryRun: z.enum(['true', 'false']).default('false'),
+    accept: Accept,
     previewToken: PreviewToken,
   }),
   status: 202,
@@ -66,7 +68,7 @@ export const scaleCluster = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}:scale',
   summary: "Changes a cluster's size tier, machine counts or number of service addresses",
   description:
-    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Naming the current size applies the operator's latest definition of it. Unchanged sizes start no operation. Use dryRun to preview.",
+    "Equivalent to syncing the cluster's template with these sizes; update your copy too. Naming the current size applies the operator's latest definition of it. Removing workers without data needs no consent. Unchanged sizes start no operation. Use dryRun to preview.",
   body: SizeBody,
 });
 

@@ -3,7 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { requireRemovable } from '../../domain/clusters/worker-pools';
 import type { SizeTier } from '../../domain/sizes/size-tiers';
-import type { ClusterRow } from '../clusters/cluster-rows';
+import { editorOf } from '../../domain/templates/writers/writer';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { existing } from '../clusters/existing-cluster';
@@ -11,9 +11,9 @@ import { SizeRepository } from '../sizes/size.repository';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { SyncTemplate, type SyncedTemplate, type SyncTerms } from './commands/sync-template.command';
-import { TemplateCompiler, type ChangeTerms, type TemplateSource } from './ports/template-compiler';
+import type { ChangeTerms, TemplateSource } from './ports/template-compiler';
 import { TemplateRunner } from './ports/template-runner';
-import { previewToken, type SyncPreview } from './preview-sync';
+import type { SyncPreview } from './preview-sync';
 import { PreviewTemplate } from './queries/preview-template.query';
 import { DomainError } from '../../domain/shared/errors';
 import type { NamedInput } from '../../domain/shared/name-inputs';
@@ -24,15 +24,12 @@ export interface Revision {
   (spec: ClusterSpec, sizes: readonly SizeTier[]): ClusterSpec;
   /** The edit names a size explicitly; see `chooseSize`. */
   readonly isResize?: boolean;
+  /** The edit names the sizes of pools explicitly. */
+  readonly isScaling?: boolean;
   /** The request's fields, which errors then name. */
   readonly inputs?: readonly NamedInput[];
   /** The workers that the user chose for removal, by name. */
   readonly removeFirst?: readonly string[] | undefined;
-}
-
-export interface RevisionTerms extends SyncTerms {
-  /** The token of the preview that the user confirmed, which limits the change to what was shown. */
-  readonly previewToken?: string | undefined;
 }
 
 /** Each conflict means that another edit has succeeded, so this many can run at once. */
@@ -45,7 +42,6 @@ export class StoredTemplate {
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly machines: ClusterMachineRepository,
-    private readonly compiler: TemplateCompiler,
     private readonly sizes: SizeRepository,
     private readonly runner: TemplateRunner,
     private readonly commands: CommandBus,
@@ -57,7 +53,7 @@ export class StoredTemplate {
     invocation: Invocation,
     name: string,
     revise: Revision,
-    terms: RevisionTerms,
+    terms: SyncTerms,
   ): Promise<SyncedTemplate> {
     const mayRepeat = terms.previewToken === undefined && terms.platform === undefined;
     for (let attempt = 1; ; attempt += 1) {
@@ -76,26 +72,24 @@ export class StoredTemplate {
     invocation: Invocation,
     name: string,
     revise: Revision,
-    { previewToken: agreed, ...terms }: RevisionTerms,
+    terms: SyncTerms,
   ): Promise<SyncedTemplate> {
-    const { cluster, source } = await this.revised(invocation.tenantId, name, revise);
-    // A preview token keeps this sync from undoing another one that ran after the stored template was read.
-    const token =
-      agreed ?? previewToken(await this.compiler.compile(invocation.tenantId, source), cluster, terms);
-    return this.commands.execute(new SyncTemplate(invocation, source, terms, token));
+    const source = await this.revised(invocation.tenantId, name, revise);
+    const writer = editorOf(invocation.writer);
+    return this.commands.execute(new SyncTemplate({ ...invocation, writer }, source, terms));
   }
 
   async preview(tenantId: string, name: string, revise: Revision, terms: ChangeTerms): Promise<SyncPreview> {
-    const { source } = await this.revised(tenantId, name, revise);
-    const preview = this.queries.execute(new PreviewTemplate(tenantId, source, terms));
-    return previewInRequestTerms(revise.inputs ?? [], preview);
+    const source = await this.revised(tenantId, name, revise);
+    const query = new PreviewTemplate(tenantId, source, { ...terms, writer: editorOf(terms.writer) });
+    return previewInRequestTerms(revise.inputs ?? [], this.queries.execute(query));
   }
 
   private async revised(
     tenantId: string,
     name: string,
     revise: Revision,
-  ): Promise<{ readonly cluster: ClusterRow; readonly source: TemplateSource }> {
+  ): Promise<TemplateSource> {
     const cluster = await this.work.run(tenantId, async (tx) =>
       existing(await this.clusters.find(tx, name), name),
     );
@@ -112,15 +106,14 @@ export class StoredTemplate {
     });
     const versions = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
     return {
-      cluster,
-      source: {
-        template,
-        files,
-        fileName: `template of ${name}`,
-        isResize: revise.isResize === true,
-        removeFirst,
-        versions,
-      },
+      template,
+      files,
+      fileName: `template of ${name}`,
+      isResize: revise.isResize === true,
+      isScaling: revise.isScaling === true,
+      basis: { id: cluster.id, generation: cluster.generation },
+      removeFirst,
+      versions,
     };
   }
 }

@@ -2,6 +2,7 @@ import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { SpecChange } from '../../domain/clusters/diff-cluster-spec';
 import type { PendingRemovals } from '../../domain/preview/pending-removals';
 import type { AddressPlan } from '../../domain/service-addresses/plan-addresses';
+import type { Consequence } from '../../domain/shared/consequence';
 import type { Violation } from '../../domain/shared/errors';
 import type { StandbyOffer } from '../../domain/standbys/offer-standby';
 import type { BackupRow } from '../backups/backup.repository';
@@ -26,6 +27,8 @@ export interface SyncPlan {
   readonly source?: BackupRow;
   /** In the preview of a creation: the standbys that the sync could claim. */
   readonly standby?: StandbyOffer;
-  /** The preview token, which limits a sync to exactly the previewed changes. */
+  /** What the change does to the objects of manifests. */
+  readonly objects: readonly Consequence[];
+  /** The first part of the preview token. */
   readonly token: string;
 }

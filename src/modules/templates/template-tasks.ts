@@ -125,7 +125,7 @@ async function review({
     groups: isShown
       ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault, configRevision })
       : [],
-    objects: isShown ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
+    objects: errors.length === 0 ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
     isFormatOnly: isShown && before !== undefined && differsOnlyInFormat(before, spec),
   };
 }

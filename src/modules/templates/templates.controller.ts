@@ -82,13 +82,9 @@ export class TemplatesController {
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
     const awaitAcknowledgement = call.query.awaitAcknowledgement === 'true';
+    const { accept, previewToken } = call.query;
     const synced = await this.commands.execute(
-      new SyncTemplate(
-        invocationOf(call),
-        call.body,
-        { ...terms, awaitAcknowledgement },
-        call.query.previewToken,
-      ),
+      new SyncTemplate(invocationOf(call), call.body, { ...terms, awaitAcknowledgement, accept, previewToken }),
     );
     return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),

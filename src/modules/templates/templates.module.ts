@@ -14,6 +14,7 @@ import { SizesModule } from '../sizes/sizes.module';
 import { StandbysModule } from '../standbys/standbys.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
 import { BackupWaivers } from './backup-waivers';
+import { ChangeFacts } from './change-facts';
 import { ClassAdmission } from './class-admission';
 import { ClusterRevisionRepository } from './cluster-revision.repository';
 import { ExportTemplateHandler } from './commands/export-template.command';
@@ -71,6 +72,7 @@ import { TemplatesController } from './templates.controller';
     ManagedCatalogue,
     { provide: TemplateCompiler, useClass: DomainTemplateCompiler },
     SyncPlanner,
+    ChangeFacts,
     TemplateReferencesRepository,
     BackupWaivers,
     InstallationChecks,

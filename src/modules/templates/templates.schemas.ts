@@ -8,9 +8,11 @@ import { Consequences } from '../clusters/dry-run.schemas';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import { OperationView, presentOperation } from '../operations/operations.schemas';
 import type { ClusterRevision } from './cluster-revision.repository';
+import { Accept, Effects } from './consent.schemas';
 import { HaltView } from './halt.schemas';
 import type { SyncedTemplate } from './commands/sync-template.command';
 import type { SyncPreview } from './preview-sync';
+import { previewToken } from './preview-token';
 import type { TemplateStatus } from './queries/template-status.query';
 import { shownChanges } from './shown-changes';
 import type { SyncPlan } from './sync-plan';
@@ -100,6 +102,7 @@ export const PreviewView = Check.extend({
   violations: z.array(ViolationView).describe('Why a sync would be rejected.'),
   groups: z.array(Group),
   consequences: Consequences.describe('What happens to machines, in this order.'),
+  effects: Effects,
   standby: z
     .strictObject({
       claim: z.boolean().describe('A sync would claim a standby control plane now. None is reserved.'),
@@ -115,7 +118,7 @@ export const PreviewView = Check.extend({
 }).meta({ id: 'SyncPreview' });
 
 export function presentPreview(preview: SyncPreview): z.output<typeof PreviewView> {
-  const { plan, refusal, spec, exists, groups, consequences } = preview;
+  const { plan, refusal, spec, exists, groups, consequences, effects } = preview;
   return {
     cluster: spec.name,
     managed: spec.controlPlane.source.kind === 'managed',
@@ -131,11 +134,12 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
       reboot: [...reboot],
     })),
     consequences: consequences.map((consequence) => ({ ...consequence })),
+    effects: [...effects],
     ...(plan?.standby && {
       standby: { claim: plan.standby.candidates.length > 0, blockedBy: [...plan.standby.blockedBy] },
     }),
     ...(plan && plan.removals.withdrawn.length > 0 && { keptWorkers: [...plan.removals.withdrawn] }),
-    token: plan?.token ?? null,
+    token: plan === undefined ? null : previewToken(plan, effects),
   };
 }
 
@@ -232,10 +236,10 @@ const Terms = {
 
 const WRITER_HEADER = {
   'X-Quorate-Writer':
-    'The kind of client: file or terraform if it keeps its own copy of the template, console or command if it edits the stored one. It is also read when a cluster is created, scaled or upgraded.',
+    'The kind of client: file or terraform if it keeps its own copy of the template, console or command if it edits the stored one. A sync without it counts as a file. It is also read when a cluster is created, scaled or upgraded.',
 };
 
-export const PreviewToken = z.string().max(100).optional().describe('Token of the approved preview.');
+export const PreviewToken = z.string().max(100).optional().describe('Limits the change, and what accept consents to, to a preview. It is not consent by itself.');
 
 export const previewTemplate = declareRoute({
   ...base,
@@ -263,11 +267,12 @@ export const syncTemplate = declareRoute({
   query: z.strictObject({
     dryRun: z.enum(['true', 'false', 'all']).default('false'),
     ...Terms,
+    accept: Accept,
     previewToken: PreviewToken,
     noRevert: z
       .enum(['true', 'false'])
       .default('false')
-      .describe('Fail with CHANGE_WOULD_REVERT if the sync reverts what another writer has changed.'),
+      .describe('Fail with CHANGE_WOULD_REVERT if the sync reverts what another writer has changed, even if accept has revert.'),
     awaitAcknowledgement: z
       .enum(['true', 'false'])
       .default('false')

@@ -5,6 +5,7 @@ import { declareRoute } from '../../platform/http/route';
 import { ClusterParams } from '../clusters/clusters.schemas';
 import { Consequences } from '../clusters/dry-run.schemas';
 import { OPERATION_KINDS } from '../../domain/operations/step-table';
+import { Accept, Effects } from '../templates/consent.schemas';
 import { SyncedView } from '../templates/templates.schemas';
 import type { UpgradePlan } from './plan-upgrade.query';
 
@@ -25,7 +26,7 @@ const UpgradeBody = z.strictObject({
 export const UpgradePlanView = z
   .strictObject({
     cluster: z.string(),
-    allowed: z.boolean().describe('upgrade:start would be accepted.'),
+    allowed: z.boolean().describe('upgrade:start would be accepted, with consent to the effects.'),
     refusal: z
       .strictObject({ code: z.string(), message: z.string() })
       .nullable()
@@ -57,6 +58,7 @@ export const UpgradePlanView = z
         'In rollout order. Whichever machine is the etcd leader at the time is upgraded last in the control plane.',
       ),
     consequences: Consequences,
+    effects: Effects,
   })
   .meta({ id: 'UpgradePlan' });
 
@@ -66,7 +68,7 @@ export function presentUpgradePlan({
   checks,
   machines,
 }: UpgradePlan): z.output<typeof UpgradePlanView> {
-  const { plan, refusal, spec, consequences, upgradeActions } = preview;
+  const { plan, refusal, spec, consequences, effects, upgradeActions } = preview;
   return {
     cluster: spec.name,
     allowed: refusal === undefined,
@@ -80,6 +82,7 @@ export function presentUpgradePlan({
       return { name, machineSet: setName, action, reboots: action === 'reboot' };
     }),
     consequences: consequences.map((one) => ({ ...one })),
+    effects: [...effects],
   };
 }
 
@@ -107,6 +110,7 @@ export const startUpgrade = declareRoute({
     "Equivalent to syncing the cluster's template with these versions; update your copy too. Changing both creates two operations, Talos first, and returns the last. Requesting the current versions starts nothing and returns `unchanged`.",
   access: { resource: 'cluster', verb: 'start-upgrade' },
   params: ClusterParams,
+  query: z.strictObject({ accept: Accept }),
   body: UpgradeBody,
   status: 202,
   response: SyncedView,

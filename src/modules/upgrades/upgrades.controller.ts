@@ -39,7 +39,7 @@ export class UpgradesController {
   @Route(planUpgrade)
   async plan(@Checked() call: Call<typeof planUpgrade>): Promise<ResponseOf<typeof planUpgrade>> {
     const { cluster } = call.params;
-    const query = new PlanUpgrade(call.tenant.id, cluster, call.body, call.body);
+    const query = new PlanUpgrade(call.tenant.id, cluster, call.body, { ...call.body, writer: call.writer });
     return presentUpgradePlan(await this.queries.execute(query));
   }
 
@@ -47,7 +47,8 @@ export class UpgradesController {
   async start(
     @Checked() call: Call<typeof startUpgrade>,
   ): Promise<HttpResponse<ResponseOf<typeof startUpgrade>>> {
-    const command = new StartUpgrade(invocationOf(call), call.params.cluster, call.body, call.body);
+    const terms = { ...call.body, accept: call.query.accept };
+    const command = new StartUpgrade(invocationOf(call), call.params.cluster, call.body, terms);
     const synced = await this.commands.execute(command);
     return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),

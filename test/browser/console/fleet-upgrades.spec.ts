@@ -114,7 +114,7 @@ describe('the console', () => {
     )?.ref;
     await installation.simulator('PUT', '/faults', { machine: machine ?? name, kind: 'roll-back' });
     const body = JSON.stringify({ talosVersion: 'v1.14.7', allowUnprotected: true });
-    expect((await installation.api(`${path}/upgrade:start`, { method: 'POST', body })).status).toBe(202);
+    expect((await installation.api(`${path}/upgrade:start?accept=minor`, { method: 'POST', body })).status).toBe(202);
     await reaches('/upgrade', 'Halted');
     // After its reboot the machine must be healthy again, or the retry would wait for it.
     await reaches('', 'Ready');

@@ -22,7 +22,7 @@ import { useSync, SyncButton } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { ControlPlaneFields } from './template-form';
 import { UndoNotice } from './undo-notice';
-import { usePreview } from './use-preview';
+import { onlyFor, usePreview } from './use-preview';
 import { Workbench } from './workbench';
 
 export function ConfigPage() {
@@ -90,7 +90,7 @@ function Editor({ synced }: { synced: Draft }) {
   const { draft, from } = work ?? { draft: synced, from: synced };
   const write = (next: Draft): void => setWork(isSame(next, synced) ? undefined : { draft: next, from });
   const isChanged = !isSame(draft, synced);
-  const validation = usePreview(tenant, draft, isChanged, found.generation);
+  const validation = onlyFor(cluster, usePreview(tenant, draft, isChanged, found.generation));
   const sync = useSync(tenant, draft, () => navigate(`/t/${tenant}/clusters/${cluster}`));
   return (
     <Workbench

@@ -139,15 +139,15 @@ function useCreateOnEnter(
   const [entered, setEntered] = useState<{ draft: Draft }>();
   const handled = useRef(entered);
   const { mutate, isPending: isSent } = create;
-  const token = violations.length === 0 ? preview?.token : undefined;
+  const valid = violations.length === 0 && typeof preview?.token === 'string' ? preview : undefined;
   useEffect(() => {
     if (entered?.draft === draft && handled.current !== entered && !isPending) {
       handled.current = entered;
-      if (typeof token === 'string' && !isSent) {
-        mutate(token);
+      if (valid !== undefined && !isSent) {
+        mutate(valid);
       }
     }
-  }, [entered, draft, isPending, token, isSent, mutate]);
+  }, [entered, draft, isPending, valid, isSent, mutate]);
   return () => setEntered({ draft });
 }
 

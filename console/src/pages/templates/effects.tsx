@@ -8,6 +8,7 @@ import { Loading } from '../../ui/page';
 import { ProblemNotice, Violations } from '../../ui/problem-notice';
 import { Tag, type Tone } from '../../ui/state';
 import { Fold } from '../../ui/fold';
+import { EffectList } from './effect-list';
 import { splitDiff } from './split-diff';
 import type { Validation } from './use-preview';
 import classes from './template.module.css';
@@ -79,6 +80,7 @@ function Effects({ preview }: { preview: Preview }) {
       <Consequences consequences={preview.consequences}>
         {preview.action === 'none' && <li className="q-dim">No changes.</li>}
       </Consequences>
+      <EffectList effects={preview.effects} besides={preview.consequences} />
       {preview.action === 'update' && <Changes changes={preview.fields ?? preview.changes} />}
     </>
   );

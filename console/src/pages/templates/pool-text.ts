@@ -1,4 +1,5 @@
 /** Reads and writes the size of a worker pool in the template's text. */
+import { countOf, type Count } from '../../ui/forms/fields';
 import type { PoolSize } from '../clusters/machines/pool-size';
 import { hasField, readField, writeField, writeValue, type Place } from './template-text';
 
@@ -10,14 +11,14 @@ const inClass = (index: number, ...path: string[]): Place => ({
 
 /** Undefined if the pool lists its machines, or takes all of its class. */
 export function readPoolSize(text: string, index: number): PoolSize | undefined {
-  const count = (...path: string[]): number => Number(readField(text, inClass(index, ...path)) ?? 0);
+  const count = (...path: string[]): Count => countOf(readField(text, inClass(index, ...path)) ?? '');
   if (hasField(text, inClass(index, 'autoscale'))) {
     const min = count('autoscale', 'min');
     return { isAutoscaled: true, size: min, min, max: count('autoscale', 'max') };
   }
   const size = count('size');
   return hasField(text, inClass(index)) && !Number.isNaN(size)
-    ? { isAutoscaled: false, size, min: size, max: Math.max(size, 5) }
+    ? { isAutoscaled: false, size, min: size, max: Math.max(Number(size), 5) }
     : undefined;
 }
 

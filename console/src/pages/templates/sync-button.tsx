@@ -1,17 +1,18 @@
 import type { UseMutationResult } from '@tanstack/react-query';
 import { useAction, SHOWS_ERROR } from '../../api/mutation';
-import { type Draft, syncTemplate } from '../../api/templates';
+import { type Draft, type Preview, syncTemplate } from '../../api/templates';
 import { ActionButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { EffectList } from './effect-list';
 import { UpgradeWarning } from '../upgrades/upgrade-warning';
 import type { Validation } from './use-preview';
 
-export type Sync = UseMutationResult<void, Error, string>;
+export type Sync = UseMutationResult<void, Error, Preview>;
 
-/** Syncs a draft with the token of its preview. It stays pending until `done` has left the page. */
+/** Syncs a draft as its preview showed it. It stays pending until `done` has left the page. */
 export const useSync = (tenant: string, draft: Draft, done: () => unknown): Sync =>
-  useAction(async (token: string) => {
-    await syncTemplate(tenant, draft, token);
+  useAction(async (preview: Preview) => {
+    await syncTemplate(tenant, draft, preview);
     await done();
   }, SHOWS_ERROR);
 
@@ -22,23 +23,27 @@ interface SyncButtonProps {
   readonly children: string;
 }
 
-/** The button works only while the current draft has a preview. It asks first if the draft changes a version. */
+/** The button works only while the current draft has a preview. It asks first for consent, and before an upgrade. */
 export function SyncButton({ sync, validation, refused, children }: SyncButtonProps) {
-  const { preview, violations, isPending } = validation;
-  const token = preview?.token ?? undefined;
+  const { violations, isPending } = validation;
+  const preview = typeof validation.preview?.token === 'string' ? validation.preview : undefined;
   const missing =
-    token === undefined && !isPending ? 'The preview failed, so the effect is unknown' : undefined;
+    preview === undefined && !isPending ? 'The preview failed, so the effect is unknown' : undefined;
   const reason = refused ?? violations[0]?.reason ?? missing;
-  if (token !== undefined && preview?.changes.some(({ path }) => /^(talos|kubernetes)Version$/.test(path))) {
+  const isUpgrade = preview?.changes.some(({ path }) => /^(talos|kubernetes)Version$/.test(path)) === true;
+  if (preview !== undefined && (isUpgrade || preview.effects.length > 0)) {
+    const { cluster, effects } = preview;
     return (
       <ConfirmButton
         text={children}
         refused={reason}
-        title={`Upgrade ${preview.cluster}`}
-        label="Upgrade"
-        act={() => sync.mutateAsync(token)}
+        title={isUpgrade ? `Upgrade ${cluster}` : `Change ${cluster}`}
+        label={isUpgrade ? 'Upgrade' : 'Apply'}
+        isDanger={effects.some(({ kind }) => kind === 'destroy')}
+        act={() => sync.mutateAsync(preview)}
       >
-        <UpgradeWarning managed={preview.managed} consequences={preview.consequences} />
+        {isUpgrade && <UpgradeWarning managed={preview.managed} consequences={preview.consequences} />}
+        <EffectList effects={effects} besides={isUpgrade ? preview.consequences : []} />
       </ConfirmButton>
     );
   }
@@ -46,7 +51,7 @@ export function SyncButton({ sync, validation, refused, children }: SyncButtonPr
     <ActionButton
       refused={reason}
       loading={sync.isPending || isPending}
-      onClick={() => token !== undefined && sync.mutate(token)}
+      onClick={() => preview !== undefined && sync.mutate(preview)}
     >
       {children}
     </ActionButton>

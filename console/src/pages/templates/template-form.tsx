@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client';
 import type { Violation } from '../../api/problem';
 import { optionsQuery } from '../../api/templates';
 import { bytes, counted } from '../../ui/format';
-import { CountInput } from '../../ui/forms/fields';
+import { CountInput, countOf } from '../../ui/forms/fields';
 import { BACKUP, BackupField } from './backup-field';
 import { Fold } from '../../ui/fold';
 import { NETWORKS, NetworksField } from './settings/setting-fields';
@@ -159,8 +159,8 @@ export function ControlPlaneFields({ tenant, text, setText, violations }: FormPr
             label="Machines"
             description={`${CONTROL_PLANE_COUNTS} An even number adds no fault tolerance.`}
             inputWrapperOrder={['label', 'input', 'description', 'error']}
-            value={Number(readField(text, COUNT))}
-            onChange={(value) => setText(writeField(text, COUNT, Number(value)))}
+            value={countOf(readField(text, COUNT) ?? '')}
+            onChange={(value) => setText(writeField(text, COUNT, value))}
             error={fault('ControlPlane.machineClass.size')}
           />
           <ClassField

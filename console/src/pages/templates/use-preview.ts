@@ -49,6 +49,21 @@ export function usePreview(tenant: string, draft: Draft, enabled: boolean, gener
   };
 }
 
+/** A cluster's own page changes no other cluster, and creates none. */
+export function onlyFor(cluster: string, validation: Validation): Validation {
+  const named = validation.preview?.cluster ?? cluster;
+  if (named === cluster) {
+    return validation;
+  }
+  const violation: Violation = {
+    code: 'OTHER_CLUSTER',
+    path: 'Cluster.name',
+    reason: `This page changes only ${cluster}, but the template names ${named}.`,
+    remedy: `Set the name back to ${cluster}. A cluster cannot be renamed; to create another, use New cluster.`,
+  };
+  return { ...NOTHING, violations: [violation] };
+}
+
 /** Returns a lookup of the error at or below a path of the template. */
 export const faultIn =
   (violations: readonly Violation[]) =>

@@ -9,6 +9,7 @@ import { PoolSizeFields, type PoolSize } from '../clusters/machines/pool-size';
 import { labelsOf, pairsOf } from '../machines/labels';
 import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-classes';
 import { Fold } from '../../ui/fold';
+import type { Count } from '../../ui/forms/fields';
 import { readPoolSize, writePoolSize } from './pool-text';
 import {
   addWorkers,
@@ -97,8 +98,8 @@ function PoolFields(props: PoolProps) {
         }
       : {
           value: size[key],
-          onChange: (value: number | '') =>
-            setText(writePoolSize(text, index, { ...size, [key]: Number(value) })),
+          onChange: (value: Count) =>
+            setText(writePoolSize(text, index, { ...size, [key]: value })),
           error: error(key === 'size' ? key : `autoscale.${key}`),
         };
   return (

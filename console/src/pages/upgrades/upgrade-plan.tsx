@@ -2,6 +2,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
+import { consentTo } from '../../api/templates';
 import { upgradePlanQuery, type UpgradeTarget } from '../../api/upgrades';
 import { Command } from '../../ui/copy';
 import { Fold } from '../../ui/fold';
@@ -25,17 +26,17 @@ export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: (
     ...upgradePlanQuery({ tenant, cluster }, request),
     placeholderData: keepPreviousData,
   });
-  const start = () =>
-    api
-      .POST('/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade:start', {
-        params: { path: { tenant, cluster } },
-        body: request,
-      })
-      .then(done);
   if (plan.data === undefined) {
     return plan.error === null ? <Loading /> : <ProblemNotice error={plan.error} retry={plan.refetch} />;
   }
-  const { refusal, violations, warnings, checks, machines, consequences } = plan.data;
+  const { refusal, violations, warnings, checks, machines, consequences, effects } = plan.data;
+  const start = () =>
+    api
+      .POST('/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade:start', {
+        params: { path: { tenant, cluster }, query: consentTo({ effects }) },
+        body: request,
+      })
+      .then(done);
   const passed = checks.filter(({ status }) => status === 'passed');
   const flags = Object.entries({ talos: request.talosVersion, kubernetes: request.kubernetesVersion })
     .filter(([, version]) => version !== undefined)

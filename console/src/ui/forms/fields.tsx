@@ -3,13 +3,18 @@ import type { Fields } from './use-request-form';
 
 export const GIB = 2 ** 30;
 
+/** An emptied field is not 0. */
+export type Count = number | '';
+
+export const countOf = (value: number | string): Count => (value === '' ? value : Number(value));
+
 export const CountInput = ({ onChange, ...input }: NumberInputProps) => (
   <NumberInput
     required
     min={0}
     allowDecimal={false}
     {...input}
-    onChange={(value) => onChange?.(value === '' ? value : Number(value))}
+    onChange={(value) => onChange?.(countOf(value))}
   />
 );
 

@@ -32,6 +32,7 @@ type clusterModel struct {
 	Generation        types.Int64    `tfsdk:"generation"`
 	TalosVersion      types.String   `tfsdk:"talos_version"`
 	KubernetesVersion types.String   `tfsdk:"kubernetes_version"`
+	Effects           types.List     `tfsdk:"effects"`
 }
 
 func (cluster) Metadata(_ context.Context, _ resource.MetadataRequest, resp *resource.MetadataResponse) {
@@ -58,6 +59,10 @@ func (cluster) Schema(ctx context.Context, _ resource.SchemaRequest, resp *resou
 		"generation":         schema.Int64Attribute{Computed: true, Description: "Increases with each change to the cluster's spec."},
 		"talos_version":      schema.StringAttribute{Computed: true},
 		"kubernetes_version": schema.StringAttribute{Computed: true},
+		"effects": schema.ListAttribute{
+			Computed: true, ElementType: types.StringType,
+			Description: "What the last change needed consent for. Approving a plan consents to the effects that it shows here, and to no others.",
+		},
 	}
 	resp.Schema.Blocks = map[string]schema.Block{
 		"timeouts": timeouts.Block(ctx, timeouts.Opts{Create: true, Update: true, Delete: true}),

@@ -34,6 +34,8 @@ func (c cluster) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest,
 	if failed(diags, req.Plan.Get(ctx, &plan)) {
 		return
 	}
+	// The value is always known, so Terraform stops an apply whose second plan has other effects than the approved one.
+	plan.Effects = effectsOf(nil)
 	if req.State.Raw.IsNull() {
 		c.planCreation(ctx, plan, diags)
 	} else {
@@ -71,6 +73,8 @@ func (c cluster) planChange(ctx context.Context, plan *clusterModel, state clust
 	if !plan.isKnown(diags) {
 		return
 	}
+	// An apply plans again, without a refresh.
+	_, isRefreshed := c.refreshed.Load(state.key())
 	preview, err := c.preview(ctx, *plan)
 	switch {
 	case api.HasCode(err, "CLUSTER_DELETING"):
@@ -82,15 +86,20 @@ func (c cluster) planChange(ctx context.Context, plan *clusterModel, state clust
 		reported(diags, "Cannot replace cluster "+name, alreadyExists(preview.Cluster))
 	case preview.Cluster != name:
 		c.planDeletion(ctx, state, diags)
-		// An apply plans again, without a refresh. It must not turn an update of a template that was unknown into a replacement.
-		if _, isRefreshed := c.refreshed.Load(state.key()); !isRefreshed {
+		// An apply must not turn an update of a template that was unknown into a replacement.
+		if !isRefreshed {
 			warn(diags, fmt.Sprintf("Cluster %s cannot be renamed to %s in this run", name, preview.Cluster), renameAdvice)
 			return
 		}
 		plan.Name = types.StringUnknown()
 		resp.RequiresReplace.Append(path.Root("name"))
 	default:
+		// This gives a clearer error than Terraform's own for the effects that another client's change has added.
+		if !isRefreshed && reported(diags, "Cannot update cluster "+name, c.requireAsPlanned(ctx, state, preview)) {
+			return
+		}
 		c.report(preview, diags)
+		plan.Effects = effectsOf(preview.Effects)
 		if !changesNothing(preview) {
 			return
 		}
@@ -144,6 +153,10 @@ func (c cluster) report(preview *api.SyncPreview, diags *diag.Diagnostics) {
 	if preview.FormatOnly {
 		return
 	}
+	if len(preview.Effects) > 0 {
+		warn(diags, "Approving this plan consents to effects on cluster "+preview.Cluster, describeEffects(preview.Effects)+
+			"\n\nIf the effects differ at the apply, Terraform reports an inconsistent plan and changes nothing. Plan again then.")
+	}
 	if text, isDestructive := describe(preview); isDestructive {
 		warn(diags, "Destructive changes to cluster "+preview.Cluster, text)
 	} else if text != "" {
@@ -187,7 +200,8 @@ func (m clusterModel) isKnown(diags *diag.Diagnostics) bool {
 	}
 	if slices.ContainsFunc(values, attr.Value.IsUnknown) {
 		warn(diags, "The template is not known yet",
-			"It depends on other changes, so this plan cannot validate it or show reboots and wipes. To see them, apply those changes first with -target.")
+			"It depends on other changes, so this plan cannot validate it or show reboots and wipes. To see them, apply those changes first with -target. "+
+				"If the change turns out to need consent, the apply stops before it, and the next plan shows its effects.")
 		return false
 	}
 	return true
@@ -197,6 +211,7 @@ func (m clusterModel) isKnown(diags *diag.Diagnostics) bool {
 func (m *clusterModel) keep(state clusterModel) {
 	m.Template, m.Files, m.FileName = state.Template, state.Files, state.FileName
 	m.Generation, m.TalosVersion, m.KubernetesVersion = state.Generation, state.TalosVersion, state.KubernetesVersion
+	m.Effects = state.Effects
 }
 
 func alreadyExists(name string) error {

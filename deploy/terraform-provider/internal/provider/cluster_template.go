@@ -54,10 +54,15 @@ func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPrev
 	if preview.Token == nil {
 		return nil, violationList(preview.Violations)
 	}
+	accept, err := consent(m.Effects, preview.Effects)
+	if err != nil {
+		return nil, err
+	}
 	synced, err := c.api.SyncTemplateWithResponse(ctx, c.tenant, &api.SyncTemplateParams{
 		AllowDowngrade:       queryFlag[api.SyncTemplateParamsAllowDowngrade](m.AllowDowngrade),
 		AllowUnprotected:     queryFlag[api.SyncTemplateParamsAllowUnprotected](m.AllowUnprotected),
 		AwaitAcknowledgement: new(api.SyncTemplateParamsAwaitAcknowledgementTrue),
+		Accept:               accept,
 		PreviewToken:         preview.Token,
 		IdempotencyKey:       api.NewIdempotencyKey(),
 	}, m.body())

@@ -52,7 +52,7 @@ type object[M any] struct {
 	// Optional. Reports what the plan for an existing object does not show. replaced lists the arguments that replace it.
 	checkPlan func(ctx context.Context, key string, replaced path.Paths, diags *diag.Diagnostics) error
 	// Optional.
-	update func(context.Context, *M) error
+	update func(ctx context.Context, model *M, prior M) error
 	remove func(ctx context.Context, key string) error
 }
 
@@ -168,19 +168,19 @@ func (o object[M]) Read(ctx context.Context, req resource.ReadRequest, resp *res
 }
 
 func (o object[M]) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
-	var model M
+	var model, prior M
 	// If the plan renews nothing although an update would, it only records the arguments of an imported object.
 	isRenewed := !req.Plan.Raw.IsFullyKnown()
 	get := req.Plan.Get
 	if isRenewed {
 		get = req.Config.Get
 	}
-	if failed(&resp.Diagnostics, get(ctx, &model)) {
+	if failed(&resp.Diagnostics, get(ctx, &model)) || failed(&resp.Diagnostics, req.State.Get(ctx, &prior)) {
 		return
 	}
 	isRecord := o.update == nil || (len(o.renewed) > 0 && !isRenewed)
 	// Finish despite an interrupt, so that the state records a new secret.
-	if isRecord || !reported(&resp.Diagnostics, o.cannot("update"), o.nameArguments(o.update(context.WithoutCancel(ctx), &model))) {
+	if isRecord || !reported(&resp.Diagnostics, o.cannot("update"), o.nameArguments(o.update(context.WithoutCancel(ctx), &model, prior))) {
 		resp.Diagnostics.Append(resp.State.Set(ctx, model)...)
 		resp.Diagnostics.Append(resp.Private.SetKey(ctx, importedKey, nil)...)
 	}

@@ -73,7 +73,7 @@ func (s *session) size() resource.Resource {
 			m.CPUs, m.MemoryBytes, m.DiskBytes = &size.Cpus, &size.MemoryBytes, &size.DiskBytes
 			return nil
 		},
-		update: func(ctx context.Context, m *sizeModel) error { return put(ctx, m, nil) },
+		update: func(ctx context.Context, m *sizeModel, _ sizeModel) error { return put(ctx, m, nil) },
 		remove: func(ctx context.Context, name string) error {
 			_, err := s.api.RetireSizeWithResponse(ctx, name, nil)
 			return err

@@ -71,7 +71,7 @@ func (s *session) tenantWithQuota() resource.Resource {
 			}
 			return err
 		},
-		update: func(ctx context.Context, m *tenantModel) error {
+		update: func(ctx context.Context, m *tenantModel, _ tenantModel) error {
 			if err := s.setDisplayName(ctx, m); err != nil {
 				return err
 			}

@@ -71,7 +71,7 @@ func (s *session) token() resource.Resource {
 		},
 		isOutdated: s.hasRecreatedCluster,
 		checkPlan:  s.warnOfExpiry,
-		update: func(ctx context.Context, m *tokenModel) error {
+		update: func(ctx context.Context, m *tokenModel, _ tokenModel) error {
 			reissued, err := s.api.ReissueTokenWithResponse(ctx, s.tenant, m.Name,
 				&api.ReissueTokenParams{IdempotencyKey: api.NewIdempotencyKey()},
 				api.ReissueTokenJSONRequestBody{

@@ -71,11 +71,19 @@ func (s *session) webhook() resource.Resource {
 			}
 			return nil
 		},
-		update: func(ctx context.Context, m *webhookModel) error {
+		update: func(ctx context.Context, m *webhookModel, prior webhookModel) error {
 			// The generated type omits a null header, which would keep the stored one.
-			body, err := json.Marshal(map[string]any{
-				"url": m.URL, "events": retype[string](m.Events), "enabled": m.Enabled, "authHeader": m.AuthHeader,
-			})
+			fields := map[string]any{"events": retype[string](m.Events), "enabled": m.Enabled}
+			// The API hides these values, so the state may lack what another client set. Only a planned change replaces them.
+			movesURL := orZero(m.URL) != orZero(prior.URL)
+			if movesURL {
+				fields["url"] = m.URL
+			}
+			// A URL on another server needs the header again.
+			if orZero(m.AuthHeader) != orZero(prior.AuthHeader) || (movesURL && m.AuthHeader != nil) {
+				fields["authHeader"] = m.AuthHeader
+			}
+			body, err := json.Marshal(fields)
 			if err == nil {
 				_, err = s.api.UpdateWebhookWithBodyWithResponse(ctx, s.tenant, m.Name, nil, "application/json", bytes.NewReader(body))
 			}

@@ -7,7 +7,8 @@ import { EXIT } from '../../exit-codes';
 import { warn, PREVIEW } from './template-views';
 import { printOne } from '../../output/print-result';
 import { previewText } from './preview-text';
-import { shouldAsk, confirmYes } from '../../terminal/confirm';
+import { shouldAsk } from '../../terminal/confirm';
+import { askConsent, needsAnswer } from './ask-consent';
 import { finishUnchanged, finishOperation } from '../operations/finish-operation';
 import type { NamedInput } from '../../../domain/shared/name-inputs';
 import { inFlagTerms } from './in-flag-terms';
@@ -42,13 +43,17 @@ async function editOnce(
   if (flags.dryRun === true) {
     return printOne(session, preview, PREVIEW, () => previewText(preview, terminal));
   }
-  if (preview.action !== 'none') {
+  const isChange = preview.action !== 'none';
+  if (isChange) {
     terminal.err(previewText(preview, terminal, 'applied'));
-    if (shouldAsk(terminal, flags)) {
-      await confirmYes(terminal);
-    }
   }
-  const query = { previewToken: preview.token ?? undefined };
+  // On a terminal, every setting is confirmed, unless the flags have answered already.
+  const isAnswered = preview.effects.length > 0 && !needsAnswer(terminal, preview.effects, flags);
+  const isAsked = isChange && shouldAsk(terminal, flags) && !isAnswered;
+  const query = {
+    accept: await askConsent(terminal, preview.effects, flags, isAsked),
+    previewToken: preview.token ?? undefined,
+  };
   const { warnings: _shown, ...operation } = await inFlagTerms(
     inputs,
     api.post('templates:sync', { ...input, query }),

@@ -2,6 +2,8 @@
 import { describeSet } from '../../../domain/shared/display-labels';
 import { createColors } from 'picocolors';
 import type { PreviewGroup, SyncPreview, Foreseen } from '../../api/api-types';
+import { effectLine } from './ask-consent';
+import { kindsOfEffects } from '../../../domain/shared/effect';
 import { plain, type Verbatim } from '../../output/plain-text';
 import { wantsColor, type Terminal } from '../../terminal/terminal';
 
@@ -31,6 +33,7 @@ export function previewText(
     [action === 'refused' ? `a sync of ${kind} ${cluster} would be refused` : heading, ...fields],
     ...groups.filter(({ diff }) => diff !== '').map((group) => groupLines(group, colors)),
     steps.length === 0 ? [] : ['impact:', ...steps],
+    consentLines(preview.effects),
   ];
   const text = blocks
     .filter((lines) => lines.length > 0)
@@ -38,6 +41,11 @@ export function previewText(
     .join('\n\n');
   return { verbatim: `${text}\n` };
 }
+
+export const consentLines = (effects: SyncPreview['effects']): string[] =>
+  effects.length === 0
+    ? []
+    : [`needs consent (${kindsOfEffects(effects).join()}):`, ...effects.map((one) => `  ${effectLine(one)}`)];
 
 /** The changed fields of a sync that is about to be sent, and their impact. */
 export function changesText(preview: SyncPreview, terminal: Terminal): Verbatim {

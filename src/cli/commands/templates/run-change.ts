@@ -1,4 +1,4 @@
-/** Sends a cluster change: previews it with --dry-run, and asks for confirmation if it cannot be undone or reverts another. */
+/** Sends a cluster change: previews it with --dry-run, and asks for consent to its effects. */
 import type { SyncPreview, Foreseen } from '../../api/api-types';
 import { CliError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
@@ -8,7 +8,9 @@ import { changesText, previewText, dryRunText } from './preview-text';
 import { durationFlag, type Session } from '../session';
 import { PREVIEW, warn } from './template-views';
 import type { Input } from '../../api/routes';
-import { shouldAsk, confirmYes } from '../../terminal/confirm';
+import { shouldAsk } from '../../terminal/confirm';
+import type { Effect } from '../../../domain/shared/effect';
+import { askConsent, effectLine, needsAnswer, type ConsentFlags } from './ask-consent';
 import type { NamedInput } from '../../../domain/shared/name-inputs';
 import { inFlagTerms } from './in-flag-terms';
 import { repeatIfStale } from './repeat-if-stale';
@@ -17,9 +19,8 @@ export interface DryRunFlags {
   readonly dryRun?: boolean;
 }
 
-export interface ChangeFlags extends DryRunFlags, WaitFlags {
+export interface ChangeFlags extends DryRunFlags, WaitFlags, ConsentFlags {
   readonly previewToken?: string;
-  readonly yes?: boolean;
   readonly destroy?: boolean;
 }
 
@@ -76,15 +77,9 @@ async function sendChange<R extends ChangeRoute>(
   if (given === 'templates:sync') {
     printChanges(session, preview, flags);
   }
-  const reverts = preview.warnings.filter(({ code }) => code === 'REVERTS_CHANGE');
-  warn(terminal, reverts);
-  const agreed = await confirmChange(session, preview, reverts.length > 0, flags);
-  const query = { ...input.query, previewToken: flags.previewToken ?? agreed };
+  const query = { ...input.query, ...(await confirmChange(session, preview, flags)) };
   const { warnings, ...operation } = await named(api.post(route, { ...input, query }));
-  warn(
-    terminal,
-    warnings.filter(({ reason }) => !reverts.some((shown) => shown.reason === reason)),
-  );
+  warn(terminal, warnings);
   const finish = operation.unchanged ? finishUnchanged : finishOperation;
   await finish(session, operation, flags);
   hintAtWorkers(session, preview, given === 'templates:sync');
@@ -112,28 +107,29 @@ function printChanges({ terminal, format }: Session, preview: SyncPreview, flags
   }
 }
 
-/**
- * Asks on a terminal before a minor upgrade, or a change that destroys or reverts something. The returned preview token limits the change to
- * what was shown.
- */
+/** Names the effects, and asks for consent on a terminal. The preview token limits that consent to what was shown. */
 async function confirmChange(
   { terminal }: Session,
-  { consequences, token, keptWorkers = [] }: SyncPreview,
-  isRevert: boolean,
+  { consequences, effects, token, keptWorkers = [] }: SyncPreview,
   flags: ChangeFlags,
-): Promise<string | undefined> {
+): Promise<{ readonly accept?: string | undefined; readonly previewToken: string | undefined }> {
   if (token === null) {
-    return undefined;
+    return { previewToken: flags.previewToken };
   }
-  const lost = consequences.filter(({ destructive }) => destructive);
-  lost.forEach(({ what }) => terminal.err(`Destroys: ${plain(what)}\n`));
+  // A person also confirms the wipes that need no consent: those of a scale-down, and of an earlier change.
+  const shown = [
+    ...consequences.flatMap(({ what, destructive }): Effect[] => (destructive ? [{ kind: 'destroy', what }] : [])),
+    ...effects.filter(({ kind }) => kind !== 'destroy'),
+  ];
+  shown.forEach((effect) => terminal.err(`${effectLine(effect)}\n`));
   keptWorkers.forEach((name) => terminal.err(`Keeps: ${plain(name)}, whose removal is withdrawn\n`));
-  const mayAsk = flags.previewToken === undefined && shouldAsk(terminal, flags);
-  if (mayAsk && (lost.length > 0 || isRevert || consequences.some(({ irreversible }) => irreversible))) {
-    await confirmYes(terminal);
-  }
-  // With the token, a change fails if another write has since made it one to ask about or to refuse.
-  return mayAsk || lost.length + keptWorkers.length > 0 || flags.destroy === false ? token : undefined;
+  const isAsked = needsAnswer(terminal, flags.previewToken === undefined ? shown : effects, flags);
+  const isBound =
+    shouldAsk(terminal, flags) || shown.length + keptWorkers.length > 0 || flags.destroy === false;
+  return {
+    accept: await askConsent(terminal, effects, flags, isAsked),
+    previewToken: flags.previewToken ?? (isBound ? token : undefined),
+  };
 }
 
 function refuseDestruction(

@@ -88,7 +88,8 @@ export async function authorizedNetworks(
     session,
     cluster,
     () => [[['features', 'authorizedNetworks'], value, 'the networks']],
-    flags,
+    // The command names the networks, which is consent to admit them.
+    { ...flags, implied: 'open' },
   );
 }
 

@@ -71,23 +71,26 @@ test('upgrading to the current versions changes nothing', async () => {
 });
 
 test.each([
-  ['--kubernetes v1.37.1', 'no', { questions: 1, started: false }],
-  ['--kubernetes v1.37.1', 'yes', { questions: 1, started: true }],
-  ['--talos v1.14', 'no', { questions: 1, started: false }],
-  ['--kubernetes v1.37.1 --yes', '', { questions: 0, started: true }],
-  ['--kubernetes v1.36.4', '', { questions: 0, started: true }],
-  ['--kubernetes v1.37.1 --dry-run', '', { questions: 0, started: false }],
-])('on a terminal, upgrade %s with the answer "%s" gives %j', async (flags, answer, expected) => {
-  Object.assign(terminal, { stdinIsTty: true, stderrIsTty: true, answers: [answer] });
+  ['a terminal', '--kubernetes v1.37.1', 'no', { questions: 1, sent: [] }],
+  ['a terminal', '--kubernetes v1.37.1', 'yes', { questions: 1, sent: ['?accept=minor'] }],
+  ['a terminal', '--kubernetes v1.37.1 --yes', '', { questions: 0, sent: ['?accept=minor'] }],
+  ['a terminal', '--kubernetes v1.37.1 --accept minor', '', { questions: 0, sent: ['?accept=minor'] }],
+  ['a terminal', '--kubernetes v1.36.4', '', { questions: 0, sent: [''] }],
+  ['a terminal', '--kubernetes v1.37.1 --dry-run', '', { questions: 0, sent: [] }],
+  ['a pipe', '--kubernetes v1.37.1', '', { questions: 0, sent: [''] }],
+  ['a pipe', '--kubernetes v1.37.1 --yes', '', { questions: 0, sent: ['?accept=minor'] }],
+  ['a pipe', '--kubernetes v1.37.1 --accept minor', '', { questions: 0, sent: ['?accept=minor'] }],
+])('on %s, upgrade %s with the answer "%s" gives %j', async (input, flags, answer, expected) => {
+  Object.assign(terminal, { stdinIsTty: input === 'a terminal', stderrIsTty: true, answers: [answer] });
+  const effects = flags.includes('v1.37') ? [{ kind: 'minor', what: 'Kubernetes 1.36 to 1.37' }] : [];
   server
-    .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
     .on('POST tenants/acme/clusters/shop/upgrade:plan', {
-      body: { cluster: 'shop', allowed: true, operations: [], warnings: [], consequences: [] },
+      body: { cluster: 'shop', allowed: true, operations: [], warnings: [], consequences: [], effects },
     })
     .on('POST tenants/acme/clusters/shop/upgrade:start', { body: { ...fakeOperation(), warnings: [] } });
   await terminal.run('cluster', 'upgrade', 'shop', ...flags.split(' '));
-  const started = server.asked.some(({ path }) => path.endsWith(':start'));
-  expect({ questions: terminal.questions.length, started }).toEqual(expected);
+  const sent = server.asked.flatMap(({ path }) => path.split(':start').slice(1));
+  expect({ questions: terminal.questions.length, sent }).toEqual(expected);
 });
 
 test.each(['upgrade shop --dry-run', 'plan-upgrade shop'])(
@@ -105,6 +108,7 @@ test.each(['upgrade shop --dry-run', 'plan-upgrade shop'])(
         operations: ['upgrade'],
         checks: [{ name: 'EtcdHealthy', status: 'passed', message: '' }],
         consequences: [],
+        effects: [],
         machines: [{ name: 'shop-cp-1', reboots: true }],
       },
     });

@@ -7,7 +7,9 @@ import { finishOperation, finishUnchanged } from '../operations/finish-operation
 import { durationFlag, type Session } from '../session';
 import { warn } from '../templates/template-views';
 import type { Input } from '../../api/routes';
-import { confirmYes, shouldAsk } from '../../terminal/confirm';
+import { shouldAsk } from '../../terminal/confirm';
+import { askConsent, needsAnswer, type ConsentFlags } from '../templates/ask-consent';
+import { consentLines } from '../templates/preview-text';
 import type { ChangeFlags } from '../templates/run-change';
 import { formatViolation, UPGRADE_ACTION_LABELS } from '../../../domain/shared/display-labels';
 import { inFlagTerms, versionInputs } from '../templates/in-flag-terms';
@@ -51,30 +53,21 @@ export async function planUpgrade(session: Session, name: string, flags: Version
   }
 }
 
-/** Asks on a terminal before a minor upgrade, because Kubernetes and managed control planes cannot be downgraded. */
-async function confirmMinorUpgrade(
+/** Shows the plan and asks on a terminal, if the upgrade needs consent. Returns the value of `accept`. */
+async function confirmUpgrade(
   { terminal, api }: Session,
   cluster: string,
-  flags: VersionFlags,
-): Promise<void> {
-  const minorOf = (version: string): string => version.replace(/^v/, '').split('.', 2).join('.');
-  const found = await api.get('clusters/{cluster}', { cluster });
-  const differs = (wanted: string | undefined, current: string): boolean =>
-    wanted !== undefined && minorOf(wanted) !== minorOf(current);
-  if (
-    differs(flags.kubernetes, found.kubernetesVersion) ||
-    (found.managed && differs(flags.talos, found.talosVersion))
-  ) {
-    const plan = await readPlan(api, cluster, flags);
-    if (plan.allowed) {
-      // The plan of an older server does not say it.
-      const isSaid = plan.consequences.some(({ irreversible }) => irreversible);
-      terminal.err(
-        `${planText(plan)}${isSaid ? '' : 'An upgrade to another minor version cannot be undone.\n'}`,
-      );
-      await confirmYes(terminal);
-    }
+  flags: VersionFlags & ConsentFlags,
+): Promise<string | undefined> {
+  if (!shouldAsk(terminal, flags) && flags.yes !== true) {
+    return flags.accept?.join();
   }
+  const plan = await readPlan(api, cluster, flags);
+  const isAsked = plan.allowed && needsAnswer(terminal, plan.effects, flags);
+  if (isAsked) {
+    terminal.err(planText(plan));
+  }
+  return askConsent(terminal, plan.effects, flags, isAsked);
 }
 
 export async function upgrade(
@@ -89,12 +82,10 @@ export async function upgrade(
   if (flags.dryRun === true) {
     return planUpgrade(session, name, flags);
   }
-  if (shouldAsk(session.terminal, flags)) {
-    await confirmMinorUpgrade(session, name, flags);
-  }
+  const query = { accept: await confirmUpgrade(session, name, flags) };
   const { warnings, ...operation } = await inFlagTerms(
     versionInputs(flags),
-    session.api.post('clusters/{cluster}/upgrade:start', { cluster: name, body: toRequest(flags) }),
+    session.api.post('clusters/{cluster}/upgrade:start', { cluster: name, query, body: toRequest(flags) }),
   );
   warn(session.terminal, warnings);
   const finish = operation.unchanged ? finishUnchanged : finishOperation;
@@ -135,6 +126,7 @@ function planText(plan: UpgradePlan): string {
       consequences.map((one, index) => `${index + 1}. ${one.what}`),
     ),
     ...section('Rollout order', order),
+    ...consentLines(plan.effects),
   ];
   return `${[...lines, ...(allowed ? rollout : [])].map(plain).join('\n')}\n`;
 }

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../list-template-fields';
 import { parseTemplate } from '../parse-template';
-import { warnOfReverts } from './warn-of-writers';
+import { describeReverts } from './describe-reverts';
 import type { WriterKind } from './writer';
 import { findReverts, recordWrite, type Change, type WriterRecord } from './writer-record';
 
@@ -38,12 +38,12 @@ function warnings(writes: readonly Write[]): string[] {
     if (kind === 'platform' || kind === 'unknown') {
       record = recordWrite(record, change, kind === 'platform' ? kind : undefined);
     } else if (kind !== 'old release') {
-      found = warnOfReverts('shop', findReverts(record, change, kind)).map(({ reason }) => reason);
+      found = describeReverts('shop', findReverts(record, change, kind)).map(({ what }) => `${what}.`);
       record = recordWrite(record, change, { kind, by: 'user:a', at: '2026-01-01T00:00:00Z' });
     }
     before = change.after;
   }
-  return found.map((reason) => reason.replace('This sync reverts what user:a changed with ', ''));
+  return found.map((reason) => reason.replace('what user:a changed with ', ''));
 }
 
 const SIZE = 'Workers[workers].machineClass.size';

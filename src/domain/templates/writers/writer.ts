@@ -14,3 +14,6 @@ export interface Writer {
 
 /** A file and Terraform send their own copy of the template. The console and commands edit the stored one. */
 export const hasOwnCopy = (kind: WriterKind | undefined): boolean => kind === 'file' || kind === 'terraform';
+
+/** The writer of an edit that the server makes in the stored template, whichever client asks for it. */
+export const editorOf = (kind: WriterKind | undefined): WriterKind => (kind === 'console' ? kind : 'command');

@@ -1,7 +1,7 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { Invocation } from '../../../platform/http/invocation';
 import { StoredTemplate, type Revision } from '../stored-template';
-import type { SyncedTemplate } from './sync-template.command';
+import type { Consent, SyncedTemplate } from './sync-template.command';
 
 /** Changes only a cluster's worker pools, machine counts or control-plane size. */
 export class ScaleCluster extends Command<SyncedTemplate> {
@@ -9,8 +9,7 @@ export class ScaleCluster extends Command<SyncedTemplate> {
     readonly invocation: Invocation,
     readonly cluster: string,
     readonly revise: Revision,
-    /** The token of the preview that the user confirmed. If undefined, the change is not checked against a preview. */
-    readonly previewToken: string | undefined,
+    readonly consent: Consent,
   ) {
     super();
   }
@@ -20,8 +19,8 @@ export class ScaleCluster extends Command<SyncedTemplate> {
 export class ScaleClusterHandler implements ICommandHandler<ScaleCluster> {
   constructor(private readonly own: StoredTemplate) {}
 
-  execute({ invocation, cluster, revise, previewToken }: ScaleCluster): Promise<SyncedTemplate> {
-    const terms = { allowDowngrade: false, allowUnprotected: false, previewToken };
+  execute({ invocation, cluster, revise, consent }: ScaleCluster): Promise<SyncedTemplate> {
+    const terms = { allowDowngrade: false, allowUnprotected: false, ...consent };
     return this.own.sync(invocation, cluster, revise, terms);
   }
 }

@@ -3,6 +3,7 @@ import { isManaged, type ClusterSpec } from '../../../domain/clusters/cluster-sp
 import { protectionAfterSync } from '../../../domain/clusters/deletion-protection';
 import { listMachineSets } from '../../../domain/clusters/list-machine-sets';
 import { listTenantPatches } from '../../../domain/clusters/list-tenant-patches';
+import { refuseReverts, requireConsent } from '../../../domain/consent/require-consent';
 import { isExport } from '../../../domain/exports/restore-as-export';
 import {
   changesMachines,
@@ -10,6 +11,7 @@ import {
   type PlatformUpgrade,
 } from '../../../domain/maintenance/maintenance-record';
 import { NEWEST_CONFIG_REVISION } from '../../../domain/platform-config/config-revisions';
+import { kindsOfEffects, type Effect, type EffectKind } from '../../../domain/shared/effect';
 import type { Violation } from '../../../domain/shared/errors';
 import type { Writer } from '../../../domain/templates/writers/writer';
 import { isTakeover, recordWrite, type WriterRecord } from '../../../domain/templates/writers/writer-record';
@@ -29,12 +31,14 @@ import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { BackupWaivers } from '../backup-waivers';
+import { ChangeFacts } from '../change-facts';
 import { changeOf } from '../check-writers';
 import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { CreationDefaults } from '../creation-defaults';
 import { newEndpointHost } from '../new-endpoint-host';
 import { SyncPlanner } from '../plan-sync';
 import type { ChangeTerms, CompiledTemplate, TemplateSource } from '../ports/template-compiler';
+import { refuseStalePreview } from '../preview-token';
 import { RestoreAdmission } from '../restore-admission';
 import type { SyncPlan } from '../sync-plan';
 import { takesConfigFixes } from '../../../domain/templates/config-features';
@@ -48,8 +52,15 @@ export interface SyncedTemplate {
   readonly warnings: readonly Violation[];
 }
 
-export interface SyncTerms extends ChangeTerms {
-  /** Set if the platform chose the change. */
+export interface Consent {
+  /** The kinds of effect that the user accepts. */
+  readonly accept?: readonly EffectKind[] | undefined;
+  /** The token of the preview that the user saw. If undefined, the sync is not checked against a preview. */
+  readonly previewToken?: string | undefined;
+}
+
+export interface SyncTerms extends ChangeTerms, Consent {
+  /** Set if the platform chose the change. Its upgrades have rules of their own, and need no consent. */
   readonly platform?: PlatformUpgrade | undefined;
   readonly awaitAcknowledgement?: boolean;
 }
@@ -60,8 +71,6 @@ export class SyncTemplate extends Command<SyncedTemplate> {
     readonly invocation: Invocation,
     readonly source: TemplateSource,
     readonly terms: SyncTerms,
-    /** The token of the preview that the user confirmed. If undefined, the sync is not checked against a preview. */
-    readonly previewToken?: string,
   ) {
     super();
   }
@@ -82,22 +91,31 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly overrides: WindowOverrides,
     private readonly restores: RestoreAdmission,
     private readonly exports: ExportLog,
+    private readonly facts: ChangeFacts,
     private readonly waivers: BackupWaivers,
   ) {}
 
-  async execute({ invocation, source, terms, previewToken }: SyncTemplate): Promise<SyncedTemplate> {
+  async execute({ invocation, source, terms }: SyncTemplate): Promise<SyncedTemplate> {
     const compiled = await this.planner.review(invocation.tenantId, source);
+    const storage = await this.facts.storageBeforeSync(invocation.tenantId, compiled, source);
     return this.work.run(invocation.tenantId, async (tx) => {
       const writer = terms.platform === undefined ? invocation.writer : undefined;
-      const plan = await this.planner.plan(tx, compiled, { lock: true, previewToken, ...terms, writer });
+      const plan = await this.planner.plan(tx, compiled, { lock: true, ...terms, writer });
       await this.restores.admit(tx, plan, terms.role);
+      const effects =
+        terms.platform === undefined ? await this.facts.effectsOfSync(tx, plan, { source, writer }, storage) : [];
+      refuseStalePreview(plan, effects, terms.previewToken);
+      if (terms.noRevert === true) {
+        refuseReverts(effects);
+      }
+      requireConsent(effects, terms.accept ?? []);
       const isKept = plan.action === 'none' && plan.existing !== undefined;
       if (isKept && terms.allowUnprotected) {
         await this.waivers.waiveOpenWork(tx, invocation, plan.existing);
       }
       const operation = isKept
         ? await this.keep(tx, invocation, plan.existing, source)
-        : await this.write(tx, invocation, plan, { compiled, terms });
+        : await this.write(tx, invocation, plan, { compiled, terms, effects });
       if (terms.platform?.overrideReason !== undefined) {
         await this.overrides.record(tx, invocation, plan.spec.name, terms.platform.overrideReason);
       }
@@ -127,7 +145,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     tx: TenantTx,
     invocation: Invocation,
     plan: SyncPlan,
-    { compiled, terms }: { compiled: CompiledTemplate; terms: SyncTerms },
+    { compiled, terms, effects }: { compiled: CompiledTemplate; terms: SyncTerms; effects: readonly Effect[] },
   ): Promise<OperationRow> {
     const { spec, existing, embeddedDiscovery, source } = plan;
     const write = {
@@ -176,6 +194,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       generation: cluster.generation,
       changed: plan.changes.map((change) => change.path),
       operation: operation.id,
+      ...(effects.length > 0 && { accepted: kindsOfEffects(effects) }),
       ...(source && { backup: source.id, source: source.clusterName, sourceId: source.clusterId }),
     });
     if (source !== undefined && isExport(source, spec)) {

@@ -21,6 +21,10 @@ export interface TemplateSource {
   readonly depth?: number | undefined;
   /** The user asked for the template's size explicitly; see `chooseSize`. */
   readonly isResize?: boolean;
+  /** The user asked for its pools' sizes explicitly, which is consent to remove workers without data. */
+  readonly isScaling?: boolean;
+  /** The cluster that the server wrote the template for, or null for a new one. The sync fails if that has changed. */
+  readonly basis?: { readonly id: string; readonly generation: number } | null;
   /** The workers that a scale-down removes before any other, by name. */
   readonly removeFirst?: readonly string[] | undefined;
   /** The exact versions of the spec that the template was printed from. */

@@ -1,4 +1,5 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { SyncPreview } from '../preview-sync';
 import { StoredTemplate, type Revision } from '../stored-template';
 
@@ -7,6 +8,7 @@ export class PreviewScale extends Query<SyncPreview> {
     readonly tenantId: string,
     readonly cluster: string,
     readonly revise: Revision,
+    readonly writer: WriterKind | undefined,
   ) {
     super();
   }
@@ -16,8 +18,8 @@ export class PreviewScale extends Query<SyncPreview> {
 export class PreviewScaleHandler implements IQueryHandler<PreviewScale> {
   constructor(private readonly own: StoredTemplate) {}
 
-  execute({ tenantId, cluster, revise }: PreviewScale): Promise<SyncPreview> {
-    const terms = { allowDowngrade: false, allowUnprotected: false };
+  execute({ tenantId, cluster, revise, writer }: PreviewScale): Promise<SyncPreview> {
+    const terms = { allowDowngrade: false, allowUnprotected: false, writer };
     return this.own.preview(tenantId, cluster, revise, terms);
   }
 }

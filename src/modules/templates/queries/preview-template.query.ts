@@ -1,14 +1,13 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { refuseReverts } from '../../../domain/consent/require-consent';
 import { warnOfLockout } from '../../../domain/network/authorized-networks';
-import { listLeavingMachines, type RunningMachine } from '../../../domain/preview/list-consequences';
+import { listLeavingMachines } from '../../../domain/preview/leaving-machines';
 import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { DomainError } from '../../../domain/shared/errors';
 import { Config } from '../../../platform/config/config';
-import { ClusterMachineRepository } from '../../clusters/machines/cluster-machine.repository';
-import { ClusterVolumes } from '../../clusters/ports/cluster-volumes';
-import { RequestedClassRepository } from '../../machines/requested-class.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
-import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { ChangeFacts, effectsOf, type MachineFacts } from '../change-facts';
 import { GatewayPortRepository } from '../gateway-port.repository';
 import { SyncPlanner, type ReviewedTemplate } from '../plan-sync';
 import type { ChangeTerms, TemplateSource } from '../ports/template-compiler';
@@ -35,12 +34,10 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly planner: SyncPlanner,
-    private readonly machines: ClusterMachineRepository,
+    private readonly facts: ChangeFacts,
     private readonly standbys: StandbyClaims,
     private readonly gateway: GatewayPortRepository,
     private readonly restores: RestoreAdmission,
-    private readonly requests: RequestedClassRepository,
-    private readonly volumes: ClusterVolumes,
     private readonly config: Config,
   ) {}
 
@@ -48,7 +45,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     const compiled = await this.planner.review(tenantId, source, true);
     const lockoutWarnings = await this.lockoutWarnings(compiled, caller);
     const { preview, running } = await this.work.run(tenantId, async (tx) => {
-      const machines = await this.runningMachines(tx, compiled, source.removeFirst);
+      const machines = await this.facts.running(tx, compiled, source);
       let outcome = await this.planner.plan(tx, compiled, { lock: false, ...terms }).catch(asRefusal);
       if (!(outcome instanceof DomainError)) {
         outcome = { ...outcome, warnings: [...outcome.warnings, ...lockoutWarnings] };
@@ -60,25 +57,15 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
         running: machines,
       };
     });
-    const losses = await this.dataLosses(compiled, running, preview.plan?.removals.continued);
-    return { ...preview, consequences: [...preview.consequences, ...losses] };
-  }
-
-  /** Names the volumes and data disks of the machines that the sync removes, and of those that are still `pending`. */
-  private async dataLosses(
-    { existing, spec }: ReviewedTemplate,
-    machines: readonly RunningMachine[],
-    pending: readonly string[] = [],
-  ): Promise<Consequence[]> {
-    if (existing === undefined) {
-      return [];
+    const pending = preview.plan?.removals.continued ?? [];
+    const facts = { machines: running, storage: await this.facts.storage(compiled, running, pending) };
+    const change = preview.plan ?? { ...compiled, objects: compiled.review.objects };
+    const effects = effectsOf(change, { source, writer: terms.writer }, facts);
+    if (terms.noRevert === true) {
+      refuseReverts(effects);
     }
-    const { names, candidates } = listLeavingMachines(existing.spec, spec, machines);
-    const storage = await this.volumes.read(existing.id, [...new Set([...pending, ...names])]);
-    return removalConsequences(
-      storage,
-      candidates.filter((name) => !pending.includes(name)),
-    );
+    const consequences = [...preview.consequences, ...dataLosses(compiled, facts, pending)];
+    return { ...preview, consequences, effects };
   }
 
   /** Warns if the template's authorized networks would shut out the caller. */
@@ -91,24 +78,19 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     const admitted = after && existing && (await this.gateway.directAddresses(existing.id));
     return warnOfLockout(before, after, caller, admitted).map((one) => ({ ...locate(one.path), ...one }));
   }
+}
 
-  /** Lists the cluster's machines, and marks those that the user chose to remove first. */
-  private async runningMachines(
-    tx: TenantTx,
-    { existing }: ReviewedTemplate,
-    removeFirst: readonly string[] = [],
-  ): Promise<RunningMachine[]> {
-    if (existing === undefined) {
-      return [];
-    }
-    const { items } = await this.machines.list(tx, existing.id, { size: 10_000, after: undefined });
-    const classes = await this.requests.classesOf(existing.id);
-    return items.map((machine) => ({
-      ...machine,
-      className: classes.get(machine.id),
-      isChosen: removeFirst.includes(machine.name),
-    }));
-  }
+/** Names the volumes and data disks of the machines that the sync removes, and of those that are still `pending`. */
+function dataLosses(
+  { existing, spec }: ReviewedTemplate,
+  { machines, storage }: MachineFacts,
+  pending: readonly string[],
+): Consequence[] {
+  const candidates = existing ? listLeavingMachines(existing.spec, spec, machines).candidates : [];
+  return removalConsequences(
+    storage.found,
+    candidates.filter((name) => !pending.includes(name)),
+  );
 }
 
 /** Returns an error that lists template problems, for the preview to show. Any other error is rethrown. */

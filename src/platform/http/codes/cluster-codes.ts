@@ -6,6 +6,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The template is not valid',
     help: 'errors[] lists the place and the fix for each error; nothing was changed.',
   },
+  CONSENT_REQUIRED: {
+    status: 409,
+    title: 'The change needs your consent',
+    help: 'If you intend the effects in errors[], accept their kinds: --accept or --yes in the CLI, and accept in the API.',
+  },
   CHANGE_WOULD_REVERT: {
     status: 409,
     title: "The sync would revert another writer's changes",

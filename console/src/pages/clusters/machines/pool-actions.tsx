@@ -5,8 +5,7 @@ import { TextInput } from '@mantine/core';
 import { api } from '../../../api/client';
 import { rowsOf } from '../../../api/paging';
 import { useMay, useOptimisticRefusals } from '../../../api/permissions';
-import { classesQuery } from '../../../api/templates';
-import { counted } from '../../../ui/format';
+import { classesQuery, consentTo, type Preview } from '../../../api/templates';
 import { ActionButton } from '../../../ui/forms/action-button';
 import { ConfirmDialog, ConfirmButton } from '../../../ui/forms/confirm-dialog';
 import { Empty, Loading } from '../../../ui/page';
@@ -14,7 +13,8 @@ import { ClassSelect, useClassHint, defaultClassOf } from '../../machines/machin
 import { EditPool } from '../../templates/settings/edit-pool';
 import { UndoNotice } from '../../templates/undo-notice';
 import { useCluster } from '../cluster-context';
-import { currentSize, initialSize, PoolSizeFields, type Pool, type PoolSize } from './pool-size';
+import { PoolPreview, type ChangeQuery } from './pool-preview';
+import { currentSize, initialSize, isFilledIn, PoolSizeFields, type Pool, type PoolSize } from './pool-size';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}';
 
@@ -65,7 +65,7 @@ function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () =
       act={({ values: { isAutoscaled, size, min, max, ...pool } }) =>
         api.POST(`${PATH}:add-pool`, {
           params: { path: { tenant, cluster } },
-          body: { ...pool, ...(isAutoscaled ? { autoscale: { min, max } } : { size }) },
+          body: { ...pool, ...(isAutoscaled ? { autoscale: { min: Number(min), max: Number(max) } } : { size: Number(size) }) },
         })
       }
       close={close}
@@ -91,15 +91,18 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
   const machines = currentSize(pool, running);
   const { tenant, cluster, found } = useCluster();
   const refused = useScaleRefusal();
-  const params = { path: { tenant, cluster } };
-  const removed = ({ isAutoscaled, size, max }: PoolSize): number => machines - (isAutoscaled ? max : size);
-  const bodyOf = ({ isAutoscaled, size, min, max }: PoolSize) =>
-    isAutoscaled
-      ? { autoscale: { [name]: { min, max } } }
-      : { machines: { [name]: size }, ...(autoscale && { autoscale: { [name]: null } }) };
-  const loss = (count: number) => (
-    <p>This drains and wipes {counted(count, 'worker')}. Data on local disks is lost.</p>
-  );
+  const path = { tenant, cluster };
+  const [preview, setPreview] = useState<Preview>();
+  const scale = ({ isAutoscaled, size, min, max }: PoolSize, query: ChangeQuery) =>
+    api.POST(`${PATH}:scale`, {
+      params: { path, query },
+      body: isAutoscaled
+        ? { autoscale: { [name]: { min: Number(min), max: Number(max) } } }
+        : { machines: { [name]: Number(size) }, ...(autoscale && { autoscale: { [name]: null } }) },
+    });
+  const remove = (query: ChangeQuery) =>
+    api.POST(`${PATH}:remove-pool`, { params: { path, query }, body: { name } });
+  const consent = preview === undefined ? {} : consentTo(preview);
   return (
     <>
       <ConfirmButton
@@ -108,8 +111,8 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
         title={`Scale ${name}`}
         label="Scale"
         initial={initialSize(machines, autoscale)}
-        isDanger={(values) => removed(values) > 0}
-        act={({ values }) => api.POST(`${PATH}:scale`, { params, body: bodyOf(values) })}
+        isDanger={preview?.consequences.some(({ destructive }) => destructive) === true}
+        act={({ values }) => scale(values, consent)}
       >
         {({ field, values }) => (
           <>
@@ -118,7 +121,9 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
               values={values}
               canAutoscale={found.managed && machineClass !== null}
             />
-            {removed(values) > 0 && loss(removed(values))}
+            {isFilledIn(values) && (
+              <PoolPreview input={values} send={(query) => scale(values, query)} onShown={setPreview} />
+            )}
             <UndoNotice />
           </>
         )}
@@ -132,9 +137,9 @@ export function PoolActions({ pool, running }: { pool: Pool; running: number }) 
         label="Remove pool"
         isDanger
         name={name}
-        act={() => api.POST(`${PATH}:remove-pool`, { params, body: { name } })}
+        act={() => remove(consent)}
       >
-        {loss(machines)}
+        <PoolPreview input={name} send={remove} onShown={setPreview} />
         <UndoNotice />
       </ConfirmButton>
     </>

@@ -3,17 +3,20 @@ import { Checkbox } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Cluster } from '../../../api/clusters';
 import { optionsQuery } from '../../../api/templates';
-import { CountInput } from '../../../ui/forms/fields';
+import { CountInput, type Count } from '../../../ui/forms/fields';
 import type { Fields } from '../../../ui/forms/use-request-form';
 
 export type Pool = Cluster['pools'][number];
 
 export interface PoolSize {
   readonly isAutoscaled: boolean;
-  readonly size: number;
-  readonly min: number;
-  readonly max: number;
+  readonly size: Count;
+  readonly min: Count;
+  readonly max: Count;
 }
+
+export const isFilledIn = ({ isAutoscaled, size, min, max }: PoolSize): boolean =>
+  !(isAutoscaled ? [min, max] : [size]).includes('');
 
 /** Null if the pool is unlimited. */
 export const mostWorkers = ({ size, autoscale }: Pool): number | null => autoscale?.max ?? size;

@@ -62,11 +62,12 @@ function SettingDialog({
   // Applying a draft of an earlier template would undo the other change.
   const isStale = found.generation !== generation;
   const [isSent, setSent] = useState(false);
-  const token = isStale || validation.preview?.action === 'none' ? undefined : validation.preview?.token;
+  const { preview } = validation;
+  const isReady = !isStale && typeof preview?.token === 'string' && preview.action !== 'none';
   const apply = async (): Promise<void> => {
-    if (typeof token === 'string') {
+    if (isReady) {
       setSent(true);
-      await syncTemplate(tenant, draft, token).finally(() => setSent(false));
+      await syncTemplate(tenant, draft, preview).finally(() => setSent(false));
     }
   };
   const unloaded = error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />;
@@ -75,7 +76,8 @@ function SettingDialog({
       title={title}
       label="Apply"
       isWide
-      isBlocked={typeof token !== 'string'}
+      isBlocked={!isReady}
+      isDanger={preview?.effects.some(({ kind }) => kind === 'destroy') === true}
       act={apply}
       close={close}
       instead={synced === undefined ? unloaded : undefined}

@@ -70,7 +70,7 @@ export const ServiceAddressesField = ({ text, setText, fault }: SettingProps) =>
     label="Number of service addresses"
     description="They need a pool of a machine class that the platform offers. A lower number releases the newest."
     defaultValue={Number(readField(text, SERVICE_ADDRESSES) ?? 0)}
-    onChange={(count) => setText(writeValue(text, SERVICE_ADDRESSES, Number(count) || undefined))}
+    onChange={(count) => setText(writeValue(text, SERVICE_ADDRESSES, count === 0 ? undefined : count))}
     error={fault('Cluster.features.serviceAddresses')}
   />
 );
