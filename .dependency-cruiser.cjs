@@ -295,7 +295,7 @@ module.exports = {
     {
       name: 'agent-knows-the-contract',
       comment:
-        'An agent may import only src/generated/proto, process supervision, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
+        'An agent may import only src/generated/proto, process supervision, the check of Node, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
       severity: 'error',
       from: { path: '^src/agent/', pathNot: ['^src/agent/providers/simulated/', TEST] },
       to: {
@@ -304,7 +304,7 @@ module.exports = {
           '^src/agent/',
           '^src/generated/proto/',
           '^src/domain/shared/ipv4\\.ts$',
-          '^src/platform/(supervised-process|serve-unary)',
+          '^src/platform/(supervised-process|serve-unary|node-fixes)',
           '^src/domain/yaml/',
           BLOCKED_PORTS,
           GRPC_TLS,

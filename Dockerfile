@@ -1,5 +1,5 @@
 # The final image has only runtime dependencies. To use a mirror, set the base images with --build-arg.
-ARG NODE_IMAGE=docker.io/library/node:22.23.2-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:24.24.0-bookworm-slim
 # The images that Talos 1.13 and 1.14 run.
 ARG ETCD_3_6_IMAGE=registry.k8s.io/etcd:v3.6.12
 ARG ETCD_3_7_IMAGE=registry.k8s.io/etcd:3.7.1

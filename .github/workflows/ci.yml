@@ -33,11 +33,11 @@ jobs:
       fail-fast: false
       matrix:
         stage: ${{ fromJSON(needs.stages.outputs.names) }}
-        node: [22]
+        node: [24]
         include:
-          - { node: 22, image: 'docker.io/library/node:22.23.2-bookworm' }
+          - { node: 24, image: 'docker.io/library/node:24.24.0-bookworm' }
           - { stage: test, node: 20, image: 'docker.io/library/node:20.20.2-bookworm' }
-          - { stage: test, node: 24, image: 'docker.io/library/node:24.19.0-bookworm' }
+          - { stage: test, node: 22, image: 'docker.io/library/node:22.24.0-bookworm' }
     # .ci/run installs Debian packages. The contract and network suites need root, namespaces and IPv6.
     container:
       image: ${{ matrix.image }}
@@ -67,7 +67,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 24
       - name: npm start
         timeout-minutes: 15
         run: |

@@ -31,7 +31,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 24
       - run: npm run test:all -- --coverage
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -46,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 24
       - run: npm audit --omit=dev --package-lock-only
 
   # RELEASING.md says which findings fail this job.
@@ -59,7 +59,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 24
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
@@ -84,7 +84,7 @@ jobs:
       NETWORK_TEST_LONG: 'true'
     # .ci/run installs Debian packages. The contract and network suites need root, namespaces and IPv6.
     container:
-      image: docker.io/library/node:22.23.2-bookworm
+      image: docker.io/library/node:24.24.0-bookworm
       options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
       # The install and compose stages keep image layers there, and overlayfs cannot use the container's own overlay.
       volumes:

@@ -75,7 +75,7 @@ describe('a template sync', () => {
     );
     const patchedMachines = async (): Promise<unknown[]> =>
       (await rows('config_patches', 'unlisted')).map((patch) => patch['machine_id']);
-    expect((await sync(managed('unlisted'))).status).toBe(202);
+    expect((await sync(managed('unlisted'), '?accept=destroy')).status).toBe(202);
     expect(await patchedMachines()).toContain(id);
     await sync(listed);
     expect(await patchedMachines()).not.toContain(id);

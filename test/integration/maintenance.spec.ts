@@ -30,7 +30,7 @@ const template = (name: string, kubernetes: string, more = '', talos = 'v1.13.9'
 const call = (method: 'GET' | 'POST', path: string, body?: object): Promise<Answered> =>
   api.send(method, `tenants/acme/${path}`, { token, ...(method === 'POST' && { body: body ?? {} }) });
 const sync = async (...parts: Parameters<typeof template>): Promise<Answered['body']> =>
-  (await call('POST', 'templates:sync', { template: template(...parts) })).body;
+  (await call('POST', 'templates:sync?accept=destroy,revert,minor', { template: template(...parts) })).body;
 const versionOf = async (name: string): Promise<string> =>
   (await call('GET', `clusters/${name}`)).body.kubernetesVersion;
 const maintenanceOf = async (name: string): Promise<Answered['body']> =>

@@ -24,7 +24,7 @@ afterAll(() => api.close());
 async function sync(name: string, source?: string): Promise<string[]> {
   const pool = source === undefined ? '' : `\n---\nkind: Workers\nname: web\n${source}\n`;
   const body = { template: managedTemplate(name) + pool };
-  const answer = await api.send('POST', 'tenants/acme/templates:sync', { token, body });
+  const answer = await api.send('POST', 'tenants/acme/templates:sync?accept=destroy', { token, body });
   return answer.status < 300 ? [] : answer.body.errors.map(({ code }: { code: string }) => code);
 }
 

@@ -35,7 +35,7 @@ const templateOf = (name: string, size: string): string =>
 const sync = (name: string, size = 'xs', more = ''): Promise<string> =>
   outcome(post('templates:sync', { template: templateOf(name, size) + more }));
 const resize = (name: string, size: string): Promise<string> =>
-  outcome(post(`clusters/${name}:scale`, { size }));
+  outcome(post(`clusters/${name}:scale?accept=destroy`, { size }));
 const usedOf = async (tenant = 'acme'): Promise<Record<string, string>> => {
   const sizes: { name: string; used: number; limit: number | null }[] = (
     await asOperator('GET', `tenants/${tenant}/quota`)

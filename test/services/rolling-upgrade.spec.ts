@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
-import { NEWEST_PLATFORM_REVISION } from '../../src/domain/platform-config/platform-config';
 import { READY_MS, until } from '../e2e/support/installation';
 import { freeBasePort } from '../support/free-port';
 import { guardedPod } from '../support/guarded-pod';
@@ -13,7 +12,7 @@ import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/r
 jest.setTimeout(20 * 60_000);
 
 /** The newest platform revision of the last release. */
-const PREVIOUS_REVISION = 4;
+const PREVIOUS_REVISION = 5;
 const EARLIER_TALOS = '1.13.8';
 /** The cluster with konnectivity. It has no workers, because simulated ones run no agents. */
 const PROXIED = 'proxied';
@@ -262,10 +261,6 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   await kubectl('single', 'delete', 'pdb', 'guarded');
   await sync('existing', 'm', 2);
   await operationsFinish();
-  await untilRows(
-    'the platform config is rolled out',
-    `SELECT FROM fleet_upgrades WHERE state = 'Succeeded'`,
-  );
   await untilNoRows(
     'the new release has updated every cluster',
     `SELECT name, state, explain FROM clusters
@@ -275,10 +270,8 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   expect(await boots()).toEqual(booted);
   expect(await rows(PROXIED_MACHINES)).toEqual(successor);
   expect(await upgradeSteps(PROXIED)).toEqual([{ type: 'BeginUpgradeReplacement' }]);
-  expect(await proxiedRevision()).toEqual([{ revision: NEWEST_PLATFORM_REVISION }]);
-  expect(await rows('SELECT name, state FROM fleet_upgrade_clusters')).toEqual([
-    { name: `demo/${PROXIED}`, state: 'Done' },
-  ]);
+  expect(await proxiedRevision()).toEqual([{ revision: PREVIOUS_REVISION }]);
+  expect(await rows('SELECT name, state FROM fleet_upgrade_clusters')).toEqual([]);
   expect(await rows(`SELECT cluster_name FROM usage_periods WHERE ended_at IS NULL ORDER BY 1`)).toEqual(
     await rows('SELECT name AS cluster_name FROM clusters ORDER BY 1'),
   );
@@ -292,9 +285,9 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
     operations: await rows(
       `SELECT cluster_name, state, message, error FROM operations WHERE state <> 'Succeeded'`,
     ),
-    // One config at creation and at most one from the new release. More means that the releases undid each other's work.
+    // Each machine gets one config, at its creation.
     reconfigured: await rows(
-      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' GROUP BY 1 HAVING count(*) > 2`,
+      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' GROUP BY 1 HAVING count(*) > 1`,
     ),
   }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
 });

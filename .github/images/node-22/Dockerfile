@@ -1,2 +1,1 @@
-FROM docker.io/library/node:22.23.2-bookworm
-FROM docker.io/library/node:22.23.2-bookworm-slim
+FROM docker.io/library/node:22.24.0-bookworm

@@ -1,1 +1,2 @@
-FROM docker.io/library/node:24.19.0-bookworm
+FROM docker.io/library/node:24.24.0-bookworm
+FROM docker.io/library/node:24.24.0-bookworm-slim

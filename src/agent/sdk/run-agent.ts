@@ -1,4 +1,5 @@
 /** Runs an agent as the whole process: settings, logging, signals and exit codes. */
+import { warnOfNode } from '../../platform/node-fixes';
 import { Agent } from './agent';
 import { AgentLog } from './agent-log';
 import {
@@ -36,6 +37,11 @@ export async function startAgent(
 ): Promise<void> {
   const { name, endpoint, site, caUrl, caFile } = settings;
   const log = new AgentLog((line) => process.stdout.write(line), { agent: name }, settings.logLevel);
+  const flaws = warnOfNode(process.versions.node);
+  if (flaws !== undefined) {
+    // The simulated provider has no credentials to lose.
+    log[kind === 'simulated' ? 'info' : 'warn'](flaws);
+  }
   const stopping = new AbortController();
   const agent = new Agent({
     ...settings,
