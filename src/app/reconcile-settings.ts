@@ -1,6 +1,7 @@
 /** The settings that a cluster's snapshot and configs depend on. */
 import { linkKernelArgs } from '../domain/link/join-configuration';
 import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';
+import { hasBackupStore } from '../platform/config/backup-store';
 import type { ConfigValues } from '../platform/config/config';
 import { providerAddressOf } from '../platform/config/public-addresses';
 import type { StepTools } from '../reconcile/cluster/step-tools';
@@ -23,6 +24,8 @@ export function reconcileSettings(values: ConfigValues): StepTools['settings'] {
     startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
     outageLimitMs: values.MACHINE_OUTAGE_SECONDS * 1000,
     upgradesInPlace: !values.UPGRADE_BY_REPLACEMENT,
+    hasBackupStore: hasBackupStore(values),
+    backupsOff: values.BACKUPS === 'off' && !hasBackupStore(values),
     ...(LINK_URL !== undefined &&
       url !== undefined && { linkArgs: linkKernelArgs(LINK_URL, values.TLS_ROOT_CERT) }),
     ...(imageFactory !== PUBLIC_IMAGE_FACTORY && { imageFactory }),

@@ -48,9 +48,7 @@ kind: Pod
 metadata: {name: db-0, namespace: default, labels: {app: db}}
 spec: {nodeName: ${worker}, containers: [{name: db, image: db}]}`;
   await select('UPDATE machine_sets SET drain_timeout_seconds = 1');
-  await change(`spec = jsonb_set(spec, '{manifests}', $1)`, [
-    { name: 'db', mode: 'one-time', content },
-  ]);
+  await change(`spec = jsonb_set(spec, '{manifests}', $1)`, [{ name: 'db', mode: 'one-time', content }]);
   await until(
     'the pod',
     async () => (await world.kubernetes(id, '/api/v1/namespaces/default/pods/db-0')) !== undefined,

@@ -10,7 +10,7 @@ import { declareScaleCommands } from './scale-commands';
 import { declareMachineControlCommands } from './machine-control-commands';
 import { declareSettingCommands } from './setting-commands';
 import { declareClusterControlCommands, declareOperatorActions } from './cluster-control-commands';
-import { CONFIRM, WAIT } from './template-commands';
+import { DELETE, WAIT } from './template-commands';
 import { declareUpgradeCommands } from './upgrade-commands';
 
 const load = (): typeof actions => require('../commands/clusters/cluster-actions') as typeof actions;
@@ -67,7 +67,7 @@ export function declareClusterCommands(program: Command): void {
     usage: 'delete <name>',
     about: 'Delete a cluster with all its machines',
     examples: ['quorate cluster delete shop', 'quorate cluster delete shop --confirm shop --wait'],
-    options: [...CONFIRM(), ...WAIT()],
+    options: [...DELETE(), ...WAIT()],
     run: () => load().remove,
   });
   cluster.commandsGroup('Upgrade:');

@@ -4,7 +4,7 @@ import type * as actions from '../commands/clusters/cluster-control-actions';
 import type * as machines from '../commands/clusters/machine-control-actions';
 import type * as maintenance from '../commands/maintenance/maintenance-actions';
 import { required, option, leaf, group } from './declare-leaf';
-import { CONFIRM, WAIT } from './template-commands';
+import { CONFIRM, DELETE, WAIT } from './template-commands';
 
 const load = (): typeof actions => require('../commands/clusters/cluster-control-actions') as typeof actions;
 const loadBackups = (): typeof backups => require('../commands/backups/backup-actions') as typeof backups;
@@ -143,7 +143,7 @@ export function declareOperatorActions(cluster: Command): void {
     options: [
       required('--reason <text>', 'reason, visible to the tenant'),
       option('--force', 'also delete a cluster that is protected or paused'),
-      ...CONFIRM(),
+      ...DELETE(),
       ...WAIT(),
     ],
     asOperator: true,

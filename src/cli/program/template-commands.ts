@@ -40,6 +40,10 @@ export const CONFIRM = (): Option[] => [
   option('--confirm <name>', 'confirm with the cluster name instead of a prompt'),
   option('--yes', 'skip the confirmation prompt'),
 ];
+export const DELETE = (): Option[] => [
+  option('--allow-unprotected', 'also delete a cluster that has no backup and can get none'),
+  ...CONFIRM(),
+];
 
 export function declareTemplateCommands(program: Command): void {
   const loadOffline = (): typeof offline => require('../template/validate-offline') as typeof offline;
@@ -151,7 +155,7 @@ export function declareTemplateCommands(program: Command): void {
     usage: 'delete',
     about: 'Delete the cluster that the template describes',
     examples: ['quorate template delete -f cluster.yaml --confirm shop --wait'],
-    options: [FILE(), ...CONFIRM(), ...WAIT()],
+    options: [FILE(), ...DELETE(), ...WAIT()],
     run: () => load().remove,
   });
 }

@@ -1,5 +1,5 @@
 import {
-  MANAGED_BACKUP_SECONDS,
+  DEFAULT_BACKUP_SECONDS,
   ONE_MACHINE_SIZES,
   SHORTEST_BACKUP_SECONDS,
 } from '../../domain/clusters/backup-interval';
@@ -7,7 +7,7 @@ import { Prisma } from '../../generated/prisma/client';
 
 /** `wantedBackupSeconds` of the cluster `c`. jsonb_to_record decompresses a large spec only once. */
 export const WANTED_SECONDS = Prisma.sql`
-  SELECT CASE WHEN named <> ${MANAGED_BACKUP_SECONDS} OR "explicitBackupInterval"
+  SELECT CASE WHEN named <> ${DEFAULT_BACKUP_SECONDS} OR "explicitBackupInterval"
                    OR "controlPlane" #>> '{source,kind}' IS DISTINCT FROM 'managed'
               THEN named
               WHEN c.backup -> 'newest' IS NULL

@@ -3,8 +3,8 @@ import type { ClusterSpec, MachineSource } from './cluster-spec';
 import { BUILT_IN_TIERS, resourcesOf } from '../sizes/size-tiers';
 
 export const SHORTEST_BACKUP_SECONDS = 300;
-/** What a managed cluster's spec holds if its template names no interval. */
-export const MANAGED_BACKUP_SECONDS = 3600;
+/** What a spec holds if its template names no interval. */
+export const DEFAULT_BACKUP_SECONDS = 3600;
 
 /** These built-in sizes have no second copy of etcd, so by default they get the shortest interval at any size of etcd. */
 export const ONE_MACHINE_SIZES = BUILT_IN_TIERS.filter(({ machines }) => machines === 1).map(
@@ -33,15 +33,24 @@ export function wantedBackupSeconds(
   history: BackupHistory | null = null,
 ): number {
   const isDefault =
-    features.backupIntervalSeconds === MANAGED_BACKUP_SECONDS && explicitBackupInterval !== true;
+    features.backupIntervalSeconds === DEFAULT_BACKUP_SECONDS && explicitBackupInterval !== true;
   if (!isDefault || source.kind !== 'managed') {
     return features.backupIntervalSeconds;
   }
   if (resourcesOf(source)?.machines === 1 || history?.newest === undefined) {
     return SHORTEST_BACKUP_SECONDS;
   }
-  return history.defaultIntervalSeconds ?? MANAGED_BACKUP_SECONDS;
+  return history.defaultIntervalSeconds ?? DEFAULT_BACKUP_SECONDS;
 }
+
+/**
+ * Whether the cluster is not backed up although nobody said so. Up to 0.8.0, that was the default for a control plane on
+ * the tenant's machines, and the spec did not tell it from a refusal.
+ */
+export const lacksBackupChoice = ({ features, explicitBackupInterval, controlPlane }: BackupSpec): boolean =>
+  features.backupIntervalSeconds === 0 &&
+  explicitBackupInterval !== true &&
+  controlPlane.source.kind !== 'managed';
 
 /** A snapshot up to this size is small. If its backup is slow, its size is not the cause. */
 const LARGE_BYTES = 100 * 2 ** 20;
@@ -53,7 +62,7 @@ const LARGE_BYTES = 100 * 2 ** 20;
 export const defaultSecondsFor = (snapshotBytes: number): number =>
   Math.min(
     Math.max(1, Math.ceil(snapshotBytes / LARGE_BYTES)) * SHORTEST_BACKUP_SECONDS,
-    MANAGED_BACKUP_SECONDS,
+    DEFAULT_BACKUP_SECONDS,
   );
 
 /** For display: the spec with the interval that applies, in place of the two fields that encode it. */
@@ -81,7 +90,7 @@ export function minBackupSeconds(
 ): number {
   const needed = (seconds: number): number => {
     const steps = Math.ceil((seconds * INTERVAL_PER_DURATION) / SHORTEST_BACKUP_SECONDS);
-    return steps > 1 ? Math.min(steps * SHORTEST_BACKUP_SECONDS, MANAGED_BACKUP_SECONDS) : 0;
+    return steps > 1 ? Math.min(steps * SHORTEST_BACKUP_SECONDS, DEFAULT_BACKUP_SECONDS) : 0;
   };
   return backup.bytes < LARGE_BYTES
     ? 0

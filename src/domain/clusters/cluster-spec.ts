@@ -136,7 +136,10 @@ export interface ClusterSpec {
   readonly follows?: readonly ('talosVersion' | 'kubernetesVersion')[];
   readonly maintenanceWindow?: MaintenanceWindow;
   readonly features: ClusterFeatures;
-  /** A managed cluster's template names 1h, so no size's default applies. Older releases would export it if it were a feature. */
+  /**
+   * The template names an interval that the spec could also have by default: 1h, or 0 on the tenant's machines (see
+   * `lacksBackupChoice`). Older releases would export it if it were a feature.
+   */
   readonly explicitBackupInterval?: true;
   readonly patches: readonly PatchSpec[];
   readonly manifests: readonly ManifestSpec[];

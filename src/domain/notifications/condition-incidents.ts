@@ -16,13 +16,19 @@ export const BACKUP_EVENTS: ConditionIncident = {
   withoutCondition: 'no backup is scheduled, because backups are off or etcd is being restored',
 };
 
+export const SCHEDULE_EVENTS: ConditionIncident = {
+  opened: 'BackupsNotScheduled',
+  ended: 'BackupIntervalChosen',
+  withoutCondition: 'the template now names a backup interval, or turns backups off',
+};
+
 export const DISK_EVENTS: ConditionIncident = {
   opened: 'WorkerDiskFull',
   ended: 'WorkerDisksRecovered',
   withoutCondition: "no worker's disk is full",
 };
 
-const INCIDENTS = [BACKUP_EVENTS, DISK_EVENTS];
+const INCIDENTS = [BACKUP_EVENTS, SCHEDULE_EVENTS, DISK_EVENTS];
 
 interface IncidentEvent {
   readonly type: 'Normal' | 'Warning';

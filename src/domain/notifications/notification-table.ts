@@ -1,6 +1,6 @@
 /** Which events become notifications, and which of those open and end an incident. Every other event notifies nobody. */
 import { ACTION_EVENTS } from '../planner/status/action-events';
-import { BACKUP_EVENTS, DISK_EVENTS } from './condition-incidents';
+import { BACKUP_EVENTS, DISK_EVENTS, SCHEDULE_EVENTS } from './condition-incidents';
 import {
   CLUSTER_INCIDENTS,
   type ClusterIncident,
@@ -103,6 +103,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: DISK_EVENTS.ended, subject: 'cluster', type: 'workers.disk_recovered', summary: 'no longer has a worker whose disk is full', ends: 'worker-disks' },
   { reason: BACKUP_EVENTS.opened, subject: 'cluster', type: 'backup.overdue', summary: 'is overdue for a backup', opens: 'backups' },
   { reason: BACKUP_EVENTS.ended, subject: 'cluster', type: 'backup.recovered', summary: 'is no longer overdue for a backup', ends: 'backups' },
+  { reason: SCHEDULE_EVENTS.opened, subject: 'cluster', type: 'backup.unscheduled', summary: 'is not backed up', only: 'tenant' },
   { reason: 'BackupBroken', subject: 'cluster', type: 'backup.unreadable', summary: 'has a backup that cannot be restored' },
   { reason: 'RestoreDrillFailed', subject: 'cluster', type: 'backup.unreadable', summary: 'has a backup that failed its restore drill' },
   { reason: 'BackupWhole', subject: 'cluster', type: 'backup.readable', summary: 'has a backup that can be read again' },

@@ -16,6 +16,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'workers.disk_recovered',
   'backup.overdue',
   'backup.recovered',
+  'backup.unscheduled',
   'backup.unreadable',
   'backup.readable',
   'upgrade.planned',

@@ -153,6 +153,8 @@ type BackupReason =
   | 'Fresh'
   | 'Due'
   | 'BackupMissed'
+  | 'BackupsNotScheduled'
+  | 'NoBackupStore'
   | 'Drilled'
   | 'DrillFailed'
   | 'DrillSkipped'

@@ -211,6 +211,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
   startupLimitMs: VALUE,
   platformNetworks: ADDRESS,
   upgradesInPlace: VALUE,
+  backupsOff: VALUE,
   providerRoom: WORD,
   cluster: CLUSTER_FIELDS,
   sets: {

@@ -179,7 +179,7 @@ export const FEATURES = {
       },
       additionalProperties: false,
     },
-    whenBlank: 'the default backup interval applies, which is off for your own control plane',
+    whenBlank: 'the default backup interval applies',
     whenAbsent: null,
     isExplicit: true,
     changes: 'nothing',

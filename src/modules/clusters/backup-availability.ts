@@ -1,5 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { needsDeletionWaiver, type DeletedCluster } from '../../domain/backups/needs-deletion-waiver';
+import { DomainError } from '../../domain/shared/errors';
 import { hasBackupStore } from '../../platform/config/backup-store';
 import { Config } from '../../platform/config/config';
 
@@ -17,5 +19,16 @@ export class BackupAvailability {
       return true;
     }
     return (await this.prisma.journalCheck.count({ where: { incarnation: { not: null } } })) > 0;
+  }
+
+  /** Decides at the request, so that an accepted deletion never waits for a person. */
+  async admitDeletion(
+    cluster: DeletedCluster & { readonly name: string },
+    allowUnprotected: boolean,
+  ): Promise<void> {
+    if (!allowUnprotected && needsDeletionWaiver(cluster) && (await this.hasStore())) {
+      const message = `cluster ${cluster.name} has no backup, and none can be taken now`;
+      throw new DomainError('refused', 'BACKUP_REQUIRED', message);
+    }
   }
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
-import { ClusterParams, ClusterView } from './clusters.schemas';
+import { ClusterParams, ClusterView , DELETION_WAIVER } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
 import { DryRun, DryRunView } from './dry-run.schemas';
 import { WithReason, Reason } from '../../platform/http/reason.schemas';
@@ -104,6 +104,7 @@ export const terminateCluster = declareRoute({
   body: z.strictObject({
     reason: Reason.describe('Visible to the tenant.'),
     force: z.boolean().default(false).describe('Also deletes a cluster that is protected or paused.'),
+    allowUnprotected: z.boolean().default(false).describe(DELETION_WAIVER),
   }),
   status: 202,
   response: OperationView,

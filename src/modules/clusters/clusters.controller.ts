@@ -81,7 +81,8 @@ export class ClustersController {
     @Checked() call: Call<typeof deleteCluster>,
   ): Promise<HttpResponse<ResponseOf<typeof deleteCluster>>> {
     const operation = await this.commands.execute(
-      new DeleteCluster(invocationOf(call), call.params.cluster, call.ifMatch),
+      new DeleteCluster(invocationOf(call), call.params.cluster, {
+ etag: call.ifMatch, allowUnprotected: call.query.allowUnprotected === 'true' }),
     );
     return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),

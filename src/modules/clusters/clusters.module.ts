@@ -95,6 +95,13 @@ import { WindowOverrides } from './window-overrides';
     WindowOverrides,
     ListClusterMachinesHandler,
   ],
-  exports: [BackupAvailability, ClusterOperations, ClusterRepository, ClusterMachineRepository, OperatorNotices, WindowOverrides],
+  exports: [
+    BackupAvailability,
+    ClusterOperations,
+    ClusterRepository,
+    ClusterMachineRepository,
+    OperatorNotices,
+    WindowOverrides,
+  ],
 })
 export class ClustersModule {}

@@ -79,8 +79,9 @@ const ClusterBackupView = z
   })
   .meta({ id: 'ClusterBackup' });
 
-function presentBackupState({ spec, backup }: ClusterOverview): z.output<typeof ClusterBackupView> {
-  const wanted = wantedBackupSeconds(spec, backup);
+function presentBackupState({ spec, backup, conditions }: ClusterOverview): z.output<typeof ClusterBackupView> {
+  const hasStore = !conditions.some(({ reason }) => reason === 'NoBackupStore');
+  const wanted = hasStore ? wantedBackupSeconds(spec, backup) : 0;
   return {
     newestAt: backup?.newest === undefined ? null : timeOf(new Date(backup.newest.takenAt)),
     newestId: backup?.newest?.id ?? null,
@@ -317,6 +318,12 @@ export const getCluster = declareRoute({
   response: ClusterView,
 });
 
+export const DELETION_WAIVER = 'Also deletes a cluster that has no backup and can get none.';
+
+export const DeletionQuery = z.strictObject({
+  allowUnprotected: z.enum(['true', 'false']).default('false').describe(DELETION_WAIVER),
+});
+
 export const deleteCluster = declareRoute({
   id: 'deleteCluster',
   method: 'DELETE',
@@ -326,6 +333,7 @@ export const deleteCluster = declareRoute({
   description: 'Repeating the request returns the running operation.',
   access: { resource: 'cluster', verb: 'delete' },
   params: ClusterParams,
+  query: DeletionQuery,
   status: 202,
   etag: true,
   response: OperationView,

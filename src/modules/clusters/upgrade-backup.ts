@@ -1,3 +1,4 @@
+import { areBackupsFailing } from '../../domain/backups/needs-deletion-waiver';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { ClusterOverview } from './cluster-rows';
 
@@ -11,7 +12,5 @@ export function expectsBackup(
   hasStore: boolean,
 ): boolean {
   const isScheduled = hasStore && after.features.backupIntervalSeconds > 0;
-  const isFailing =
-    backup?.lastFailure !== undefined || conditions.some(({ reason }) => reason === 'BackupMissed');
-  return backup?.newest !== undefined || (isScheduled && !isFailing);
+  return backup?.newest !== undefined || (isScheduled && !areBackupsFailing({ backup, conditions }));
 }

@@ -26,9 +26,7 @@ export class StandbyClaims {
     }
     const id = await this.repository.claim(tx, offer.candidates, write.spec.name);
     this.repository.countSync(tx, offer.poolId, id === undefined ? 'misses' : 'hits');
-    return id === undefined
-      ? undefined
-      : this.clusters.update(tx, id, { ...write, upgradeHold: null });
+    return id === undefined ? undefined : this.clusters.update(tx, id, { ...write, upgradeHold: null });
   }
 
   /** Adds to the preview of a creation whether the sync would claim a standby. */

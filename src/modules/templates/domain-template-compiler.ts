@@ -4,6 +4,7 @@ import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
 import { independent } from '../../domain/templates/independent-errors';
+import { keepBackupInterval } from '../../domain/templates/keep-backup-interval';
 import { nearestPlace } from '../../domain/templates/nearest-place';
 import { offerSizes } from '../../domain/templates/read/read-managed';
 import { hasTranslatedPatch, keepStoredPatches } from '../../domain/templates/translate-patches';
@@ -129,10 +130,11 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     compiled: CompiledTemplate,
     cluster: VersionedCluster | undefined,
   ): Promise<CompiledTemplate> {
-    const { written, source, spec, locate } = compiled;
+    const { written, source, locate } = compiled;
+    const spec = keepBackupInterval(compiled.spec, cluster?.spec);
     const upgradedFrom = cluster?.maintenance.upgradedFrom;
     if (upgradedFrom === undefined && !Object.values(written).some(isMinorVersion)) {
-      return compiled;
+      return { ...compiled, spec };
     }
     const { versions, warnings } = resolveVersions(
       { written, exact: source.versions, current: cluster?.spec, upgradedFrom },

@@ -24,7 +24,8 @@ const NO_BACKUP_STORE: Violation = {
   path: 'ControlPlane.managed',
   code: 'BACKUP_STORE_MISSING',
   reason: 'This installation has no backup store, so the control plane could not be backed up.',
-  remedy: 'Ask the platform operator to set BACKUP_BUCKET or BACKUP_DIR, or BACKUPS=off to run without backups.',
+  remedy:
+    'Ask the platform operator to set BACKUP_BUCKET or BACKUP_DIR, or BACKUPS=off to run without backups.',
 };
 
 /** Reports the template fields that this installation does not support, so that they are not silently ignored. */

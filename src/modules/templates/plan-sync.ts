@@ -308,7 +308,8 @@ export class SyncPlanner {
     // A field that could not be read would look like a change.
     const isWhole = errors.length === 0;
     const immutable = isWhole ? await this.refuseImmutable(tx, existing, spec) : [];
-    const allowUnprotected = terms.allowUnprotected || (await this.installation.expectsBackup(existing, spec));
+    const allowUnprotected =
+      terms.allowUnprotected || (await this.installation.expectsBackup(existing, spec));
     const unavailable =
       isWhole && versions.violations.length === 0
         ? refuseUnavailableChange({ before, after: spec, allowUnprotected })

@@ -3,7 +3,7 @@ import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names'
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
 import { LastWriter, presentWriter } from '../clusters/cluster-settings.schemas';
-import { ClusterView, presentCluster } from '../clusters/clusters.schemas';
+import { DeletionQuery, ClusterView, presentCluster } from '../clusters/clusters.schemas';
 import { Consequences } from '../clusters/dry-run.schemas';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
 import { OperationView, presentOperation } from '../operations/operations.schemas';
@@ -402,6 +402,7 @@ export const deleteTemplate = declareRoute({
   path: 'tenants/{tenant}/templates:delete',
   summary: 'Deletes the cluster that the template describes',
   access: { resource: 'template', verb: 'delete' },
+  query: DeletionQuery,
   status: 202,
   response: OperationView,
 });

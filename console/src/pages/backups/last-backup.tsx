@@ -22,4 +22,4 @@ export function LastBackup({ backup }: { backup: Cluster['backup'] }) {
 
 /** The condition is False until the first backup exists, but that is a fault only once the backup is late. */
 export const isFirstBackupDue = ({ type, status, reason }: Schemas['Condition']): boolean =>
-  type === 'BackedUp' && status === 'False' && reason !== 'BackupMissed';
+  type === 'BackedUp' && status === 'False' && reason === 'Due';

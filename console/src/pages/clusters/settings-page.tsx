@@ -235,8 +235,9 @@ function ProtectButton({ context: { tenant, cluster, found } }: { context: Clust
 
 function DeleteButton({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
   const navigate = useNavigate();
-  const remove = async (): Promise<void> => {
-    await api.DELETE(PATH, { params: { path: { tenant, cluster } } });
+  const remove = async ({ values }: { values: { allowUnprotected: boolean } }): Promise<void> => {
+    const query = values.allowUnprotected ? ({ allowUnprotected: 'true' } as const) : {};
+    await api.DELETE(PATH, { params: { path: { tenant, cluster }, query } });
     await navigate(`/t/${tenant}/clusters/${cluster}`);
   };
   return (
@@ -248,9 +249,21 @@ function DeleteButton({ context: { tenant, cluster, found } }: { context: Cluste
       label="Delete cluster"
       isDanger
       name={cluster}
+      initial={{ allowUnprotected: false }}
       act={remove}
     >
-      <p>This permanently deletes the cluster and all its workloads.</p>
+      {({ field }) => (
+        <>
+          <p>This permanently deletes the cluster and all its workloads.</p>
+          {found.backup.newestAt === null && found.backup.intervalSeconds > 0 && (
+            <Checkbox
+              label="Delete without a backup"
+              description="The cluster has no backup yet. If none can be taken, it cannot be restored."
+              {...field('allowUnprotected')}
+            />
+          )}
+        </>
+      )}
     </ConfirmButton>
   );
 }

@@ -29,6 +29,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'machine.replaced': 'Machine was replaced',
   'backup.overdue': 'Backup is overdue',
   'backup.recovered': 'Backup is no longer overdue',
+  'backup.unscheduled': 'A cluster is not backed up',
   'backup.unreadable': 'A backup cannot be restored',
   'backup.readable': 'A backup can be read again',
   'upgrade.planned': 'Upgrade is planned',

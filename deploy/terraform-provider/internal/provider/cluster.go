@@ -53,7 +53,7 @@ func (cluster) Schema(ctx context.Context, _ resource.SchemaRequest, resp *resou
 			Description: "The template's name in error messages.",
 		},
 		"allow_downgrade":    schema.BoolAttribute{Optional: true, Description: "Accepted for compatibility. Talos downgrades are refused with or without it."},
-		"allow_unprotected":  schema.BoolAttribute{Optional: true, Description: "Upgrades a single-machine control plane without a verified backup."},
+		"allow_unprotected":  schema.BoolAttribute{Optional: true, Description: "Upgrades or deletes the cluster without a verified backup."},
 		"id":                 schema.StringAttribute{Computed: true},
 		"name":               schema.StringAttribute{Computed: true, Description: "The name in the template. Unknown until the cluster exists."},
 		"generation":         schema.Int64Attribute{Computed: true, Description: "Increases with each change to the cluster's spec."},

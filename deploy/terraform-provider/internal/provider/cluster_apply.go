@@ -167,7 +167,13 @@ func (c cluster) Delete(ctx context.Context, req resource.DeleteRequest, resp *r
 	if failed(diags, invalid) || reported(diags, summary, err) || found == nil {
 		return
 	}
-	deletion, err := c.api.DeleteClusterWithResponse(ctx, c.tenant, found.Name, nil)
+	params := &api.DeleteClusterParams{AllowUnprotected: queryFlag[api.DeleteClusterParamsAllowUnprotected](state.AllowUnprotected)}
+	deletion, err := c.api.DeleteClusterWithResponse(ctx, c.tenant, found.Name, params)
+	if api.HasCode(err, "BACKUP_REQUIRED") {
+		diags.AddError(summary, "The cluster has no backup, and none can be taken now. "+
+			"To delete it with all its data, set allow_unprotected to true and apply, then destroy it.")
+		return
+	}
 	if !api.HasCode(err, "CLUSTER_NOT_FOUND") && !reported(diags, summary, err) {
 		reported(diags, summary, c.wait(ctx, deletion.JSON202.Id, timeout))
 	}

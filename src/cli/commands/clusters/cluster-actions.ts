@@ -12,6 +12,7 @@ import {
 } from './cluster-texts';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { durationFlag, type Session } from '../session';
+import { termsQuery, type TermFlags } from '../templates/template-views';
 
 export async function list(session: Session, flags: WatchFlags): Promise<void> {
   const read = () => session.api.list('clusters');
@@ -56,11 +57,12 @@ export async function machines(session: Session, name: string, flags: WatchFlags
   await showList(session, { kinds: ['ClusterMachine'], read, shape: clusterMachineShape }, flags);
 }
 
-export async function remove(session: Session, name: string, flags: WaitFlags & Confirmation): Promise<void> {
+export async function remove(session: Session, name: string, flags: WaitFlags & Confirmation & TermFlags): Promise<void> {
   durationFlag('--timeout', flags.timeout);
   await session.api.get('clusters/{cluster}', { cluster: name }); // fail before prompting if the cluster does not exist
   await confirmName(session.terminal, name, flags);
-  return finishOperation(session, await session.api.delete('clusters/{cluster}', { cluster: name }), flags);
+  const operation = await session.api.delete('clusters/{cluster}', { cluster: name, query: termsQuery(flags) });
+  return finishOperation(session, operation, flags);
 }
 
 export async function upgrades(session: Session, name: string): Promise<void> {

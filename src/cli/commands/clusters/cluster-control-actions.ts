@@ -43,16 +43,21 @@ export async function defragment(
   return finishOperation(session, await session.api.post('clusters/{cluster}:defragment', input), flags);
 }
 
+interface TerminateFlags extends ReasonFlags, WaitFlags, Confirmation {
+  readonly force?: boolean;
+  readonly allowUnprotected?: boolean;
+}
+
 export async function terminate(
   session: Session,
   name: string,
-  { reason, force, ...flags }: ReasonFlags & WaitFlags & Confirmation & { readonly force?: boolean },
+  { reason, force, allowUnprotected, ...flags }: TerminateFlags,
 ): Promise<void> {
   durationFlag('--timeout', flags.timeout);
   await confirmName(session.terminal, name, flags);
   return finishOperation(
     session,
-    await session.api.post('clusters/{cluster}:terminate', { cluster: name, body: { reason, force } }),
+    await session.api.post('clusters/{cluster}:terminate', { cluster: name, body: { reason, force, allowUnprotected } }),
     flags,
   );
 }

@@ -1,5 +1,5 @@
 /** The conditions for a cluster's backups and restore drills. */
-import { describeLengthening, wantedBackupSeconds } from '../../clusters/backup-interval';
+import { describeLengthening, lacksBackupChoice, wantedBackupSeconds } from '../../clusters/backup-interval';
 import {
   describeNewestBackup,
   evaluateBackupAge,
@@ -19,8 +19,24 @@ const REASONS: Readonly<
   Missed: ['False', 'BackupMissed'],
 };
 
-/** Backup conditions do not affect Ready, and are omitted when backups are off. */
+/** Backup conditions do not affect Ready, and are omitted if the template turns backups off. */
 export function backupConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
+  const { name, spec } = snapshot.cluster;
+  const isUnchosen = lacksBackupChoice(spec);
+  if (snapshot.backupsOff && (isUnchosen || spec.features.backupIntervalSeconds > 0)) {
+    const message = 'nothing is backed up, because this installation has no backup store';
+    return [{ type: 'BackedUp', status: 'False', reason: 'NoBackupStore', message }];
+  }
+  if (isUnchosen) {
+    const message =
+      'nothing is backed up. Set features.backupConfiguration.interval, to 0s if you want no backups, ' +
+      `or run: quorate cluster set backups ${name} --interval 1h`;
+    return [{ type: 'BackedUp', status: 'False', reason: 'BackupsNotScheduled', message }];
+  }
+  return scheduleConditions(snapshot);
+}
+
+function scheduleConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const { backup, bootstrappedAt, spec } = snapshot.cluster;
   const { newestAt, ...age } = backupAgeOf(snapshot);
   // The backup that etcd was just restored from may be old, but no backup has been missed since.

@@ -61,12 +61,12 @@ export interface BackupAttempt extends WithoutBackup {
 }
 
 /**
- * Makes a managed cluster's deletion wait for a final backup. If it is skipped because etcd is down, it is still taken
+ * Makes a cluster's deletion wait for a final backup. If it is skipped because etcd is down, it is still taken
  * when a member returns before the first control-plane machine is wiped.
  */
 export function awaitFinalBackup(snapshot: ClusterSnapshot): BackupAttempt {
   const { cluster, now } = snapshot;
-  return cluster.managed && cluster.bootstrappedAt !== undefined && !hasBegunWiping(snapshot)
+  return cluster.bootstrappedAt !== undefined && !hasBegunWiping(snapshot)
     ? tryBackup(snapshot, 'deletion', cluster.deleteRequestedAt ?? now)
     : {};
 }

@@ -231,6 +231,8 @@ export interface ClusterSnapshot {
   readonly platformNetworks?: readonly string[];
   /** The operator has turned upgrades by replacement off. */
   readonly upgradesInPlace?: true;
+  /** The operator runs the installation without a backup store. */
+  readonly backupsOff?: true;
   /** The room at the control plane's provider. It is read only while an upgrade's new machine has no config. */
   readonly providerRoom?: ProviderRoom | undefined;
   readonly cluster: ClusterView;

@@ -1,4 +1,4 @@
-/** Backs up a managed cluster before each minor upgrade, which cannot be undone in place. */
+/** Backs up a cluster before each minor upgrade, which cannot be undone in place. */
 import { DAY_MS } from '../../shared/units';
 import { minorOf, minorsUp } from '../../versions/parse-version';
 import { awaitBackup } from '../disruption/await-backup';
@@ -27,7 +27,7 @@ export const afterMinorBackup =
 
 /** The minor version that the cluster is upgraded to, if no control-plane machine has been sent it yet. */
 function findMinorGoal(snapshot: ClusterSnapshot, product: Product): string | undefined {
-  const { managed, spec } = snapshot.cluster;
+  const { spec } = snapshot.cluster;
   const target = product === 'Talos' ? spec.talosVersion : spec.kubernetesVersion;
   const versionOf = ({ facts, upgrade, kubernetes }: MachineView): string | undefined =>
     product === 'Talos' ? (upgrade?.target ?? facts?.talosVersion) : kubernetes.versions.apiServer;
@@ -35,7 +35,7 @@ function findMinorGoal(snapshot: ClusterSnapshot, product: Product): string | un
     machine.role === 'control-plane' ? (versionOf(machine) ?? []) : [],
   );
   const isAhead = versions.length > 0 && versions.every((version) => (minorsUp(version, target) ?? 0) > 0);
-  return managed && isAhead ? `${product} ${minorOf(target)}` : undefined;
+  return isAhead ? `${product} ${minorOf(target)}` : undefined;
 }
 
 function awaitBackupFor(snapshot: ClusterSnapshot, goal: string): Contribution | undefined {

@@ -1,17 +1,14 @@
-/** `features` of the Cluster document, with the defaults of a managed and of an unmanaged cluster. */
-import { MANAGED_BACKUP_SECONDS } from '../../clusters/backup-interval';
-import { isManaged, type ClusterFeatures, type ClusterSpec } from '../../clusters/cluster-spec';
+/** `features` of the Cluster document, with their defaults. */
+import { DEFAULT_BACKUP_SECONDS, lacksBackupChoice } from '../../clusters/backup-interval';
+import type { ClusterFeatures, ClusterSpec } from '../../clusters/cluster-spec';
 import { openFields, type Fields } from '../../yaml/fields';
 import { FEATURE_NAMES, FEATURES } from '../feature-table';
 import type { TemplateContext } from '../template-context';
 import { FEATURE_FIELDS } from '../template-fields';
 
-/** The spec's interval if the template names none. */
-const defaultBackupSeconds = (managed: boolean): number => (managed ? MANAGED_BACKUP_SECONDS : 0);
-
 export const namesBackupInterval = (spec: ClusterSpec): boolean =>
-  spec.features.backupIntervalSeconds !== defaultBackupSeconds(isManaged(spec)) ||
-  spec.explicitBackupInterval === true;
+  spec.explicitBackupInterval === true ||
+  (spec.features.backupIntervalSeconds !== DEFAULT_BACKUP_SECONDS && !lacksBackupChoice(spec));
 
 export function readFeatures(
   cluster: Fields,
@@ -27,6 +24,7 @@ export function readFeatures(
     values.filter(([, value]) => value !== undefined),
   );
   const { enableNodeAuditSkip = false, backupIntervalSeconds: interval, ...others } = given;
+  const isAmbiguous = interval === DEFAULT_BACKUP_SECONDS || (interval === 0 && !context.managed);
   return {
     features: {
       diskEncryption: false,
@@ -34,8 +32,8 @@ export function readFeatures(
       useEmbeddedDiscoveryService: false,
       ...others,
       enableNodeAuditSkip,
-      backupIntervalSeconds: interval ?? defaultBackupSeconds(context.managed),
+      backupIntervalSeconds: interval ?? DEFAULT_BACKUP_SECONDS,
     },
-    ...(context.managed && interval === MANAGED_BACKUP_SECONDS && { explicitBackupInterval: true }),
+    ...(isAmbiguous && { explicitBackupInterval: true }),
   };
 }

@@ -4,18 +4,24 @@ import { OperationRepository, type OperationRow } from '../../operations/operati
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { BackupAvailability } from '../backup-availability';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseDeletion } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
+
+interface DeletionTerms {
+  /** The caller's If-Match header. If undefined, any version of the cluster may be deleted. */
+  readonly etag?: string | undefined;
+  readonly allowUnprotected: boolean;
+}
 
 /** Requests a cluster's deletion. Repeating it returns the same operation. */
 export class DeleteCluster extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
-    /** The caller's If-Match header. If undefined, any version of the cluster may be deleted. */
-    readonly etag: string | undefined,
+    readonly terms: DeletionTerms,
   ) {
     super();
   }
@@ -29,9 +35,11 @@ export class DeleteClusterHandler implements ICommandHandler<DeleteCluster> {
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
     private readonly audit: AuditLog,
+    private readonly backups: BackupAvailability,
   ) {}
 
-  async execute({ invocation, name, etag }: DeleteCluster): Promise<OperationRow> {
+  async execute({ invocation, name, terms }: DeleteCluster): Promise<OperationRow> {
+    const { etag, allowUnprotected } = terms;
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       if (cluster.deleteRequestedAt !== null) {
@@ -41,9 +49,10 @@ export class DeleteClusterHandler implements ICommandHandler<DeleteCluster> {
       }
       refuse(refuseDeletion(cluster));
       refuseOtherVersion(etag, cluster.version);
+      await this.backups.admitDeletion(cluster, allowUnprotected);
       const marked = await this.clusters.requestDelete(tx, cluster.id, new Date());
       const operation = await this.operations.start(tx, marked, 'delete', invocation.actor);
-      const detail = { operation: operation.id };
+      const detail = { operation: operation.id, ...(allowUnprotected && { allowUnprotected }) };
       await this.audit.allowed(tx, invocation, 'cluster.delete', `cluster/${name}`, detail);
       return operation;
     });

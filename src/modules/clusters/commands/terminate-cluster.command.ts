@@ -10,6 +10,7 @@ import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { TenantRepository } from '../../tenancy/tenant.repository';
 import type { Caller } from '../machines/admit-to-machine';
+import { BackupAvailability } from '../backup-availability';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
@@ -25,7 +26,7 @@ export class TerminateCluster extends Command<OperationRow> {
     readonly caller: Caller,
     readonly name: string,
     /** `force` ends the cluster's deletion protection and pause. */
-    readonly input: { readonly reason: string; readonly force: boolean },
+    readonly input: { readonly reason: string; readonly force: boolean; readonly allowUnprotected: boolean },
   ) {
     super();
   }
@@ -41,6 +42,7 @@ export class TerminateClusterHandler implements ICommandHandler<TerminateCluster
     private readonly repository: OperationRepository,
     private readonly notices: OperatorNotices,
     private readonly audit: AuditLog,
+    private readonly backups: BackupAvailability,
   ) {}
 
   execute({ invocation, caller, name, input }: TerminateCluster): Promise<OperationRow> {
@@ -54,6 +56,9 @@ export class TerminateClusterHandler implements ICommandHandler<TerminateCluster
       const running = await this.repository.findUnfinished(tx, cluster.id, 'delete');
       if (running !== undefined && isVisibleToStaff(running) && !wasHeld) {
         return running;
+      }
+      if (cluster.deleteRequestedAt === null) {
+        await this.backups.admitDeletion(cluster, input.allowUnprotected);
       }
       const marked =
         cluster.deleteRequestedAt === null

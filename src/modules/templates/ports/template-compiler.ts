@@ -1,5 +1,6 @@
 import type { ConfigFeatures } from '../../../domain/templates/config-features';
 import type { AccessRole } from '../../../domain/access/roles';
+import type { BackupSpec } from '../../../domain/clusters/backup-interval';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { VersionSpan, VersionPair } from '../../../domain/versions/version-verdict';
@@ -77,7 +78,7 @@ export interface ReviewedCluster extends Omit<StoredCluster, 'configRevision'> {
 }
 
 export interface VersionedCluster {
-  readonly spec: VersionPair;
+  readonly spec: VersionPair & BackupSpec;
   readonly maintenance: MaintenanceRecord;
 }
 
@@ -129,7 +130,7 @@ export abstract class TemplateCompiler {
   abstract compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate>;
   /** Like `compile`, but returns the errors if enough of the template is readable for further checks. */
   abstract draft(tenantId: string, source: TemplateSource): Promise<CompiledTemplate>;
-  /** Resolves the template's versions again, for the cluster as it is now. */
+  /** Resolves the template's versions and backup interval again, for the cluster as it is now. */
   abstract resolve(
     tenantId: string,
     compiled: CompiledTemplate,

@@ -126,6 +126,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The cluster is protected from deletion',
     help: 'To delete it, first run: quorate cluster unprotect NAME.',
   },
+  BACKUP_REQUIRED: {
+    status: 409,
+    title: 'The cluster has no backup',
+    help: 'Run quorate cluster status NAME to see why. To delete it with all its data, set allowUnprotected (--allow-unprotected).',
+  },
   CHECK_NOT_FOUND: {
     status: 404,
     title: 'Check not found',

@@ -59,6 +59,9 @@ export interface ConfigSettings {
   readonly outageLimitMs?: number;
   /** No Talos upgrade replaces a machine. */
   readonly upgradesInPlace?: boolean;
+  readonly hasBackupStore?: boolean;
+  /** The operator runs the installation without a backup store on purpose. */
+  readonly backupsOff?: boolean;
 }
 
 export interface SecretlessInput extends Omit<MachineConfigInput, 'secrets'> {

@@ -48,6 +48,7 @@ export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: 
     ...(settings.startupLimitMs !== undefined && { startupLimitMs: settings.startupLimitMs }),
     ...(settings.platformNetworks && { platformNetworks: settings.platformNetworks }),
     ...(settings.upgradesInPlace && { upgradesInPlace: true }),
+    ...(settings.backupsOff && { backupsOff: true }),
     providerRoom: rows.providerRoom,
     cluster: clusterViewOf(rows, settings, now),
     sets: sets.map((set) => {
@@ -97,7 +98,8 @@ function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): 
     strays: cluster.strays,
     freeze: cluster.freeze,
     workingRelease: cluster.workingRelease,
-    backup: cluster.backup,
+    // Nothing waits for a backup without this status, so a cluster has it before its first one.
+    backup: cluster.backup ?? (settings.hasBackupStore === true ? { failures: 0 } : undefined),
     move: cluster.move,
     caRotation: cluster.caRotation,
     standby: cluster.tenantId === STANDBY_TENANT_ID || undefined,
