@@ -1,4 +1,4 @@
-# Single-host deployment: sh tools/init.sh ADDRESS (creates .env), then docker compose up -d. See docs/how-to/deploy.md.
+# Single-host deployment: sh tools/init.sh ADDRESS STORE (creates .env), then docker compose up -d. See docs/how-to/deploy.md.
 # To try it with simulated machines: sh tools/generate-secrets.sh, then docker compose --profile lab up
 # The profiles https, link and discovery serve other hosts. tools/init.sh turns them on in .env.
 # The proxmox profile creates machines on Proxmox VE. tools/add-proxmox.sh turns it on: docs/tutorial-proxmox.md.
@@ -73,6 +73,7 @@ x-server: &server
     KEY_POOL_SIZE: ${KEY_POOL_SIZE:-4}
     SECRETS_KEY: ${SECRETS_KEY:?}
     SECRETS_KEY_SECOND: ${SECRETS_KEY_SECOND:-}
+    BACKUPS: ${BACKUPS:-on}
     # A volume shared by api and worker. BACKUP_BUCKET overrides it.
     BACKUP_DIR: /var/lib/quorate/backups
     BACKUP_BUCKET: ${BACKUP_BUCKET:-}
@@ -200,7 +201,7 @@ services:
       DATABASE_OWNER_URL: *owner
       QUORATE_APP_PASSWORD: ${QUORATE_APP_PASSWORD:?}
       QUORATE_SYSTEM_PASSWORD: ${QUORATE_SYSTEM_PASSWORD:?}
-    volumes: ['backups:/var/lib/quorate', *extra-ca]
+    volumes: ['${BACKUP_VOLUME:-backups}:/var/lib/quorate', *extra-ca]
     entrypoint:
       - sh
       - -ec
@@ -235,7 +236,7 @@ services:
   api:
     <<: *server
     environment: { <<: [*server-environment, *extra-ca-environment], ROLES: api }
-    volumes: ['backups:/var/lib/quorate', *extra-ca]
+    volumes: ['${BACKUP_VOLUME:-backups}:/var/lib/quorate', *extra-ca]
     # Plain HTTP, for this host only.
     ports: ['127.0.0.1:8080:8080']
 
@@ -247,7 +248,7 @@ services:
   worker:
     <<: *server
     environment: { <<: [*server-environment, *extra-ca-environment], ROLES: worker }
-    volumes: ['backups:/var/lib/quorate', *extra-ca]
+    volumes: ['${BACKUP_VOLUME:-backups}:/var/lib/quorate', *extra-ca]
 
   kube-gateway:
     <<: *server

@@ -5,7 +5,7 @@ umask 077
 
 usage() {
   cat <<END
-Usage: sh tools/init.sh ADDRESS [--tls acme|local|own] [--acme-directory URL] [--root FILE]
+Usage: sh tools/init.sh ADDRESS STORE [--tls acme|local|own] [--acme-directory URL] [--root FILE]
 
   ADDRESS           the DNS name or IPv4 address at which users and machines reach this host
   --tls acme        certificates from Let's Encrypt; the default for a name
@@ -13,6 +13,12 @@ Usage: sh tools/init.sh ADDRESS [--tls acme|local|own] [--acme-directory URL] [-
   --tls own         your certificate in tls/server.crt, and its key in tls/server.key
   --acme-directory  another ACME server than Let's Encrypt
   --root            the root certificate of your own or your ACME server's CA, if it is not a public one
+
+STORE is where backups are kept:
+  --backup-bucket NAME    an existing S3 bucket. The script reads BACKUP_BUCKET_ENDPOINT, BACKUP_BUCKET_REGION,
+                          BACKUP_BUCKET_ACCESS_KEY_ID and BACKUP_BUCKET_SECRET_ACCESS_KEY from its environment.
+  --backup-dir DIRECTORY  a directory on storage that outlives this host, such as a network mount
+  --backups-on-this-host  a Docker volume, which is lost together with the database
 END
 }
 fail() { printf 'init: %s\n' "$*" >&2; exit 1; }
@@ -25,7 +31,7 @@ set_value() {
 }
 
 feed=https://dl.k8s.io/release
-address='' mode='' directory='' root=''
+address='' mode='' directory='' root='' store='' place=''
 while [ "$#" -gt 0 ]; do
   case $1 in
   -h | --help) usage; exit ;;
@@ -40,6 +46,15 @@ while [ "$#" -gt 0 ]; do
       ;;
     esac
     shift
+    ;;
+  --backup-bucket | --backup-dir | --backups-on-this-host)
+    [ -z "$store" ] || fail 'give only one store for backups.'
+    store=$1
+    if [ "$store" != --backups-on-this-host ]; then
+      [ "$#" -gt 1 ] || fail "$1 needs a value."
+      place=$2
+      shift
+    fi
     ;;
   -*) fail "unknown option $1. See: sh tools/init.sh --help" ;;
   *) [ -z "$address" ] || fail 'give only one address.'; address=$(printf '%s' "$1" | tr '[:upper:]' '[:lower:]') ;;
@@ -85,6 +100,39 @@ check_certificate_source() {
   [ "${#root}" -le 865 ] || fail "--root does not fit the machines' kernel command line. Give one certificate with an ECDSA key, or use --tls local."
 }
 
+bucket_settings='BACKUP_BUCKET_ENDPOINT BACKUP_BUCKET_REGION BACKUP_BUCKET_ACCESS_KEY_ID BACKUP_BUCKET_SECRET_ACCESS_KEY'
+check_store() {
+  case $store in
+  '') fail 'choose where backups are kept: --backup-bucket NAME, --backup-dir DIRECTORY or --backups-on-this-host. See: sh tools/init.sh --help' ;;
+  --backup-bucket)
+    matches "$place" '[A-Za-z0-9][A-Za-z0-9._-]*' || fail '--backup-bucket needs the name of a bucket, without s3:// or a path.'
+    for name in $bucket_settings; do
+      value=$(printenv "$name" || true)
+      [ -z "$value" ] || matches "$value" "[^']+" || fail "$name cannot contain a quote or a line break."
+    done
+    ;;
+  --backup-dir)
+    matches "$place" '/[A-Za-z0-9._/-]+' || fail '--backup-dir needs an absolute path of letters, digits and ._-'
+    [ -d "$place" ] || fail "--backup-dir: $place is not a directory."
+    [ -n "$(find "$place/." -prune \( -user 1000 -o -perm -0003 \))" ] ||
+      fail "Quorate runs as user 1000, which cannot write to $place. Run: chown 1000 $place"
+    ;;
+  esac
+}
+
+write_store() {
+  case $store in
+  --backup-dir) set_value BACKUP_VOLUME "$place" ;;
+  --backup-bucket)
+    set_value BACKUP_BUCKET "$place"
+    for name in $bucket_settings; do
+      value=$(printenv "$name" || true)
+      [ -z "$value" ] || set_value "$name" "'$value'"
+    done
+    ;;
+  esac
+}
+
 write_settings() {
   draft=.env.init
   rm -f "$draft"
@@ -107,6 +155,7 @@ write_settings() {
   set_value TENANT_MACHINE_NETWORKS public
   set_value IMAGE_FACTORY_URL https://factory.talos.dev
   set_value KUBERNETES_RELEASES_URL "$feed"
+  write_store
   set_value TLS_MODE "$mode"
   set_value ACME_DIRECTORY "$directory"
   [ -z "$root" ] || set_value TLS_ROOT_CERT "\"$root\""
@@ -128,12 +177,19 @@ if [ -e .env ]; then
   for pair in "TLS_MODE $mode" "ACME_DIRECTORY $directory" "TLS_ROOT_CERT $root"; do
     [ -z "${pair#* }" ] || [ "${pair#* }" = "$(value_of "${pair%% *}")" ] || fail "this installation has another ${pair%% *}. $why"
   done
+  case $store in
+  --backup-bucket) setting=BACKUP_BUCKET ;;
+  --backup-dir) setting=BACKUP_VOLUME ;;
+  *) setting='' ;;
+  esac
+  [ -z "$setting" ] || [ "$place" = "$(value_of "$setting")" ] || fail "this installation keeps its backups elsewhere. To change that, set $setting in .env."
   echo '.env exists already, and was not changed.'
   [ -n "$(value_of KUBERNETES_RELEASES_URL)" ] ||
     echo "The feed of Kubernetes patch releases is off. To turn it on, set KUBERNETES_RELEASES_URL=$feed in .env."
 else
   check_address
   check_certificate_source
+  check_store
   docker compose version >/dev/null 2>&1 && docker info >/dev/null 2>&1 || fail 'it needs Docker with Compose, and permission to use it.'
   if docker volume inspect quorate_postgres >/dev/null 2>&1; then
     fail 'the volume quorate_postgres holds an installation, whose data new secrets could not read. Put its .env back.'
@@ -150,7 +206,6 @@ cat <<END
 2. Start Quorate: docker compose up -d
 3. Sign in at https://$address with the operator token: grep ^OPERATOR_TOKEN= .env
 4. Store a copy of .env off this host. No backup can be read without it.
-   Backups stay in the volume quorate_backups until you set BACKUP_BUCKET.
 END
 [ -z "$fingerprint" ] || cat <<END
 

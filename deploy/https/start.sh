@@ -1,7 +1,7 @@
 #!/bin/sh
 # Starts Caddy in the https container of docker-compose.yml, with the certificate source that TLS_MODE names.
 set -eu
-: "${PUBLIC_ADDRESS:?is not set. Run: sh tools/init.sh ADDRESS}" "${TLS_MODE:?must be local, acme or own}"
+: "${PUBLIC_ADDRESS:?is not set. Run: sh tools/init.sh --help}" "${TLS_MODE:?must be local, acme or own}"
 umask 077
 printf '%s\n' "$TLS_ROOT_CERT" >/run/root/root.crt
 printf '%s\n' "$TLS_ROOT_KEY" >/run/root/root.key

@@ -78,7 +78,7 @@ test('with ACME there is no certificate while the server is down, and then one f
 
 test("with --tls own, the operator's certificate is served", async () => {
   await host.run(`mkdir tls; cp ${lan.dir}/server.* tls
-    sh tools/init.sh ${NAME} --tls own --root root.crt
+    sh tools/init.sh ${NAME} --tls own --root root.crt --backups-on-this-host
     docker compose up -d https api`);
   expect(await endpointTrusting('root.crt')).toBe(`https://${NAME}`);
 });

@@ -34,7 +34,7 @@ test('init.sh and up give an installation that passes doctor, with the printed p
     '\n',
   );
   await host.check();
-  const output = await host.run(init);
+  const output = await host.run(init.replace(/--backup-bucket \S+/, '--backups-on-this-host'));
   fingerprint = fingerprintIn(output);
   await host.run(`echo IMAGE_FACTORY_URL= >> .env; ${up}`);
   await host.waitForDoctor();

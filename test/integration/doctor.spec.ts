@@ -36,6 +36,7 @@ it.each([
   ],
   [{ SECRETS_KEY: Buffer.alloc(32).toString('base64') }, /secrets: .* another key/],
   [{ QUEUE_URL: 'redis://:hunter2@127.0.0.1:1' }, /queue: .*ECONNREFUSED.*\n.*QUEUE_URL/],
+  [{ BACKUP_DIR: '' }, /backups: .*New managed clusters are refused/],
   [{ BACKUP_DIR: '/dev/null' }, /backups: .*ENOTDIR/],
   [{ CLUSTER_DOMAIN: 'clusters.invalid' }, /record for \*\.clusters\.invalid, or correct CLUSTER_DOMAIN/],
   [{ KUBE_GATEWAY_ADDRESS: 'kube.example.com:8443' }, /record for \*\.clusters\.quorate\.internal/],
@@ -105,8 +106,8 @@ it('without the Kubernetes feed it says how to turn that on, and fails no check'
   );
 });
 
-it('without a backup store it warns that clusters could be lost, and fails no check', async () => {
-  expect(await doctor({ ...env, BACKUP_DIR: '' })).toMatch(
+it('with BACKUPS=off and no backup store it warns that clusters could be lost, and fails no check', async () => {
+  expect(await doctor({ ...env, BACKUP_DIR: '', BACKUPS: 'off' })).toMatch(
     /^warn {2}backups: .*CAs\. Set BACKUP_BUCKET or BACKUP_DIR\.$/,
   );
 });

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import {
+  chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -44,12 +45,13 @@ beforeEach(async () => {
 
 afterEach(() => rmSync(dir, { recursive: true }));
 
-const init = (...args: string[]) =>
+const run = (args: readonly string[], env: Record<string, string> = {}) =>
   spawnSync('sh', ['tools/init.sh', ...args], {
     cwd: dir,
     encoding: 'utf8',
-    env: { PATH: `${dir}/bin:${process.env['PATH']}` },
+    env: { PATH: `${dir}/bin:${process.env['PATH']}`, ...env },
   });
+const init = (...args: string[]) => run([...args, '--backups-on-this-host']);
 const envFile = (): string => readFileSync(join(dir, '.env'), 'utf8');
 const settings = (): Record<string, string> =>
   Object.fromEntries(
@@ -85,6 +87,41 @@ describeOnLinux('init.sh', { because: 'it sets up a Linux host, with sha256sum' 
       PUBLIC_ADDRESS: 'quorate.example.com',
       TLS_ROOT_CERT: '',
     });
+  });
+
+  test.each([
+    [[], 'choose where backups are kept'],
+    [['--backup-bucket'], 'needs a value'],
+    [['--backup-bucket', 's3://etcd'], 'needs the name of a bucket'],
+    [['--backup-dir', 'backups'], 'needs an absolute path'],
+    [['--backup-dir', '/absent/backups'], 'is not a directory'],
+    [['--backup-dir', '/usr'], 'chown 1000 /usr'],
+    [['--backup-bucket', 'etcd', '--backups-on-this-host'], 'only one store'],
+  ])('the store %j is refused with "%s"', (args, message) => {
+    expect(run(['192.0.2.1', ...args]).stderr).toContain(message);
+    expect(existsSync(join(dir, '.env'))).toBe(false);
+  });
+
+  test('a bucket takes its credentials from the environment, and a second run cannot name another', () => {
+    const { stdout } = run(['192.0.2.1', '--backup-bucket', 'etcd'], {
+      BACKUP_BUCKET_SECRET_ACCESS_KEY: 'a$b/c',
+    });
+    expect(settings()).toMatchObject({
+      BACKUP_BUCKET: 'etcd',
+      BACKUP_BUCKET_REGION: 'us-east-1',
+      BACKUP_BUCKET_SECRET_ACCESS_KEY: "'a$b/c'",
+    });
+    expect(stdout).not.toContain('a$b/c');
+    expect(run(['192.0.2.1']).status).toBe(0);
+    expect(run(['192.0.2.1', '--backup-bucket', 'other']).stderr).toContain('set BACKUP_BUCKET in .env');
+  });
+
+  test('a directory replaces the volume', () => {
+    const mount = join(dir, 'mount');
+    mkdirSync(mount);
+    chmodSync(mount, 0o777);
+    expect(run(['192.0.2.1', '--backup-dir', mount]).status).toBe(0);
+    expect(settings()).toMatchObject({ BACKUP_VOLUME: mount, BACKUP_BUCKET: '' });
   });
 
   test('a root that was saved on Windows gives the same certificate', () => {

@@ -3,6 +3,7 @@
 module.exports = [
   'app/admin/adopt-machines.ts',
   'app/admin/check-authorities.ts',
+  'app/admin/check-install.ts',
   'app/admin/check-journal.ts',
   'app/admin/doctor-checks.ts',
   'app/admin/find-etcd-backups.ts',

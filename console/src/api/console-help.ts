@@ -3,7 +3,8 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   ACTION_PENDING: 'Wait for it to finish. The page lists it under Recent requests.',
   ACTION_REFUSED: 'The page shows which actions are available now.',
   BACKUP_NOT_FOUND: 'Choose another backup from the list.',
-  BACKUP_REQUIRED: 'The Backups tab shows why. To delete it with all its data, select “Delete without a backup”.',
+  BACKUP_REQUIRED:
+    'The Backups tab shows why. To delete it with all its data, select “Delete without a backup”.',
   BACKUP_UNREADABLE: 'Choose another backup from the list.',
   CA_ROTATION_RUNNING: 'Wait for the rotation to finish. The overview shows its progress.',
   CHECK_NOT_FOUND: 'It has expired, or its Job was deleted. Run the check again.',

@@ -7,7 +7,8 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Derives every name, and turns on linking. It needs three DNS records: DOMAIN, machines.DOMAIN and *.DOMAIN.
+# Derives every name, and turns on linking, and in a new release built-in discovery.
+# It needs four DNS records: DOMAIN, machines.DOMAIN, discovery.DOMAIN and *.DOMAIN.
 domain: ''
 
 # With an issuer, such as { name: letsencrypt, kind: ClusterIssuer }, cert-manager provides each certificate
@@ -20,6 +21,7 @@ existingSecret: quorate
 
 # Settings that are not secret: docs/reference/settings.md. They override those that `domain` derives.
 # LINK_URL adds the link role, and EMBEDDED_DISCOVERY_URL adds the discovery role.
+# A new installation needs BACKUP_BUCKET or BACKUP_DIR, here or in existingSecret, or BACKUPS: 'off'.
 settings: {}
 
 # More CAs for outbound connections, from a ConfigMap in the release's namespace: docs/how-to/company-network.md.

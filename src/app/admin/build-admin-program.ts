@@ -3,6 +3,7 @@ import { declarePlatform } from './platform-commands';
 import { declareToken } from './token-commands';
 import { declareCa } from './ca-commands';
 import { declareProvider } from './provider-commands';
+import { declareCheckInstall } from './check-install';
 import { declareDoctor } from './doctor-command';
 
 export function buildAdminProgram(env: NodeJS.ProcessEnv, say: (line: string) => void): Command {
@@ -11,6 +12,7 @@ export function buildAdminProgram(env: NodeJS.ProcessEnv, say: (line: string) =>
   );
   declarePlatform(program, env, say);
   declareDoctor(program, env, say);
+  declareCheckInstall(program, env);
   declareToken(program, env, say);
   declareCa(program, env, say);
   declareProvider(program, env);

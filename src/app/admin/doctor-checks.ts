@@ -35,6 +35,7 @@ import { activeExampleTokens, examplePasswords, exampleSettings } from '../examp
 import { secretKeys } from '../secret-keys';
 import { checkAuthorities } from './check-authorities';
 import { issuerChecks } from './check-issuers';
+import { discoveryRecordChecks } from './check-discovery-record';
 import { checkJobs } from './check-jobs';
 import { checkJournal } from './check-journal';
 import { findBacklog } from './check-backlog';
@@ -187,6 +188,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     fix: `Create a DNS record for ${host}, or correct ${setting}.`,
     run: () => resolve(host.replace('*', 'doctor').replace(/^\[|\]$/g, '')),
   })),
+  ...discoveryRecordChecks(values, resolve),
 ];
 
 async function checkLogin(url: string, isSystem: boolean): Promise<void> {
@@ -289,7 +291,13 @@ async function checkRedis(url: string): Promise<void> {
 async function checkStore(values: ConfigValues): Promise<string | undefined> {
   const store = storeOf(values);
   if (store === undefined) {
-    return "Nothing is backed up, so losing the database would lose every cluster's CAs. Set BACKUP_BUCKET or BACKUP_DIR.";
+    const risk = "Nothing is backed up, so losing the database would lose every cluster's CAs.";
+    if (values.BACKUPS === 'off') {
+      return `${risk} Set BACKUP_BUCKET or BACKUP_DIR.`;
+    }
+    throw new ConfigError(
+      `${risk} New managed clusters are refused until you set BACKUP_BUCKET, BACKUP_DIR or BACKUPS=off.`,
+    );
   }
   if (drillMode.isOn) {
     await store.list('platform');

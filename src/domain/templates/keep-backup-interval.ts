@@ -7,6 +7,7 @@ export function keepBackupInterval(spec: ClusterSpec, stored: BackupSpec | undef
   if (isManaged(spec) || namesBackupInterval(spec)) {
     return spec;
   }
-  const backupIntervalSeconds = stored !== undefined && lacksBackupChoice(stored) ? 0 : DEFAULT_BACKUP_SECONDS;
+  const backupIntervalSeconds =
+    stored !== undefined && lacksBackupChoice(stored) ? 0 : DEFAULT_BACKUP_SECONDS;
   return { ...spec, features: { ...spec.features, backupIntervalSeconds } };
 }

@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import { lacksBackupChoice } from '../clusters/backup-interval';
 import type { ClusterSpec, MachineSetSpec, MachineSource } from '../clusters/cluster-spec';
 import { parseTemplate } from './parse-template';
 import { printTemplate } from './print-template';
@@ -140,6 +141,7 @@ const cluster: fc.Arbitrary<ClusterSpec> = fc
   .map(({ install, locked, systemExtensions, ...spec }) => ({
     ...spec,
     ...(systemExtensions && { systemExtensions }),
+    ...(lacksBackupChoice(spec) && { explicitBackupInterval: true as const }),
     machines: spec.workers
       .flatMap(({ source }) => (source.kind === 'machines' ? source.machineIds.slice(0, 1) : []))
       .map((machineId) => ({

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
-import { ClusterParams, ClusterView , DELETION_WAIVER } from './clusters.schemas';
+import { ClusterParams, ClusterView, DELETION_WAIVER } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
 import { DryRun, DryRunView } from './dry-run.schemas';
 import { WithReason, Reason } from '../../platform/http/reason.schemas';

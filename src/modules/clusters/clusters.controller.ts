@@ -82,7 +82,9 @@ export class ClustersController {
   ): Promise<HttpResponse<ResponseOf<typeof deleteCluster>>> {
     const operation = await this.commands.execute(
       new DeleteCluster(invocationOf(call), call.params.cluster, {
- etag: call.ifMatch, allowUnprotected: call.query.allowUnprotected === 'true' }),
+        etag: call.ifMatch,
+        allowUnprotected: call.query.allowUnprotected === 'true',
+      }),
     );
     return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),

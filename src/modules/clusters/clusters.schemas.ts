@@ -79,7 +79,11 @@ const ClusterBackupView = z
   })
   .meta({ id: 'ClusterBackup' });
 
-function presentBackupState({ spec, backup, conditions }: ClusterOverview): z.output<typeof ClusterBackupView> {
+function presentBackupState({
+  spec,
+  backup,
+  conditions,
+}: ClusterOverview): z.output<typeof ClusterBackupView> {
   const hasStore = !conditions.some(({ reason }) => reason === 'NoBackupStore');
   const wanted = hasStore ? wantedBackupSeconds(spec, backup) : 0;
   return {

@@ -77,10 +77,12 @@ export class PoolKeeper {
 
   /** Row-level security hides a standby that was claimed meanwhile, so this never deletes a tenant's cluster. */
   private async remove(name: string): Promise<void> {
-    await this.commands.execute(new DeleteCluster(invocation(), name, { allowUnprotected: false })).catch((error: unknown) => {
-      if (!(error instanceof DomainError && error.kind === 'not-found')) {
-        throw error;
-      }
-    });
+    await this.commands
+      .execute(new DeleteCluster(invocation(), name, { allowUnprotected: false }))
+      .catch((error: unknown) => {
+        if (!(error instanceof DomainError && error.kind === 'not-found')) {
+          throw error;
+        }
+      });
   }
 }

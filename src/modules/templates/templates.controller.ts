@@ -130,7 +130,9 @@ export class TemplatesController {
   async delete(@Checked() call: Call<typeof deleteTemplate>): Promise<HttpResponse<OperationView>> {
     const { spec } = await this.queries.execute(new CompileTemplate(call.tenant.id, call.body));
     const operation = await this.commands.execute(
-      new DeleteCluster(invocationOf(call), spec.name, { allowUnprotected: call.query.allowUnprotected === 'true' }),
+      new DeleteCluster(invocationOf(call), spec.name, {
+        allowUnprotected: call.query.allowUnprotected === 'true',
+      }),
     );
     return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),

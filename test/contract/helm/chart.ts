@@ -15,7 +15,7 @@ import { environmentOf, PodProcess, type Container, type Secrets } from './pod-p
 interface Workload {
   metadata: { name: string };
   spec: { replicas: number; template: { spec: { containers: [Container] } } };
-  status: { succeeded?: number };
+  status: { succeeded?: number; failed?: number };
 }
 
 interface Service {
@@ -68,14 +68,19 @@ function secretsFor({ files }: HostCluster, database: TestDatabase): Secrets {
 async function runHook({ server: { admin } }: HostCluster, secrets: Secrets): Promise<void> {
   const pending = async (): Promise<Workload | undefined> => {
     const job = await admin.call<Workload>('GET', JOB);
-    return job?.status.succeeded === undefined ? job : undefined;
+    return (job?.status.succeeded ?? job?.status.failed) === undefined ? job : undefined;
   };
   const { spec } = await until('Helm creates the hook', pending, 90_000);
   const pod = new PodProcess(spec.template.spec.containers[0], secrets);
-  if ((await pod.process.exited) !== 0) {
+  const code = await pod.process.exited;
+  const now = new Date().toISOString();
+  if (code !== 0) {
+    const failure = ['FailureTarget', 'Failed'].map((type) => ({ type, status: 'True' }));
+    await admin.call('PATCH', `${JOB}/status`, {
+      status: { failed: 1, startTime: now, conditions: failure },
+    });
     throw new Error(pod.output.join('\n'));
   }
-  const now = new Date().toISOString();
   const conditions = ['SuccessCriteriaMet', 'Complete'].map((type) => ({ type, status: 'True' }));
   await admin.call('PATCH', `${JOB}/status`, {
     status: { succeeded: 1, startTime: now, completionTime: now, conditions },
@@ -135,22 +140,31 @@ export function describeValues(cluster: HostCluster): void {
     );
   });
 
+  it('with a domain and only the certificate of the link are rejected, unless discovery is public', async () => {
+    const values = '--set=domain=example.com,roles.link.tlsSecret=tls';
+    await expect(render(values)).rejects.toThrow('set certManager.issuerRef or roles.discovery.tlsSecret');
+    expect(JSON.stringify(await render(values, '--set=settings.EMBEDDED_DISCOVERY_URL='))).not.toContain(
+      'quorate-discovery',
+    );
+  });
+
   it('by default give no Service more than 41 ports, and keep 101 in an upgrade that cannot read the release', async () => {
     expect(Math.max(...portCounts(await render()))).toBe(41);
     expect(Math.max(...portCounts(await render('--is-upgrade')))).toBe(101);
   });
 
-  it("in the guide's example expose five ports and an Ingress, with two certificates", async () => {
+  it("in the guide's example expose six ports and an Ingress, with three certificates", async () => {
     const guide = readFileSync(path.join(ROOT, 'docs/how-to/kubernetes.md'), 'utf8');
     const file = path.join(cluster.files.dir, 'production.yaml');
     writeFileSync(file, /# production.yaml[^`]+/.exec(guide)?.[0] ?? '');
     const objects = await render('--values', file);
     expect(
       portCounts(objects.filter(({ kind, spec }) => kind === 'Service' && spec.type === 'LoadBalancer')),
-    ).toEqual([1, 4]);
+    ).toEqual([1, 1, 4]);
     expect(objects.filter(({ kind }) => kind === 'Certificate' || kind === 'Ingress')).toMatchObject([
       { spec: { tls: [{ hosts: ['quorate.example.com'], secretName: 'quorate-api-tls' }] } },
       { spec: { dnsNames: ['quorate.example.com'], secretName: 'quorate-api-tls' } },
+      { spec: { dnsNames: ['discovery.quorate.example.com'], secretName: 'quorate-discovery-tls' } },
       { spec: { dnsNames: ['machines.quorate.example.com'], secretName: 'quorate-link-tls' } },
     ]);
   });
@@ -285,6 +299,15 @@ export function describeRelease(cluster: HostCluster): void {
     await database.drop();
   });
 
+  it('fails to install without a backup store, and leaves the database unseeded', async () => {
+    const { BACKUP_DIR: _, ...rest } = secrets['quorate'] ?? {};
+    const install = cluster.helm('install', 'quorate', CHART, ...VALUES).catch((error: unknown) => error);
+    await expect(runHook(cluster, { ...secrets, quorate: rest })).rejects.toThrow('needs a backup store');
+    expect(await install).toMatchObject({ stderr: expect.stringContaining('pre-install') as string });
+    expect(await tenants()).toEqual([]);
+    await cluster.helm('uninstall', 'quorate', '--namespace=quorate');
+  }, 300_000);
+
   it('installs on an empty database within Pod Security restricted', async () => {
     expect(await release('install', '--set=settings.LINK_URL=,clusterPorts.count=2')).toEqual([]);
     expect(await cluster.get(`${DEPLOYMENTS}/quorate-link`)).toBeUndefined();
@@ -380,5 +403,22 @@ export function describeRelease(cluster: HostCluster): void {
       `--set=migration.restore.enabled=true,migration.restore.args={${stdout.trim()}}`,
     );
     expect([before.length, await tenants()]).toEqual([2, before]);
+  }, 300_000);
+
+  it('with a domain, an upgrade keeps built-in discovery off if it was off, and on if it was on', async () => {
+    const domain = '--set=domain=example.com';
+    const derived = '--set-json=settings={"LINK_URL":"grpc://127.0.0.1:8090"}';
+    const urlOf = async (): Promise<string | undefined> => {
+      const api = await cluster.get(`${DEPLOYMENTS}/quorate-api`, 'spec.template.spec.containers');
+      return environmentOf((api as [Container])[0], secrets)['EMBEDDED_DISCOVERY_URL'];
+    };
+    await release('upgrade', domain, '--set=settings.EMBEDDED_DISCOVERY_URL=');
+    await release('upgrade', domain, derived);
+    expect(await urlOf()).toBeUndefined();
+    await cluster.helm('uninstall', 'quorate', '--namespace=quorate');
+    for (const verb of ['install', 'upgrade']) {
+      await release(verb, domain, derived);
+      expect(await urlOf()).toBe('https://discovery.example.com/');
+    }
   }, 300_000);
 }

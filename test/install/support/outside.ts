@@ -18,7 +18,7 @@ export const BUCKET = { name: 'backups', url: `http://s3.${ZONE}:9000`, key: 'S3
 const CA_KEY = '/run/tmp/ca.key';
 const NEW_KEY = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes';
 
-/** The tutorial's three records. The wildcard also covers the services of this file. */
+/** The tutorial's records, except that of discovery, whose URL the sandbox sets. The wildcard also covers the services of this file. */
 export const ADDRESSES = { ingress: '192.0.2.3', machines: '192.0.2.4', wildcard: QUORATE } as const;
 
 export async function startDns(): Promise<void> {

@@ -20,14 +20,30 @@ labels:
   app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
 {{- end }}
 
+{{/* The release's running Deployment of the api role, as JSON. Empty in a new release, and in a dry run. */}}
+{{- define "quorate.running" -}}
+{{ with lookup "apps/v1" "Deployment" .Release.Namespace (printf "%s-api" (include "quorate.name" .)) }}{{ toJson .spec }}{{ end }}
+{{- end }}
+
+{{/* A new release with `domain` gets built-in discovery. An upgrade keeps what the release has. */}}
+{{- define "quorate.derivesDiscovery" -}}
+{{- if and .Values.domain (not (hasKey (.Values.settings | default dict) "EMBEDDED_DISCOVERY_URL")) }}
+{{- $running := include "quorate.running" . }}
+{{- if or (not $running) (contains (printf "\"name\":\"EMBEDDED_DISCOVERY_URL\",\"value\":\"https://discovery.%s/\"" .Values.domain) $running) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* The settings, with those that `domain` derives, as JSON. */}}
 {{- define "quorate.settings" -}}
 {{- $settings := dict }}
 {{- with .Values.domain }}
 {{- $settings = dict "PUBLIC_URL" (print "https://" .) "KUBE_GATEWAY_ADDRESS" (print "kube." . ":8443") "CLUSTER_DOMAIN" .
   "LINK_URL" (print "https://machines." .) "TALOS_PROXY_ADDRESS" (print "machines." . ":50000") "PROVIDER_NAMES" (print "machines." .) }}
+{{- if include "quorate.derivesDiscovery" $ }}{{ $_ := set $settings "EMBEDDED_DISCOVERY_URL" (print "https://discovery." . "/") }}{{ end }}
 {{- end }}
 {{- range $name, $value := .Values.settings }}{{ $_ := set $settings $name $value }}{{ end }}
+{{- /* YAML reads an unquoted `off` as false. */}}
+{{- if kindIs "bool" $settings.BACKUPS }}{{ $_ := set $settings "BACKUPS" (ternary "on" "off" $settings.BACKUPS) }}{{ end }}
 {{- toJson $settings }}
 {{- end }}
 
@@ -58,6 +74,9 @@ labels:
 {{- $_ := set $role "hasStandby" (and (eq $name "link") (gt (int $role.replicas) 1)) }}
 {{- $_ := set $roles $name $role }}
 {{- end }}
+{{- if and (include "quorate.derivesDiscovery" .) (not $roles.discovery.tlsSecret) }}
+{{- fail "domain turns on built-in discovery, which needs a certificate: set certManager.issuerRef or roles.discovery.tlsSecret. To use the public service, set settings.EMBEDDED_DISCOVERY_URL to ''" }}
+{{- end }}
 {{- toJson $roles }}
 {{- end }}
 
@@ -69,7 +88,10 @@ labels:
 {{- else }}
 {{- with lookup "v1" "Service" .Release.Namespace (printf "%s-kube-gateway" (include "quorate.name" .)) }}
 {{- regexFindAll "\"name\":\"cluster-" (toJson .spec.ports) -1 | len }}
-{{- else }}100{{ end }}
+{{- else }}
+{{- /* After a failed first install, Helm upgrades a release that has no Service yet. */}}
+{{- if not (lookup "v1" "Secret" .Release.Namespace .Values.existingSecret) }}100{{ else if .Values.domain }}0{{ else }}40{{ end }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -38,6 +38,9 @@ spec:
               {{- end }}
               {{- if $restore.enabled }}
               node bin/quorate-admin.mjs platform restore "$@"
+              {{- else }}
+              {{- /* A tool that only renders the chart cannot know whether the installation is new. */}}
+              node bin/quorate-admin.mjs check-install{{ if and (include "quorate.derivesDiscovery" .) (not (include "quorate.running" .)) }} --derived-discovery{{ end }}
               {{- end }}
               node dist/app/seed.js
             - sh

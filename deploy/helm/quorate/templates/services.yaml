@@ -4,7 +4,9 @@
 {{- range $name, $role := $roles }}
 {{- if $role.port }}
 {{- $spec := $role.service.spec }}
-{{- if and $.Values.domain (eq $name "kube-gateway") (not $spec) }}
+{{- /* These two roles need their clients' addresses. */}}
+{{- $isBalanced := or (eq $name "kube-gateway") (and (eq $name "discovery") (include "quorate.derivesDiscovery" $)) }}
+{{- if and $.Values.domain $isBalanced (not $spec) }}
 {{- $spec = dict "type" "LoadBalancer" "externalTrafficPolicy" "Local" }}
 {{- end }}
 ---

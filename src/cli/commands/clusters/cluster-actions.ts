@@ -57,11 +57,18 @@ export async function machines(session: Session, name: string, flags: WatchFlags
   await showList(session, { kinds: ['ClusterMachine'], read, shape: clusterMachineShape }, flags);
 }
 
-export async function remove(session: Session, name: string, flags: WaitFlags & Confirmation & TermFlags): Promise<void> {
+export async function remove(
+  session: Session,
+  name: string,
+  flags: WaitFlags & Confirmation & TermFlags,
+): Promise<void> {
   durationFlag('--timeout', flags.timeout);
   await session.api.get('clusters/{cluster}', { cluster: name }); // fail before prompting if the cluster does not exist
   await confirmName(session.terminal, name, flags);
-  const operation = await session.api.delete('clusters/{cluster}', { cluster: name, query: termsQuery(flags) });
+  const operation = await session.api.delete('clusters/{cluster}', {
+    cluster: name,
+    query: termsQuery(flags),
+  });
   return finishOperation(session, operation, flags);
 }
 

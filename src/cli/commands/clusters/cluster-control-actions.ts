@@ -57,7 +57,10 @@ export async function terminate(
   await confirmName(session.terminal, name, flags);
   return finishOperation(
     session,
-    await session.api.post('clusters/{cluster}:terminate', { cluster: name, body: { reason, force, allowUnprotected } }),
+    await session.api.post('clusters/{cluster}:terminate', {
+      cluster: name,
+      body: { reason, force, allowUnprotected },
+    }),
     flags,
   );
 }

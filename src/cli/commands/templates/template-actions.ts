@@ -101,7 +101,10 @@ export async function status(session: Session, flags: FileFlags & WaitFlags): Pr
   }
 }
 
-export async function remove(session: Session, flags: FileFlags & WaitFlags & Confirmation & TermFlags): Promise<void> {
+export async function remove(
+  session: Session,
+  flags: FileFlags & WaitFlags & Confirmation & TermFlags,
+): Promise<void> {
   durationFlag('--timeout', flags.timeout);
   const body = await readTemplate(session.terminal, flags.file);
   const name = clusterNameOf(body.template);
@@ -112,6 +115,10 @@ export async function remove(session: Session, flags: FileFlags & WaitFlags & Co
     );
   }
   await confirmName(session.terminal, name, flags);
-  const operation = await session.api.post('templates:delete', { body, cluster: name, query: termsQuery(flags) });
+  const operation = await session.api.post('templates:delete', {
+    body,
+    cluster: name,
+    query: termsQuery(flags),
+  });
   return finishOperation(session, operation, flags);
 }

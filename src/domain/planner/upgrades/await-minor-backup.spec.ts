@@ -56,7 +56,11 @@ test.each<[string, SnapshotBuilder, string[]]>([
     toTalos(backedUp(1000)).seen('b', { talosVersion: '1.14.2' }),
     ['UpgradeTalos'],
   ],
-  ['of a self-hosted cluster needs none', toTalos(backedUp(1000)).with({ managed: false }), ['UpgradeTalos']],
+  [
+    'of a self-hosted cluster asks for one too',
+    toTalos(backedUp(1000)).with({ managed: false }),
+    ['minor-upgrade Talos 1.14'],
+  ],
   [
     'of Kubernetes asks for its own after that of Talos',
     toKubernetes(backedUp(1000, asked('Talos 1.14'))),

@@ -82,7 +82,10 @@ describe('the only machine', () => {
     ],
     [
       'reboots for a minor release',
-      due().with({ spec: specOf({ talosVersion: '1.14.0' }), managed: false }),
+      due().with({
+        spec: specOf({ talosVersion: '1.14.0' }),
+        backup: { ...backup, minorUpgrade: { goal: 'Talos 1.14', askedAt: ago(120_000) } },
+      }),
       REBOOT,
     ],
     ['reboots without backups', due().with({ spec: specOf({}, 0), unprotectedUpgrade: true }), REBOOT],
