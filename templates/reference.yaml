@@ -48,7 +48,7 @@ features:
   metricsServer: false # true makes kubectl top and pod autoscaling work; for a managed control plane
   serviceAddresses: 0 # addresses for load balancers; for a managed control plane with workers of an offered class
   backupConfiguration:
-    interval: 1h # 5m to 24h, 0 for off; a managed control plane defaults to 5m while its etcd is small
+    interval: 1h # 5m to 24h, 0 for off; the default is 1h, or 5m for a managed control plane while its etcd is small
 systemExtensions: [] # added to machine images; a set overrides this list, and a Machine overrides its set
 patches: # for every machine of the cluster
   - name: owner

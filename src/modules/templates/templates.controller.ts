@@ -84,7 +84,12 @@ export class TemplatesController {
     const awaitAcknowledgement = call.query.awaitAcknowledgement === 'true';
     const { accept, previewToken } = call.query;
     const synced = await this.commands.execute(
-      new SyncTemplate(invocationOf(call), call.body, { ...terms, awaitAcknowledgement, accept, previewToken }),
+      new SyncTemplate(invocationOf(call), call.body, {
+        ...terms,
+        awaitAcknowledgement,
+        accept,
+        previewToken,
+      }),
     );
     return new HttpResponse(presentSynced(synced, call), {
       headers: operationHeaders(call.tenant, synced.operation),

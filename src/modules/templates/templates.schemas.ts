@@ -239,7 +239,11 @@ const WRITER_HEADER = {
     'The kind of client: file or terraform if it keeps its own copy of the template, console or command if it edits the stored one. A sync without it counts as a file. It is also read when a cluster is created, scaled or upgraded.',
 };
 
-export const PreviewToken = z.string().max(100).optional().describe('Limits the change, and what accept consents to, to a preview. It is not consent by itself.');
+export const PreviewToken = z
+  .string()
+  .max(100)
+  .optional()
+  .describe('Limits the change, and what accept consents to, to a preview. It is not consent by itself.');
 
 export const previewTemplate = declareRoute({
   ...base,
@@ -272,7 +276,9 @@ export const syncTemplate = declareRoute({
     noRevert: z
       .enum(['true', 'false'])
       .default('false')
-      .describe('Fail with CHANGE_WOULD_REVERT if the sync reverts what another writer has changed, even if accept has revert.'),
+      .describe(
+        'Fail with CHANGE_WOULD_REVERT if the sync reverts what another writer has changed, even if accept has revert.',
+      ),
     awaitAcknowledgement: z
       .enum(['true', 'false'])
       .default('false')

@@ -86,7 +86,7 @@ function Backups() {
           more="Load older"
           empty={
             <Empty title="No backups yet" command={`quorate backup create ${cluster} --wait`}>
-              Managed control planes are backed up by default. Others use the interval in their template.
+              The Settings tab shows how often the cluster is backed up.
             </Empty>
           }
         >

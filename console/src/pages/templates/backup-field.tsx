@@ -38,8 +38,8 @@ export function BackupField({
   if (list.isSuccess && backups.length === 0) {
     return (
       <p>
-        No backups to restore yet. Managed control planes are backed up by default. You can also select “Back
-        up now” on the Backups tab of <Link to={`/t/${tenant}/clusters`}>a cluster</Link>.
+        No backups to restore yet. Control planes are backed up by default. You can also select “Back up now”
+        on the Backups tab of <Link to={`/t/${tenant}/clusters`}>a cluster</Link>.
       </p>
     );
   }

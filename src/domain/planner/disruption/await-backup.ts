@@ -142,14 +142,14 @@ function hasAttemptTimedOut(snapshot: ClusterSnapshot, since: Date): boolean {
 
 /** Requests a backup and waits until one exists that was taken after `since`. `before` names the work that waits. */
 export function awaitBackup(
-  { cluster, now }: ClusterSnapshot,
+  { cluster, now, backupsOff }: ClusterSnapshot,
   occasion: BackupOccasion,
   since: Date,
   before = `the ${nameOf(occasion)}`,
 ): Contribution | undefined {
   const { backup, name, spec } = cluster;
   const isThere = backup?.newest !== undefined && backup.newest.takenAt >= since;
-  if (backup === undefined || spec.features.backupIntervalSeconds === 0 || isThere) {
+  if (backup === undefined || backupsOff || spec.features.backupIntervalSeconds === 0 || isThere) {
     return undefined;
   }
   const { askedAt, failures } = backup;
