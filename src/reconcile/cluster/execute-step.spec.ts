@@ -1,4 +1,3 @@
-import { aDisk } from '../../../test/support/a-disk';
 import { aMachineRow, aSetRow, clusterRows } from '../../../test/support/cluster-rows';
 import { stepTools } from '../../../test/support/step-tools';
 import { step as plan, type ClusterStep } from '../../domain/planner/model/cluster-step';

@@ -1,5 +1,4 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
-import { isRevocable } from '../../machines/departure';
 import { isTalosDown } from '../../machines/machine-outages';
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
@@ -36,8 +35,7 @@ import { isBeyondRepair, OVERLOADED } from '../observe/health/observe-overload';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
-import { dataDiskDepartures, mayServeData } from '../observe/supply/observe-data-disks';
-import { roomBesideRepaired } from '../observe/supply/observe-quota';
+import { whyRepairWaits } from './limit-held-workers';
 import { observeSuccession } from '../observe/supply/observe-succession';
 import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
@@ -192,35 +190,9 @@ function refuseLastServer(snapshot: ClusterSnapshot, machine: MachineView, no: S
   return no('LastServer', `no other machine serves (${reasons})`);
 }
 
-/**
- * A worker may wait for its removal without a limit, and no quota holds up a repair. So repairs must not pile up such
- * workers. One that is down leaves at once, so its repair waits only for its own pool, and only beyond the allowance.
- */
 function refuseQueueing(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
-  if (machine.role !== 'worker') {
-    return undefined;
-  }
-  const mayBeHeld = mayServeData(snapshot, machine);
-  const ahead = dataDiskDepartures(snapshot).find(
-    ({ machine: other }) => mayBeHeld && other.setId === machine.setId && mayServeData(snapshot, other),
-  );
-  if (ahead !== undefined) {
-    return no('MachineBeingDeleted', `${ahead.machine.hostname}, which holds data, is still leaving`);
-  }
-  const usesUpQuota = (other: MachineView): boolean =>
-    mayBeHeld
-      ? roomBesideRepaired(snapshot, other) <= 0
-      : other.setId === machine.setId && roomBesideRepaired(snapshot, other) < 0;
-  const held = snapshot.machines.find(
-    (other) =>
-      isRevocable(other.departure) &&
-      (other.departure.state === 'Stranded' || mayServeData(snapshot, other)) &&
-      usesUpQuota(other),
-  );
-  return (
-    held &&
-    no('MachineBeingDeleted', `${held.hostname} is still leaving, and the quota allows no further worker`)
-  );
+  const why = machine.role === 'worker' ? whyRepairWaits(snapshot, machine) : undefined;
+  return why === undefined ? undefined : no('MachineBeingDeleted', why);
 }
 
 /** Refuses what a user, the template or the circuit breaker has ruled out. */

@@ -1,12 +1,11 @@
 /** Which of a pool's workers hold claimed local volumes, according to the pool's latest listing. */
 import { MOST_LISTING_FAILURES, type Claims } from '../../../clusters/turnover';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
-import { isWorking } from '../health/observe-node';
 
 type Pools = Pick<ClusterSnapshot, 'sets'>;
 type Member = Pick<MachineView, 'setId' | 'hostname'>;
 
-const claimsOf = ({ sets }: Pools, { setId }: Member): Claims | undefined =>
+export const claimsOf = ({ sets }: Pools, { setId }: Member): Claims | undefined =>
   sets.find(({ id }) => id === setId)?.turnover?.claims;
 
 /** While the Kubernetes API keeps failing to list the volumes, any worker may have one. */
@@ -14,9 +13,3 @@ export function mayHoldClaims(pools: Pools, machine: Member): boolean {
   const { holders = [], failures = 0 } = claimsOf(pools, machine) ?? {};
   return holders.includes(machine.hostname) || failures >= MOST_LISTING_FAILURES;
 }
-
-/** Such a worker leaves last. */
-export const worksWithClaims = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
-  machine !== undefined &&
-  claimsOf(snapshot, machine)?.holders.includes(machine.hostname) === true &&
-  isWorking(snapshot, machine);

@@ -10,8 +10,14 @@ import {
   type MachineRequestView,
   type MachineView,
 } from '../../model/cluster-snapshot';
-import { worksWithClaims } from './observe-claims';
+import { isWorking } from '../health/observe-node';
+import { claimsOf } from './observe-claims';
 import { isBeingRemoved } from './read-departure';
+
+const worksWithClaims = (snapshot: ClusterSnapshot, machine: MachineView | undefined): boolean =>
+  machine !== undefined &&
+  claimsOf(snapshot, machine)?.holders.includes(machine.hostname) === true &&
+  isWorking(snapshot, machine);
 
 function rank(request: MachineRequestView, machine: MachineView | undefined): number {
   if (request.neverClaimed) {
