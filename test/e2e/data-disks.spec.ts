@@ -9,6 +9,7 @@ import {
   sh,
   startShop,
 } from './support/autoscaling-fixture';
+import { claimVolume } from './support/claim-volume';
 import { inPool, pool, runWorkload, workers } from './support/pool-fixture';
 
 const MOUNT = `patches:
@@ -39,32 +40,6 @@ const FAILING_CHECK = `kubernetes:
               nodeSelector: { no-such: node }
               restartPolicy: Never
               containers: [{ name: check, image: check, command: ['false'] }]`;
-
-const volumeOn = (node: string, name: string): string => `apiVersion: v1
-kind: PersistentVolume
-metadata: { name: ${name} }
-spec:
-  capacity: { storage: 1Gi }
-  accessModes: [ReadWriteOnce]
-  hostPath: { path: /var/mnt/data/${name} }
-  nodeAffinity:
-    required:
-      nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: [${node}] }] }]
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: { name: ${name} }
-spec: { volumeName: ${name}, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
-`;
-
-async function claimVolume(node: string, name: string): Promise<void> {
-  await sh(
-    `kubectl apply --validate=false -f volume; kubectl wait pv/${name} --for=jsonpath={.status.phase}=Bound`,
-    {
-      volume: volumeOn(node, name),
-    },
-  );
-}
 
 const sync = (shop: string, flags = ''): Promise<string> =>
   sh(`quorate template sync -f shop --yes ${flags} 2>&1`, { shop });

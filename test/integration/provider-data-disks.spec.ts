@@ -1,5 +1,6 @@
 /** Which agents get a machine with a data disk, and when its disk is kept, on the real gateway and PostgreSQL. */
 import { clientOf } from '../../src/database/prisma/prisma-tenant-unit-of-work';
+import { writeDeparture } from '../../src/database/statements/write-departure';
 import { openGate, syncDeprovisionTerms } from '../../src/database/statements/write-deprovision';
 import { remediate } from '../../src/infrastructure/prisma/remediation/write-remediation';
 import { MachineClassRepository } from '../../src/modules/machines/machine-class.repository';
@@ -106,4 +107,17 @@ test.each([
   await world.work.run(tenantId, (tx) => syncDeprovisionTerms(clientOf(tx), clusterId));
   const { request } = await newer.call('claimMachineRequest', { requestId, ...SUPPORT });
   expect(request?.keepDiskSeconds).toBe(seconds);
+});
+
+test('the agent is told to keep the disk of a worker that has local volumes and no data disk', async () => {
+  const { clusterId, machineSetId } = provider;
+  await world.sql("UPDATE machine_sets SET role = 'worker' WHERE id = $1", [machineSetId]);
+  const requestId = await world.request(provider, { phase: 'Provisioned', provider_machine_ref: 'vm' });
+  const to = { state: 'Wiping', reason: 'Repair', isHeld: false, overridesProtection: false } as const;
+  await world.system.$transaction(async (tx) => {
+    await writeDeparture(tx, requestId, { machineId: 'w', to, keepsDataDisk: true }, new Date());
+    await openGate(tx, clusterId, requestId, 'ResetSkipped', new Date());
+  });
+  const { request } = await older.call('claimMachineRequest', { requestId });
+  expect(request?.keepDiskSeconds).toBe(86_400);
 });

@@ -366,6 +366,7 @@ const SUITES = [
       'incidents',
       'keeps-every-key',
       'kept-workers',
+      'local-volumes',
       'lost-site',
       'lost-site-survivor',
       'monitoring',
