@@ -101,6 +101,7 @@ const COMMANDS = {
   resumeFleetUpgrade: 'fleet upgrade resume',
   rotateCa: 'cluster rotate-ca',
   startClusterCheck: 'cluster check',
+  startConversion: 'fleet convert',
   startFleetUpgrade: 'fleet upgrade start',
   releaseRemediationBreakers: 'platform release-breakers',
   startUpgrade: 'cluster upgrade',

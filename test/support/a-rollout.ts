@@ -16,6 +16,7 @@ const COLUMN_DEFAULTS: StoredRollout = {
   patchOnly: false,
   platformConfigId: null,
   drain: null,
+  converts: false,
 };
 
 export const planRollout = (given: GivenRollout, now: Date): FleetUpgradePlan =>

@@ -72,6 +72,7 @@ export const UNSET_MACHINE_VIEW = {
   goodConfigHash: undefined,
   needsNoWindow: undefined,
   keepsRetiring: undefined,
+  awaitsConversion: undefined,
   renamesNodeMask: undefined,
   newPatches: undefined,
   hasWorkingRelease: undefined,

@@ -56,6 +56,7 @@ const FIXED_BODIES: Readonly<Record<string, Body>> = {
   setExportPolicy: { exportPolicy: 'allow' },
   setOfferedClassQuota: { defaultQuota: 1 },
   setStandbyPool: { size: 'xs', count: 1 },
+  startConversion: { reason },
   startFleetUpgrade: { kubernetesVersion: '1.36.3', reason },
   startUpgrade: { kubernetesVersion: '1.36.3' },
   suspendTenant: { reason },

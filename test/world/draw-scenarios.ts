@@ -196,6 +196,20 @@ function withEpisodes(scenario: Scenario, random: SeededRandom): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, ...episodes].sort((a, b) => a.at - b.at) };
 }
 
+/** Adds the conversion of the exposed clusters to some scenarios. */
+function withConversion(scenario: Scenario, isForced: boolean): Scenario {
+  const random = new SeededRandom(scenario.seed + 21_000_003);
+  if (!random.chance(0.08) && !isForced) {
+    return scenario;
+  }
+  const conversion = {
+    at: random.between(4 * MINUTE, 15 * MINUTE),
+    kind: 'convertClusters',
+    luck: 0,
+  } as const;
+  return { ...scenario, incidents: [...scenario.incidents, conversion].sort((a, b) => a.at - b.at) };
+}
+
 /** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler, full rotations, held removals or an upgrade by replacement; the options give all of them one. */
 export function drawScenarios(
   first: number,
@@ -208,6 +222,7 @@ export function drawScenarios(
     departures = false,
     patched = false,
     spoiled = false,
+    converted = false,
   } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
@@ -234,6 +249,7 @@ export function drawScenarios(
       scenario = withPatch(scenario);
     }
     scenario = withOverload(withBadChange(withStaffRetry(scenario), spoiled));
+    scenario = withConversion(scenario, converted);
     return { name: `seed ${seed}`, scenario };
   });
 }

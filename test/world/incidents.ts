@@ -18,7 +18,7 @@ import { joinerReturnsLate } from './late-joiner';
 import { MISLEADING_FAULTS } from './misleading-faults';
 import { fillProvider, moveToEmptyProvider } from './placement/empty-providers';
 import { loseSite } from './placement/lose-site';
-import { drainProvider } from './placement/rollouts';
+import { convertClusters, drainProvider } from './placement/rollouts';
 import { moveControlPlane } from './placement/move-control-plane';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
@@ -110,6 +110,7 @@ const EPISODES = {
   moveToEmptyProvider: toCluster(moveToEmptyProvider),
   fillProvider: toCluster(fillProvider),
   drainProvider,
+  convertClusters,
   slowServers,
   fullQueue,
   patchByReplacement,

@@ -346,4 +346,17 @@ export const PLACEMENT_SCENARIOS: readonly NamedScenario[] = [
       ],
     },
   },
+  {
+    name: 'A conversion replaces the members of one-machine and three-machine control planes by hidden ones',
+    scenario: {
+      seed: 1,
+      lagMs: 5000,
+      clusters: [
+        { size: 'xs', workers: 1 },
+        { size: 'm', workers: 1, isHidden: true },
+        { size: 'm', workers: 1, konnectivity: true },
+      ],
+      incidents: [{ at: 420000, kind: 'convertClusters', luck: 0 }],
+    },
+  },
 ];

@@ -12,7 +12,7 @@ import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 import { ALL_REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--replacements] [--bundles] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--replacements] [--bundles] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -26,6 +26,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --data-disks  give the workers of every drawn run data disks, not only of some
   --departures  give every drawn run a worker's removal that is held or withdrawn, not only some
   --patched    give every drawn run an upgrade by replacement, not only some
+  --converted  give every drawn run a conversion to hidden nodes, not only some
   --spoiled    give every drawn run a bad release or a bad patch, not only some
   --replacements  instead, run each way to replace a machine, in each phase, with each fault and then each
                command; --seed and --histories choose a range of these cases
@@ -53,6 +54,7 @@ export async function main(words: readonly string[]): Promise<number> {
       departures: { type: 'boolean' },
       patched: { type: 'boolean' },
       spoiled: { type: 'boolean' },
+      converted: { type: 'boolean' },
       replacements: { type: 'boolean' },
       bundles: { type: 'boolean' },
       mutants: { type: 'boolean' },

@@ -74,6 +74,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'moveToEmptyProvider',
   'fillProvider',
   'drainProvider',
+  'convertClusters',
   'loseSite',
   'loseRestoredEtcd',
   'patchByReplacement',

@@ -57,3 +57,23 @@ export async function startFleetUpgrade(request: FleetUpgradeRequest): Promise<s
   const started = await unwrap(api.POST(UPGRADES, { body: request }));
   return 'id' in started ? started.id : '';
 }
+
+const CONVERSIONS = '/api/v1/fleet/conversions';
+
+export const conversionPreviewQuery = () =>
+  queryOptions({
+    queryKey: ['DryRun', 'Conversion'],
+    gcTime: 0,
+    queryFn: async ({ signal }): Promise<Schemas['Foreseen']> => {
+      const preview = await unwrap(
+        api.POST(CONVERSIONS, { params: { query: { dryRun: 'true' } }, body: { reason: '-' }, signal }),
+      );
+      return 'consequences' in preview ? preview : { consequences: [] };
+    },
+    retry: false,
+  });
+
+export async function startConversion(reason: string): Promise<string> {
+  const started = await unwrap(api.POST(CONVERSIONS, { body: { reason } }));
+  return 'id' in started ? started.id : '';
+}

@@ -40,10 +40,14 @@ export async function findExposedClusters(values: ConfigValues): Promise<string 
       "no konnectivity, so a tenant can make the API server dial the platform's network",
     ),
   ];
-  const setting = hiddenNodes
-    ? []
-    : ['CONTROL_PLANE_NODES=registered exposes new clusters: remove it unless the machines are simulated.'];
-  return [...exposed, ...setting].join(' ') || undefined;
+  const remedy =
+    exposed.length === 0
+      ? []
+      : ['Preview their conversion with: quorate fleet convert --reason TEXT --dry-run.'];
+  const setting = [
+    'CONTROL_PLANE_NODES=registered exposes new clusters: remove it unless the machines are simulated.',
+  ];
+  return [...exposed, ...(hiddenNodes ? remedy : setting)].join(' ') || undefined;
 }
 
 function describe(names: readonly string[], fault: string): string[] {

@@ -4,6 +4,7 @@ import type * as capacity from '../commands/capacity/capacity-actions';
 import type * as actions from '../commands/fleet/fleet-actions';
 import type * as machinery from '../commands/fleet/machinery-actions';
 import type * as upgrades from '../commands/fleet-upgrades/fleet-upgrade-actions';
+import type * as convertAction from '../commands/fleet-upgrades/convert-action';
 import type * as moveAction from '../commands/moves/move-action';
 import type * as retirement from '../commands/moves/retirement-actions';
 import { group, leaf, option, required } from './declare-leaf';
@@ -119,6 +120,7 @@ export function declareFleetCommands(program: Command): void {
     run: () => (require('../commands/capacity/capacity-actions') as typeof capacity).capacity,
   });
   declareMoveCommand(fleet);
+  declareConvertCommand(fleet);
   declareFleetMetricsCommand(fleet);
   declareUsageCommand(fleet, 'fleet');
   declareFleetUpgradeCommands(fleet);
@@ -234,6 +236,24 @@ function declareMoveCommand(fleet: Command): void {
     ],
     asOperator: true,
     run: () => (require('../commands/moves/move-action') as typeof moveAction).move,
+  });
+}
+
+function declareConvertCommand(fleet: Command): void {
+  leaf(fleet, {
+    usage: 'convert',
+    about:
+      'Replace the machines of exposed control planes by hidden ones with konnectivity, in stages. Follow it with quorate fleet upgrade',
+    summary: 'Convert exposed control planes to hidden nodes',
+    examples: ['quorate fleet convert --reason "hide the control planes" --dry-run'],
+    options: [
+      option('--only <tenants>', 'only clusters of these tenants (comma-separated)'),
+      ...ROLLOUT(),
+      option('--override-windows', 'do not wait for maintenance windows'),
+      option('--dry-run', 'only show what would happen, and in which stages'),
+    ],
+    asOperator: true,
+    run: () => (require('../commands/fleet-upgrades/convert-action') as typeof convertAction).convert,
   });
 }
 

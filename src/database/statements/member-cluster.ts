@@ -1,6 +1,7 @@
 import { MEMBER_CONDITIONS } from '../../domain/fleet-upgrades/fleet-member';
 import { HALTS } from '../../domain/planner/status/condition-queries';
 import { Prisma } from '../../generated/prisma/client';
+import { IS_EXPOSED } from './exposed-clusters';
 
 const FAILED_ON = Prisma.sql`
   SELECT jsonb_agg(DISTINCT CASE WHEN x.tenant_id = c.tenant_id THEN 'tenant'
@@ -52,6 +53,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'hasChanged', coalesce(c.generation > m.begun_generation, false),
     'move', c.move, 'isRestoring', c.restore IS NOT NULL, 'isRotating', c.ca_rotation IS NOT NULL,
     'providers', CASE WHEN m.state IN ('Waiting', 'Upgrading') THEN ${PROVIDERS} ELSE '{}' END,
+    'isExposed', ${IS_EXPOSED},
     'isDown', coalesce(c.verdict ->> 'status' = 'unavailable', false),
     'newestBackupId', c.backup #> '{newest,id}', 'lastRestore', c.backup -> 'lastRestore',
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,

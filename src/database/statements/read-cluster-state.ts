@@ -118,8 +118,7 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     name: r.name,
     talosName: r.talosName ?? undefined,
     managed: r.managed,
-    hiddenNodes: r.hiddenNodes,
-    konnectivityDefault: r.konnectivityDefault,
+    ...exposureOf(r),
     ...configOf(r),
     ...lastGoodOf(r),
     embeddedDiscovery: r.embeddedDiscovery,
@@ -150,6 +149,14 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     caRotation: caRotationOf(r, secretsRevision ?? 0),
   };
 }
+
+const exposureOf = (
+  r: ClusterRecord,
+): Pick<ClusterRow, 'hiddenNodes' | 'konnectivityDefault' | 'isConverting'> => ({
+  hiddenNodes: r.hiddenNodes,
+  konnectivityDefault: r.konnectivityDefault,
+  ...(Boolean(r.conversion) && { isConverting: true }),
+});
 
 const configOf = (
   r: ClusterRecord,

@@ -1,5 +1,8 @@
 /** Turns a cluster's machine requests into the planner's views. */
 import { isDeepStrictEqual } from 'node:util';
+import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
+import { isExposed } from '../../domain/moves/conversion';
+import { Conversion } from '../../domain/planner/model/stored/nodes';
 import { Turnover } from '../../domain/clusters/turnover';
 import { Departure } from '../../domain/machines/departure';
 import type { MachineRequestView, SetSupply } from '../../domain/planner/model/cluster-snapshot';
@@ -59,17 +62,25 @@ export const isProtectedBy = (marks: readonly MarkRow[], id: string | undefined)
 /** How the provider of a managed control plane's machine relates to the cluster's move and placement. */
 function placementOf(
   { cluster, requestSets, providers }: ClusterRecords,
-  { providerId, requestSetId }: RequestRecord,
+  { id: requestId, providerId, requestSetId }: RequestRecord,
 ): Placement {
   const move = readNullable(cluster, 'move', StoredMove);
   const isLost = providers.some(({ id, loss }) => id === providerId && Boolean(loss));
   const isPlacedThere = requestSets.some((set) => set.id === requestSetId && set.providerId === providerId);
-  const side = move?.providerId === providerId ? 'target' : 'source';
+  const isConverted = move?.converts !== true || !hasExposedMachine(cluster, requestId);
+  const side = move?.providerId === providerId && isConverted ? 'target' : 'source';
   return {
     moveSide: move === undefined ? 'none' : side,
     placement: isPlacedThere ? 'current' : 'former',
     ...(isLost && { isAtLostSite: true }),
   };
+}
+
+function hasExposedMachine(cluster: ClusterRecords['cluster'], requestId: string): boolean {
+  const conversion = readNullable(cluster, 'conversion', Conversion);
+  return conversion === undefined
+    ? isExposed({ ...cluster, spec: cluster.spec as unknown as ClusterSpec })
+    : conversion.exposedRequestIds.includes(requestId);
 }
 
 /** Whether a set now asks for different machines. Only a managed control plane's size change reliably means that. */

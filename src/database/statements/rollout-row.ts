@@ -9,7 +9,12 @@ import {
 import type { FleetUpgrade, Prisma } from '../../generated/prisma/client';
 
 export const rolloutFrom = (row: Pick<FleetUpgrade, keyof StoredRollout>): Rollout =>
-  rolloutOf({ ...row, patchOnly: row.patchOnly === true, drain: row.drain as StoredDrain | null });
+  rolloutOf({
+    ...row,
+    patchOnly: row.patchOnly === true,
+    converts: row.converts === true,
+    drain: row.drain as StoredDrain | null,
+  });
 
 export function rolloutColumns(rollout: Rollout): Pick<Prisma.FleetUpgradeCreateInput, keyof StoredRollout> {
   const { drain, ...columns } = storedRollout(rollout);

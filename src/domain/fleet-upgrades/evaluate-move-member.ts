@@ -8,8 +8,11 @@ import type { ProviderDrain } from './provider-drain';
 const WAITING_LIMIT_MS = 30 * MINUTE_MS;
 
 /** Undefined if the cluster still waits for its turn. */
-export function evaluateMoveMember(drain: ProviderDrain, check: MemberCheck): Outcome | undefined {
-  const begun = checkMove(drain, check);
+export const evaluateMoveMember = (drain: ProviderDrain, check: MemberCheck): Outcome | undefined =>
+  unlessAborted(checkMove(drain, check), check);
+
+/** An abort skips the clusters that have not begun, and those whose move waits. */
+export function unlessAborted(begun: Outcome | undefined, check: MemberCheck): Outcome | undefined {
   if (!check.isAborted) {
     return begun;
   }
@@ -22,7 +25,12 @@ export function evaluateMoveMember(drain: ProviderDrain, check: MemberCheck): Ou
 function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck): Outcome | undefined {
   const { move, held, providers } = cluster;
   const hasLeft = providers?.includes(from) === false;
-  if (move === undefined || move === null || (state === 'Waiting' && !hasLeft && !isUnfinished(move))) {
+  if (move === undefined || move === null) {
+    return undefined;
+  }
+  // A drain takes the place of a conversion's move, which would keep the control plane where it is.
+  const isLeaving = isUnfinished(move) && move.converts !== true;
+  if (state === 'Waiting' && !hasLeft && !isLeaving) {
     return undefined;
   }
   if (move.to !== to) {

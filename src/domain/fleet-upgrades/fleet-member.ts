@@ -73,6 +73,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly move?: StoredMove | null;
   /** Until it has ended, the names of the providers at which the control plane has machines or gets its next ones. */
   readonly providers?: readonly string[];
+  /** It has registered control-plane nodes, or no konnectivity. */
+  readonly isExposed?: boolean;
   readonly isDown?: boolean;
   readonly isRestoring?: boolean;
   /** The newest verified backup. */

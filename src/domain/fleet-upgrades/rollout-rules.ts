@@ -6,6 +6,8 @@ import {
   earliestStart,
   type UpgradeTiming,
 } from '../maintenance/upgrade-start';
+import { CONVERSION_FOR_TENANTS } from '../moves/conversion';
+import { evaluateConversionMember, whyConversionWaits } from './conversion-member';
 import { evaluateLostMember } from './evaluate-lost-member';
 import { evaluateMoveMember, isMoveParked } from './evaluate-move-member';
 import type { DomainError, ErrorKind } from '../shared/errors';
@@ -34,6 +36,7 @@ export type ClusterStart =
     }
   | { readonly type: 'override-window' }
   | { readonly type: 'move'; readonly to: string; readonly overridesWindow: boolean }
+  | { readonly type: 'convert'; readonly overridesWindow: boolean }
   | { readonly type: 'restore'; readonly to: string; readonly backupId: string; readonly reason: string };
 
 export interface TenantNotices {
@@ -182,6 +185,27 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
       planned: (start, now) =>
         `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
       skipped: () => 'the planned maintenance does not take place',
+    },
+  }),
+
+  conversion: ({ overridesWindow }) => ({
+    evaluate: evaluateConversionMember,
+    whyWaits: (cluster, now) => whyConversionWaits(overridesWindow, cluster, now),
+    earliestStart: (timing, now) => (overridesWindow ? now : earliestStart(timing, now)),
+    beginsEarly: () => false,
+    start: () => ({ type: 'convert', overridesWindow }),
+    retries: isTransient,
+    isParked: isMoveParked,
+    isBlamed: (_, doneMs) => doneMs < BLAMED_FOR_MS,
+    restsWhenIdle: false,
+    doneWord: 'converted',
+    labelOf: labelled({ Upgrading: 'Converting', Done: 'Converted' }),
+    // A skipped cluster is still exposed.
+    countsSkipped: true,
+    notices: {
+      planned: (start, now) =>
+        `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}. ${CONVERSION_FOR_TENANTS}`,
+      skipped: (refusal) => `the planned maintenance does not take place: ${refusal}`,
     },
   }),
 

@@ -8,6 +8,7 @@ const UNSET = {
   patchOnly: false,
   platformConfigId: null,
   drain: null,
+  converts: false,
 };
 const drain = { from: 'old', to: 'new' };
 
@@ -19,6 +20,7 @@ test.each<[Partial<StoredRollout>, RolloutKind]>([
   [{ drain }, 'drain'],
   [{ drain, overridesWindow: true }, 'drain'],
   [{ drain: { ...drain, isLost: true }, overridesWindow: true }, 'lost-site'],
+  [{ converts: true, overridesWindow: true }, 'conversion'],
 ])('a row with %j is of the kind %s, and is stored with the same columns', (columns, kind) => {
   const row = { ...UNSET, ...columns };
   const rollout = rolloutOf(row);

@@ -2,7 +2,7 @@
 import type { ProviderDrain } from './provider-drain';
 import type { AskedVersions } from '../versions/version-verdict';
 
-export const ROLLOUT_KINDS = ['versions', 'patch', 'config', 'drain', 'lost-site'] as const;
+export const ROLLOUT_KINDS = ['versions', 'patch', 'config', 'drain', 'lost-site', 'conversion'] as const;
 export type RolloutKind = (typeof ROLLOUT_KINDS)[number];
 
 /** An operator upgrades clusters (ADR 25). */
@@ -39,7 +39,13 @@ export interface LostSiteRollout {
   readonly drain: ProviderDrain;
 }
 
-export type OperatorRollout = VersionsRollout | DrainRollout | LostSiteRollout;
+/** An operator converts the exposed control planes to hidden nodes with konnectivity (ADR 20). */
+export interface ConversionRollout {
+  readonly kind: 'conversion';
+  readonly overridesWindow: boolean;
+}
+
+export type OperatorRollout = VersionsRollout | DrainRollout | LostSiteRollout | ConversionRollout;
 export type Rollout = OperatorRollout | PatchRollout | ConfigRollout;
 
 export interface StoredDrain extends ProviderDrain {
@@ -55,12 +61,16 @@ export interface StoredRollout {
   readonly patchOnly: boolean;
   readonly platformConfigId: string | null;
   readonly drain: StoredDrain | null;
+  readonly converts: boolean;
 }
 
 export function rolloutOf(stored: StoredRollout): Rollout {
   const { talosVersion, kubernetesVersion, automatic, overridesWindow, patchOnly, platformConfigId } = stored;
   if (platformConfigId !== null) {
     return { kind: 'config', platformConfigId };
+  }
+  if (stored.converts) {
+    return { kind: 'conversion', overridesWindow };
   }
   if (stored.drain !== null) {
     const { isLost, ...drain } = stored.drain;
@@ -81,6 +91,7 @@ const UNSET: StoredRollout = {
   patchOnly: false,
   platformConfigId: null,
   drain: null,
+  converts: false,
 };
 
 /** The inverse of `rolloutOf`. */
@@ -101,11 +112,20 @@ export function storedRollout(rollout: Rollout): StoredRollout {
       return { ...UNSET, drain: rollout.drain, overridesWindow: rollout.overridesWindow };
     case 'lost-site':
       return { ...UNSET, drain: { ...rollout.drain, isLost: true }, overridesWindow: true };
+    case 'conversion':
+      return { ...UNSET, converts: true, overridesWindow: rollout.overridesWindow };
   }
 }
 
-/** Operators can have one upgrade open at a time, and one drain or loss for each provider. */
-export const describeConflict = (rollout: OperatorRollout): string =>
-  rollout.kind === 'versions'
-    ? 'another fleet upgrade is in progress'
-    : `provider ${rollout.drain.from} is already being drained`;
+/** Operators can have one upgrade and one conversion open at a time, and one drain or loss for each provider. */
+export function describeConflict(rollout: OperatorRollout): string {
+  switch (rollout.kind) {
+    case 'versions':
+      return 'another fleet upgrade is in progress';
+    case 'conversion':
+      return 'another conversion is in progress';
+    case 'drain':
+    case 'lost-site':
+      return `provider ${rollout.drain.from} is already being drained`;
+  }
+}

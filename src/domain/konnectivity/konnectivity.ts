@@ -73,8 +73,11 @@ export const NOBODY = 65_534;
 export function usesKonnectivity(cluster: {
   readonly spec: ClusterSpec;
   readonly konnectivityDefault: boolean;
+  /** Only the reconciler sets it. For all else, the template's setting holds until the conversion has ended. */
+  readonly isConverting?: boolean | undefined;
 }): boolean {
-  return cluster.spec.features.konnectivity ?? cluster.konnectivityDefault;
+  const { spec, konnectivityDefault, isConverting = false } = cluster;
+  return isConverting || (spec.features.konnectivity ?? konnectivityDefault);
 }
 
 /** A container that needs capabilities runs as root. */

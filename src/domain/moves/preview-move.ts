@@ -7,6 +7,19 @@ import { resourcesOf } from '../sizes/size-tiers';
 import type { Consequence } from '../shared/consequence';
 import { NEEDS_BACKUPS } from '../planner/moves/move-texts';
 
+export interface MovedSpec {
+  readonly controlPlane: Pick<ClusterSpec['controlPlane'], 'source'>;
+  readonly features: Pick<ClusterSpec['features'], 'backupIntervalSeconds'>;
+}
+
+const isSingle = ({ controlPlane: { source } }: MovedSpec): boolean =>
+  source.kind === 'managed' && resourcesOf(source)?.machines === 1;
+
+const hasBackups = ({ features }: MovedSpec): boolean => features.backupIntervalSeconds !== 0;
+
+/** The only etcd member is not replaced without a backup. */
+export const lacksBackupsToMove = (spec: MovedSpec): boolean => isSingle(spec) && !hasBackups(spec);
+
 /**
  * What a move does, in order. Throws ACTION_REFUSED if a failure could lose a cluster that is Ready. One that is not may
  * need a machine, and the planner still moves none of its members without a backup.
@@ -16,11 +29,8 @@ export function previewMove(
   { to, overridesWindow }: Pick<MoveView, 'to' | 'overridesWindow'>,
   now: Date,
 ): Consequence[] {
-  const { controlPlane, features, maintenanceWindow } = spec;
-  const { source } = controlPlane;
-  const isSingle = source.kind === 'managed' && resourcesOf(source)?.machines === 1;
-  const hasBackups = features.backupIntervalSeconds !== 0;
-  if (isSingle && !hasBackups && state === 'Ready') {
+  const { maintenanceWindow } = spec;
+  if (lacksBackupsToMove(spec) && state === 'Ready') {
     throw new DomainError('refused', 'ACTION_REFUSED', NEEDS_BACKUPS);
   }
   const opensAt = overridesWindow ? now : firstOpen(maintenanceWindow, now);
@@ -29,9 +39,9 @@ export function previewMove(
     ...(opensAt > now
       ? [`the move waits for the maintenance window, which opens at ${formatTime(opensAt)}`]
       : []),
-    ...(hasBackups ? ['etcd is backed up'] : []),
+    ...(hasBackups(spec) ? ['etcd is backed up'] : []),
     `a machine of ${to} joins etcd, and then one machine of another provider leaves and is deleted, until none is left`,
-    ...(isSingle
+    ...(isSingle(spec)
       ? [
           'meanwhile etcd has two voters, so a broken path between the sites stops writes until it is repaired',
         ]

@@ -48,6 +48,7 @@ const ROLLOUTS = [
   { topic: 'drain', name: "A provider's drain" },
   { topic: 'lost-site', name: 'The recovery of a lost site' },
   { topic: 'config', name: 'A config rollout' },
+  { topic: 'conversion', name: 'A conversion to hidden nodes' },
   { name: 'A fleet upgrade' },
 ] as const;
 
@@ -108,6 +109,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'RestoreDrillFailed', subject: 'cluster', type: 'backup.unreadable', summary: 'has a backup that failed its restore drill' },
   { reason: 'BackupWhole', subject: 'cluster', type: 'backup.readable', summary: 'has a backup that can be read again' },
   { reason: 'UpgradePlanned', topic: 'drain', subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
+  { reason: 'UpgradePlanned', topic: 'conversion', subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
   { reason: 'UpgradePlanned', subject: 'cluster', type: 'upgrade.planned', summary: 'has an upgrade planned' },
   { reason: 'TalosUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Talos upgrade' },
   { reason: 'KubernetesUpToDate', subject: 'cluster', type: 'upgrade.finished', summary: 'finished its Kubernetes upgrade' },

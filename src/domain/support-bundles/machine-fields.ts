@@ -231,6 +231,7 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   goodConfigHash: NAME,
   needsNoWindow: VALUE,
   keepsRetiring: VALUE,
+  awaitsConversion: VALUE,
   renamesNodeMask: VALUE,
   newPatches: WORD,
   hasWorkingRelease: VALUE,

@@ -130,6 +130,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     newMachinesAt: WORD,
     isTargetLost: VALUE,
     isRedirected: VALUE,
+    converts: VALUE,
     by: ACTOR,
     reason: MESSAGE,
     providerId: NAME,
@@ -188,6 +189,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     reason: MESSAGE,
   },
   hiddenNodes: VALUE,
+  conversion: { exposedRequestIds: NAME },
   nodeCleanup: mapOf(NAME, { action: WORD, triedAt: VALUE, failure: MESSAGE }),
   poolNodes: {
     fingerprint: NAME,

@@ -10,13 +10,16 @@ export type ConfigFeatures = Pick<
   readonly konnectivity: boolean;
 };
 
-export function configFeaturesOf(cluster: {
+export function configFeaturesOf({
+  spec,
+  konnectivityDefault,
+}: {
   readonly spec: ClusterSpec;
   readonly konnectivityDefault: boolean;
 }): ConfigFeatures {
-  const features = pickFeatures(cluster.spec.features, ({ changes }) => changes === 'controlPlaneConfig');
+  const features = pickFeatures(spec.features, ({ changes }) => changes === 'controlPlaneConfig');
   const { konnectivity: _ofTemplate, ...others } = features;
-  return { konnectivity: usesKonnectivity(cluster), ...others };
+  return { konnectivity: usesKonnectivity({ spec, konnectivityDefault }), ...others };
 }
 
 export function withConfigFeatures(spec: ClusterSpec, features: ConfigFeatures): ClusterSpec {

@@ -18,7 +18,7 @@ const OVERVIEW = sql`
            upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
            ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
            ${currentVerdict()} AS verdict, running_versions AS "runningVersions",
-           created_at AS "createdAt", updated_at AS "updatedAt",
+           converted_at AS "convertedAt", created_at AS "createdAt", updated_at AS "updatedAt",
            (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
                      'follows', coalesce(follows, '[]'), 'labels', labels,
                      'controlPlane', json_build_object('source', "controlPlane" -> 'source'),

@@ -24,6 +24,8 @@ export interface ClusterOverview {
     BackupSpec & { readonly workers: readonly Pick<MachineSetSpec, 'name' | 'source'>[] };
   readonly managed: boolean;
   readonly hiddenNodes: boolean;
+  /** When a conversion gave it hidden nodes and konnectivity. */
+  readonly convertedAt?: Date | null;
   readonly generation: number;
   readonly observedGeneration: number;
   readonly version: number;

@@ -74,6 +74,7 @@ export const ControlPlaneView = z
     move: z
       .strictObject({
         to: z.string(),
+        converts: z.boolean().describe('It replaces exposed machines by hidden ones, at the same provider.'),
         state: z.enum(MOVE_STATES),
         message: z.string().nullable().describe('Why it halted.'),
         by: z.string(),
@@ -81,7 +82,7 @@ export const ControlPlaneView = z
         at: Time,
       })
       .nullable()
-      .describe('The latest move to another provider.'),
+      .describe('The latest move to another provider, or to hidden machines.'),
     explain: Explain,
     operations: z
       .array(OperationView)

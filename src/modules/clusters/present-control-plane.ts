@@ -70,7 +70,7 @@ function presentMove({ cluster: { move } }: ClusterSnapshot): ControlPlaneView['
     return null;
   }
   const { to, state, message = null, by, reason, at } = move;
-  return { to, state, message, by, reason, at: at.toISOString() };
+  return { to, converts: move.converts === true, state, message, by, reason, at: at.toISOString() };
 }
 
 const mayRepair = (viewer: Viewer): boolean =>

@@ -19,6 +19,8 @@ import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/fleet-upgrades/provider-drain';
 import { counted } from '../../domain/shared/counted';
 import { DomainError, type Violation } from '../../domain/shared/errors';
+import { describeConversion, type ExposedCluster } from '../../domain/fleet-upgrades/preview-conversion';
+import { ClusterRepository } from '../clusters/cluster.repository';
 import { PlacementRepository } from '../providers/placement.repository';
 import { PlanUpgrade } from '../upgrades/plan-upgrade.query';
 import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
@@ -34,7 +36,7 @@ const MOST_TRIED = 50;
 
 export interface RolloutPreview {
   readonly consequences: Consequence[];
-  /** A drain has neither of these. */
+  /** Only an upgrade has these. */
   readonly clusters?: PreviewedCluster[];
   readonly warnings?: Violation[];
 }
@@ -52,6 +54,7 @@ export class ClusterChoice {
     private readonly queries: QueryBus,
     private readonly work: TenantUnitOfWork,
     private readonly placements: PlacementRepository,
+    private readonly clusters: ClusterRepository,
   ) {}
 
   /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY if there are none. */
@@ -59,6 +62,12 @@ export class ClusterChoice {
     if (rollout.kind === 'drain') {
       const members = await this.toMove(platformId, rollout.drain);
       return { members, preview: { consequences: describeStages(stages, members) } };
+    }
+    if (rollout.kind === 'conversion') {
+      const exposed = await this.toConvert(platformId, tenants);
+      const members = exposed.map(({ clusterId, name }) => ({ clusterId, name }));
+      const effects = describeConversion(exposed, rollout.overridesWindow);
+      return { members, preview: { consequences: [...effects, ...describeStages(stages, members)] } };
     }
     const { versions } = rollout;
     const { chosen, leftOut } = await this.toUpgrade(rollout, tenants);
@@ -91,6 +100,27 @@ export class ClusterChoice {
       throw nothingToMove(from);
     }
     return chosen;
+  }
+
+  private async toConvert(platformId: string, tenants: readonly string[]): Promise<ExposedCluster[]> {
+    // A worker of an older release would report every cluster as done, and convert none.
+    if (await this.work.run(platformId, (tx) => this.clusters.hasOlderWorkers(tx))) {
+      throw new DomainError(
+        'refused',
+        'FLEET_UPGRADE_REFUSED',
+        'a worker of an older release is still running',
+        {
+          help: 'Finish the upgrade of Quorate first.',
+        },
+      );
+    }
+    const exposed = await this.repository.exposed(tenants);
+    if (exposed.length === 0) {
+      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no running cluster is exposed', {
+        help: 'Only clusters with registered control-plane nodes or without konnectivity need a conversion.',
+      });
+    }
+    return exposed;
   }
 
   private async toUpgrade(

@@ -11,6 +11,8 @@ import { readColumn } from '../../database/statements/json-columns';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import { Prisma } from '../../generated/prisma/client';
+import type { ExposedCluster } from '../../domain/fleet-upgrades/preview-conversion';
+import { IS_EXPOSED } from '../../database/statements/exposed-clusters';
 import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';
 import { rolloutFrom } from '../../database/statements/rollout-row';
@@ -104,6 +106,18 @@ export class FleetUpgradeRunRepository {
       WHERE t.kind <> 'standby' AND c.delete_requested_at IS NULL 
         AND (c.id IN (${clustersPlacedAt(Prisma.sql`${providerId}::uuid`)})
           OR c.move ->> 'lostProviderId' = ${providerId} AND c.move ->> 'state' <> 'done')
+      ORDER BY md5(c.id::text)`;
+  }
+
+  /** Lists the running managed clusters that are exposed, in an order independent of their tenant. */
+  exposed(tenants: readonly string[]): Promise<ExposedCluster[]> {
+    return this.prisma.$queryRaw<ExposedCluster[]>`
+      SELECT c.id::text AS "clusterId", t.name || '/' || c.name AS name, c.spec -> 'features' AS features,
+             jsonb_build_object('source', c.spec #> '{controlPlane,source}') AS "controlPlane",
+             c.spec @> '{"features": {"konnectivity": false}}' AS "optsOut"
+      FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      WHERE t.kind <> 'standby' AND ${IS_EXPOSED} AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
+        AND (${tenants.length === 0} OR t.name = ANY (${[...tenants]}::text[]))
       ORDER BY md5(c.id::text)`;
   }
 

@@ -40,7 +40,7 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
-      const { talosVersion, kubernetesVersion, overridesWindow, patchOnly, drain } = storedRollout(
+      const { talosVersion, kubernetesVersion, overridesWindow, patchOnly, drain, converts } = storedRollout(
         input.rollout,
       );
       await this.audit.allowed(tx, invocation, 'fleet-upgrade.start', `fleet-upgrade/${id}`, {
@@ -49,6 +49,7 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
         kubernetesVersion,
         clusters: members.length,
         ...drain,
+        ...(converts && { converts }),
         ...(overridesWindow && { overridesWindow }),
         ...(patchOnly && { patchOnly }),
       });

@@ -32,7 +32,7 @@ export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpg
 
   async execute({ tenantId, input }: PreviewFleetUpgrade): Promise<RolloutPreview> {
     const { preview } = await this.choice.choose(tenantId, input);
-    if (input.rollout.kind === 'drain') {
+    if (input.rollout.kind !== 'versions') {
       return preview;
     }
     const open = await this.work.run(tenantId, (tx) => this.upgrades.findOpenUpgrade(tx));

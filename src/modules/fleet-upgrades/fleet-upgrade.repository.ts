@@ -9,6 +9,7 @@ import {
 import type { FleetUpgradeState } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import {
   describeConflict,
+  type ConversionRollout,
   type DrainRollout,
   type OperatorRollout,
   type Rollout,
@@ -36,7 +37,7 @@ interface RequestedTerms {
 }
 
 export interface FleetUpgradeRequest extends RequestedTerms {
-  readonly rollout: VersionsRollout | DrainRollout;
+  readonly rollout: VersionsRollout | DrainRollout | ConversionRollout;
 }
 
 interface NewFleetUpgrade extends RequestedTerms {
@@ -148,7 +149,7 @@ export class FleetUpgradeRepository {
   async findOpenUpgrade(tx: TenantTx): Promise<string | undefined> {
     const open = await clientOf(tx).fleetUpgrade.findFirst({
       select: { id: true },
-      where: { endedAt: null, automatic: false, drain: { equals: Prisma.AnyNull } },
+      where: { endedAt: null, automatic: false, converts: false, drain: { equals: Prisma.AnyNull } },
     });
     return open?.id;
   }

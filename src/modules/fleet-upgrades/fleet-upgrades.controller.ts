@@ -3,6 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../../platform/http/invocation-of';
+import { startConversion, toConversionRequest } from './conversions.schemas';
 import { ControlFleetUpgrade } from './fleet-upgrade.command';
 import { GetFleetUpgrade, ListFleetUpgradeClusters, ListFleetUpgrades } from './fleet-upgrade.query';
 import {
@@ -40,6 +41,11 @@ export class FleetUpgradesController {
   @Route(startFleetUpgrade)
   start(@Checked() call: Call<typeof startFleetUpgrade>): Promise<Started> {
     return startOrPreview(this.commands, this.queries, call, toRequest(call.body));
+  }
+
+  @Route(startConversion)
+  convert(@Checked() call: Call<typeof startConversion>): Promise<Started> {
+    return startOrPreview(this.commands, this.queries, call, toConversionRequest(call.body));
   }
 
   @Route(getFleetUpgrade)

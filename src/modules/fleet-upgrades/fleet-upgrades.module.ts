@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { ClustersModule } from '../clusters/clusters.module';
 import { FreezeModule } from '../freeze/freeze.module';
 import { MaintenanceModule } from '../maintenance/maintenance.module';
 import { MovesModule } from '../moves/moves.module';
@@ -20,7 +21,7 @@ import { FleetUpgradeRunner } from './run-fleet-upgrades';
 
 @Module({
   // A drain needs the handler of moves, also in a worker.
-  imports: [FreezeModule, MaintenanceModule, MovesModule],
+  imports: [ClustersModule, FreezeModule, MaintenanceModule, MovesModule],
   controllers: [FleetUpgradesController],
   providers: [
     ConfigUpgradeRepository,

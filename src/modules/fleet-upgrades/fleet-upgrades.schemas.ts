@@ -80,7 +80,7 @@ export const FleetUpgradeModel = z
     kind: z
       .enum(ROLLOUT_KINDS)
       .describe(
-        "What it rolls out: an operator's versions, a patch release, a platform config, the drain of a provider, or the restores of a lost site.",
+        "What it rolls out: an operator's versions, a patch release, a platform config, the drain of a provider, the restores of a lost site, or the conversion of exposed control planes.",
       ),
     talosVersion: z.string().nullable(),
     kubernetesVersion: z.string().nullable(),
@@ -127,7 +127,7 @@ export const FleetUpgradeModel = z
 
 export function presentFleetUpgrade(upgrade: FleetUpgradeRow): z.output<typeof FleetUpgradeModel> {
   const { rollout, startedAt, endedAt, clusters, tenants, stages, ...row } = upgrade;
-  const { platformConfigId: _, ...target } = storedRollout(rollout);
+  const { platformConfigId: _, converts: _inKind, ...target } = storedRollout(rollout);
   return {
     ...row,
     ...target,

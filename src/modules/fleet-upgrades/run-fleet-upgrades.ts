@@ -5,6 +5,7 @@ import type { MemberChange } from '../../domain/fleet-upgrades/fleet-member';
 import { planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf, type ClusterStart } from '../../domain/fleet-upgrades/rollout-rules';
 import { DomainError } from '../../domain/shared/errors';
+import { ConvertControlPlane } from '../moves/convert.command';
 import { MoveTargets } from '../moves/move-targets';
 import { MoveControlPlane } from '../moves/move.command';
 import { RestoreCluster } from '../clusters/commands/restore-cluster.command';
@@ -26,7 +27,7 @@ const REST_MS = 15_000;
 /** Few enough to finish well within the claim. */
 const ANNOUNCED_AT_ONCE = 200;
 
-/** The route that starts a drain admits only this role. */
+/** The routes that start a drain or a conversion admit only this role. */
 const OPERATOR = { role: 'platform-admin', ownTenant: false } as const;
 const FAULT = 'could not start the upgrade; see the worker log';
 
@@ -183,6 +184,10 @@ export class FleetUpgradeRunner {
           isDryRun: false,
         };
         return this.commands.execute(new MoveControlPlane(invocation, OPERATOR, platformId, request));
+      }
+      case 'convert': {
+        const request = { cluster, reason, overridesWindow: start.overridesWindow };
+        return this.commands.execute(new ConvertControlPlane(invocation, OPERATOR, request));
       }
       case 'restore': {
         await this.targets.admit(invocation.tenantId, cluster, start.to);

@@ -6,6 +6,7 @@ import { MachineNetworkRepository } from '../providers/machine-network.repositor
 import { PlacementRepository } from '../providers/placement.repository';
 import { CapacityRepository } from '../capacity/capacity.repository';
 import { SizeRepository } from '../sizes/size.repository';
+import { ConvertControlPlaneHandler } from './convert.command';
 import { DeclareProviderLostHandler, WithdrawProviderLossHandler } from './lost-site.command';
 import { MoveTargets } from './move-targets';
 import { MoveControlPlaneHandler } from './move.command';
@@ -28,6 +29,7 @@ import { PreviewProviderActionHandler } from './provider-preview.query';
     PreviewProviderActionHandler,
     MoveTargets,
     MoveControlPlaneHandler,
+    ConvertControlPlaneHandler,
     DeclareProviderLostHandler,
     WithdrawProviderLossHandler,
   ],

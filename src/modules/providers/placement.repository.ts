@@ -6,11 +6,18 @@ import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { SiteLoss } from '../../domain/moves/lost-site';
 import { aliasesOf, type ProviderUse } from '../../domain/providers/placement';
+import type { StoredMove } from '../../domain/planner/model/move-view';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
 
 /** Matches the provider `p`, and the lost providers whose control planes it takes over. */
 const ITSELF_OR_SUCCEEDED = Prisma.sql`ANY (SELECT id FROM providers WHERE id = p.id OR loss ->> 'providerId' = p.id::text)`;
+
+interface ClusterPlacement {
+  readonly providerId: string;
+  readonly provider: string;
+  readonly move: StoredMove | null;
+}
 
 /** What the platform's providers are used for. Reads cross tenants, because control planes belong to all of them. */
 @Injectable()
@@ -41,6 +48,16 @@ export class PlacementRepository {
     if (found === undefined) {
       throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
     }
+    return found;
+  }
+
+  /** The provider from which a managed control plane gets its machines, and its latest move. Undefined if it has none yet. */
+  async of(clusterId: string): Promise<ClusterPlacement | undefined> {
+    const [found] = await this.prisma.$queryRaw<ClusterPlacement[]>`
+      SELECT p.id::text AS "providerId", p.name AS provider, c.move
+      FROM clusters c JOIN machine_sets s ON s.tenant_id = c.tenant_id AND s.cluster_id = c.id AND s.source_kind = 'managed'
+      JOIN machine_request_sets rs ON rs.machine_set_id = s.id JOIN providers p ON p.id = rs.provider_id
+      WHERE c.id = ${clusterId}::uuid`;
     return found;
   }
 

@@ -173,7 +173,7 @@ export const CONTROL_PLANE: FieldsOf<typeof presentControlPlane> = {
       usedBytes: VALUE,
     },
   },
-  move: { to: NAME, state: WORD, message: MESSAGE, at: VALUE },
+  move: { to: NAME, converts: VALUE, state: WORD, message: MESSAGE, at: VALUE },
   explain: EXPLAIN,
   operations: OPERATION,
   backups: { takenAt: VALUE, snapshotBytes: VALUE, verifiedAt: VALUE, drilledAt: VALUE, broken: MESSAGE },

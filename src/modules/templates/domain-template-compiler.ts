@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { isManaged } from '../../domain/clusters/cluster-spec';
+import { OPT_OUT_IGNORED, optsOut, withoutOptOut } from '../../domain/moves/conversion';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
@@ -127,9 +128,10 @@ export class DomainTemplateCompiler extends TemplateCompiler {
 
   async resolve(
     tenantId: string,
-    compiled: CompiledTemplate,
+    asWritten: CompiledTemplate,
     cluster: VersionedCluster | undefined,
   ): Promise<CompiledTemplate> {
+    const compiled = cluster?.convertedAt ? ignoreOptOut(asWritten) : asWritten;
     const { written, source, locate } = compiled;
     const spec = keepBackupInterval(compiled.spec, cluster?.spec);
     const upgradedFrom = cluster?.maintenance.upgradedFrom;
@@ -195,6 +197,14 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     const [, provider] = this.config.values.PROVIDER_ALIASES.find(([name]) => name === named) ?? [];
     return provider === undefined || (await this.providers.aliases()).includes(named) ? named : provider;
   }
+}
+
+function ignoreOptOut(compiled: CompiledTemplate): CompiledTemplate {
+  const { spec, warnings, locate } = compiled;
+  const warning = { ...locate(OPT_OUT_IGNORED.path), ...OPT_OUT_IGNORED };
+  return optsOut(spec)
+    ? { ...compiled, spec: withoutOptOut(spec), warnings: [...warnings, warning] }
+    : compiled;
 }
 
 /** After a failed config rollout the machines still have their earlier fixes, and the next change brings the new ones. */

@@ -49,6 +49,8 @@ export interface ClusterRow extends StoredCluster {
   /** The cluster's control-plane kubelets do not register as Nodes. */
   readonly hiddenNodes: boolean;
   readonly konnectivityDefault: boolean;
+  /** A conversion is under way, so its new machines and its workers have konnectivity whatever the template says. */
+  readonly isConverting?: boolean | undefined;
   /** The revision of its config fixes; undefined if it has none. */
   readonly configRevision: number | undefined;
   readonly platformConfigId: string | undefined;

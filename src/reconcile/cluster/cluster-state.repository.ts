@@ -211,6 +211,9 @@ export abstract class ClusterStateRepository {
   ): Promise<void>;
   /** Sets when the time limits of the cluster's move begin to count; undefined stops them. */
   abstract timeMove(lease: Lease, cluster: ClusterRow, since: Date | undefined): Promise<void>;
+
+  /** @param convertedAt undefined if the conversion is taken back. */
+  abstract endConversion(lease: Lease, clusterId: string, convertedAt: Date | undefined): Promise<void>;
   abstract reissueRequest(
     lease: Lease,
     cluster: ClusterRow,

@@ -107,6 +107,8 @@ export async function executeStep(
       return store.resizeRequestSet(lease, step.requestSetId, step.replicas, step.shape);
     case 'AdvanceMove':
       return store.advanceMove(lease, cluster, step, now());
+    case 'EndConversion':
+      return store.endConversion(lease, cluster.id, step.isComplete ? now() : undefined);
     case 'TimeMove':
       return store.timeMove(lease, cluster, step.isHeld ? undefined : now());
     case 'ReissueRequest':

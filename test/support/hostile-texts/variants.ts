@@ -154,6 +154,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     ['deleteOfferedClass', 'setOfferedClassQuota'],
     afterCall('createOfferedClass', OFFER, { params: { name: 'offered' } }),
   ),
+  startConversion: [{ body: { ...STAGES, tenants: ['acme'] } }],
   startFleetUpgrade: [
     { body: { ...STAGES, tenants: ['acme'], patchOnly: true } },
     { body: { kubernetesVersion: undefined, talosVersion: '1.13.9' } },

@@ -1,4 +1,4 @@
-/** The invariants of moves, drains and recoveries. They judge the machines, whatever Quorate has recorded. */
+/** The invariants of moves, drains, recoveries and conversions. They judge the machines, whatever Quorate has recorded. */
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
 import type { Row } from '../database/match-row';
 import type { Machine } from '../universe/machine';
@@ -41,10 +41,36 @@ export function checkSource(
   }
 }
 
+const isHidden = ({ config }: Machine): boolean =>
+  config?.text.includes('skipNodeRegistration: true') === true;
+
+/** No machine is hidden or registered in place, and a converted cluster has only hidden members with konnectivity. */
+function watchConversions(world: World): (cluster: Row) => void {
+  const wasHidden = new Map<string, boolean>();
+  return (cluster) => {
+    const members = world.center.machines.filter(
+      (m) =>
+        m.clusterId === cluster['id'] && m.exists && !m.isAbandoned && m.config?.role === 'control-plane',
+    );
+    for (const machine of members) {
+      if (wasHidden.get(machine.id) === !isHidden(machine)) {
+        world.break(`convertsByReplacement: the config of ${machine.ref} changed whether it registers`);
+      }
+      wasHidden.set(machine.id, isHidden(machine));
+      const isSafe = isHidden(machine) && machine.config?.text.includes('konnectivity-server') === true;
+      if (cluster['convertedAt'] !== null && machine.memberId !== undefined && !machine.isOff && !isSafe) {
+        world.break(`leavesNothingExposed: the conversion is done, and ${machine.ref} is still exposed`);
+      }
+    }
+  };
+}
+
 export function watchMoves(world: World): () => void {
   const checked = new Set<string>();
+  const checkConversion = watchConversions(world);
   return () => {
     for (const cluster of world.database.table('cluster').rows) {
+      checkConversion(cluster);
       const move = cluster['move'] as StoredMove | null;
       const key = move?.state === 'done' ? `${cluster['id'] as string} ${move.at}` : undefined;
       if (key !== undefined && !checked.has(key)) {

@@ -1,7 +1,8 @@
-/** Drains and recoveries. The product's rules judge each cluster, and this file stands in for the runner and its queries. */
+/** Drains, recoveries and conversions. The product's rules judge each cluster, and this file stands in for the runner and its queries. */
 import type { MemberCluster, MemberState } from '../../../src/domain/fleet-upgrades/fleet-member';
 import type { Rollout } from '../../../src/domain/fleet-upgrades/rollout';
 import { rulesOf } from '../../../src/domain/fleet-upgrades/rollout-rules';
+import { isExposed } from '../../../src/domain/moves/conversion';
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../../src/domain/planner/model/verdict';
 import type { Condition } from '../../../src/domain/shared/condition';
@@ -12,7 +13,7 @@ import { checkSource } from './placement-invariants';
 
 const TICK_MS = 30_000;
 
-type ProviderRollout = Extract<Rollout, { kind: 'drain' | 'lost-site' }>;
+type MovingRollout = Extract<Rollout, { kind: 'drain' | 'lost-site' | 'conversion' }>;
 
 /** The providers at which the control plane has machines, or gets its next ones. */
 export function providersOf({ database, platformId }: World, clusterId: unknown): readonly unknown[] {
@@ -36,6 +37,7 @@ function memberOf(world: World, row: Row): MemberCluster {
       .table('provider')
       .find({ where: { id: { in: providersOf(world, row['id']) } } })
       .map(({ name }) => name as string),
+    isExposed: isExposed(row as unknown as Parameters<typeof isExposed>[0]),
     isDown: (row['verdict'] as Verdict | null)?.status === 'unavailable',
     isRestoring: row['restore'] !== null,
     newestBackupId: world.backups.newestOf(row['id'] as string)?.id ?? null,
@@ -43,11 +45,11 @@ function memberOf(world: World, row: Row): MemberCluster {
   };
 }
 
-/** Advances a rollout for each cluster that is placed at its source. Returns a function that ends it. */
-export function runRollout(simulation: IncidentTarget, rollout: ProviderRollout): () => void {
+/** Advances a rollout for each cluster that is placed at its source, or for all in a conversion. Returns a function that ends it. */
+export function runRollout(simulation: IncidentTarget, rollout: MovingRollout): () => void {
   const { world, orders } = simulation;
   const rules = rulesOf(rollout);
-  const source = world.site(rollout.drain.from as SiteName);
+  const source = rollout.kind === 'conversion' ? undefined : world.site(rollout.drain.from as SiteName);
   const startedAt = new Date();
   let isOver = false;
   const advance = (cluster: LivingCluster, state: MemberState): void => {
@@ -65,6 +67,8 @@ export function runRollout(simulation: IncidentTarget, rollout: ProviderRollout)
       checkSource(world, `the ${rollout.kind}`, row, (providerId) => providerId === source);
     } else if (start?.type === 'move') {
       void orders.move(cluster.tenant, cluster.name, world.site(start.to as SiteName));
+    } else if (start?.type === 'convert') {
+      void orders.convert(cluster.tenant, cluster.name);
     } else if (start?.type === 'restore') {
       void orders.restore(cluster.tenant, cluster.name, { by: 'operator' });
     }
@@ -73,7 +77,11 @@ export function runRollout(simulation: IncidentTarget, rollout: ProviderRollout)
   const isMember = ({ name }: LivingCluster): boolean => {
     const { id = '', move } = world.clusterNamed(name) ?? {};
     const { lostProviderId, state } = (move ?? {}) as Partial<StoredMove>;
-    return providersOf(world, id).includes(source) || (lostProviderId === source && state !== 'done');
+    return (
+      source === undefined ||
+      providersOf(world, id).includes(source) ||
+      (lostProviderId === source && state !== 'done')
+    );
   };
   simulation.clusters.filter(isMember).forEach((cluster) => advance(cluster, 'Waiting'));
   return () => (isOver = true);
@@ -83,4 +91,9 @@ export function runRollout(simulation: IncidentTarget, rollout: ProviderRollout)
 export function drainProvider(simulation: IncidentTarget, luck: number): void {
   const drain = { from: 'metal', to: luck < 0.8 ? 'elsewhere' : 'full' };
   runRollout(simulation, { kind: 'drain', drain, overridesWindow: false });
+}
+
+/** An operator converts the exposed clusters to hidden nodes with konnectivity. */
+export function convertClusters(simulation: IncidentTarget): void {
+  runRollout(simulation, { kind: 'conversion', overridesWindow: false });
 }

@@ -9,6 +9,8 @@ import {
   type PlatformUpgrade,
 } from '../../../src/domain/maintenance/maintenance-record';
 import type { RequestedRepair } from '../../../src/domain/machines/repair';
+import { lacksBackupsToMove } from '../../../src/domain/moves/preview-move';
+import { isUnfinished, type StoredMove } from '../../../src/domain/planner/model/move-view';
 import { NEWEST_CONFIG_REVISION } from '../../../src/domain/platform-config/config-revisions';
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
 import { ClusterMachineRepository } from '../../../src/modules/clusters/machines/cluster-machine.repository';
@@ -241,6 +243,38 @@ export class Orders {
         ...request,
         providerId,
         to: target['name'] as string,
+        state: 'waiting',
+      });
+      await this.operations.announce(tx, cluster.id);
+    });
+  }
+
+  /** Nothing when the cluster has an open move, or may not be moved. */
+  convert(tenant: Tenant, name: string): Promise<void> {
+    return this.on(tenant, name, async (tx, cluster) => {
+      const [{ move } = {}] = this.database.table('cluster').find({ where: { id: cluster.id } });
+      const [set] = this.database
+        .table('machineSet')
+        .find({ where: { clusterId: cluster.id, sourceKind: 'managed' } });
+      const [placement] = this.database
+        .table('machineRequestSet')
+        .find({ where: { machineSetId: set?.['id'] } });
+      const [provider] = this.database.table('provider').find({ where: { id: placement?.['providerId'] } });
+      if (
+        provider === undefined ||
+        isUnfinished(move as StoredMove | null) ||
+        lacksBackupsToMove(cluster.spec)
+      ) {
+        return;
+      }
+      await this.clusters.setMove(tx, cluster.id, {
+        by: 'operator',
+        at: new Date().toISOString(),
+        reason: 'asked',
+        overridesWindow: false,
+        providerId: provider['id'] as string,
+        to: provider['name'] as string,
+        converts: true,
         state: 'waiting',
       });
       await this.operations.announce(tx, cluster.id);

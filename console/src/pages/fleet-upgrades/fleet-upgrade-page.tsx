@@ -33,6 +33,7 @@ const NOUNS: Readonly<Record<Kind, readonly [rollout: string, changes: string]>>
   config: ['config rollout', 'config changes'],
   drain: ['drain', 'moves'],
   'lost-site': ['recovery', 'restores'],
+  conversion: ['conversion', 'replacements'],
 };
 
 /** A restore discards data, and a cluster that was not restored may still be down. */

@@ -1,6 +1,7 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { fleetUpgradesQuery } from '../../api/fleet-upgrades';
 import { Empty, Page } from '../../ui/page';
+import { NewConversion } from './new-conversion';
 import { NewFleetUpgrade } from './new-fleet-upgrade';
 import { RolloutTable } from './rollout-table';
 
@@ -10,7 +11,12 @@ export function FleetUpgradesPage() {
     <Page
       title="Upgrades"
       lead="Staged upgrades and config rollouts of managed clusters across tenants"
-      actions={<NewFleetUpgrade />}
+      actions={
+        <>
+          <NewConversion />
+          <NewFleetUpgrade />
+        </>
+      }
     >
       <RolloutTable
         query={upgrades}

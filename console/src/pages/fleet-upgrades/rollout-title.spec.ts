@@ -11,6 +11,7 @@ test.each([
   [{ kind: 'patch', kubernetesVersion: '1.36.4' }, 'Kubernetes 1.36.4'],
   [{ kind: 'config' }, 'Config rollout'],
   [{ kind: 'drain', drain }, 'Drain of old to new'],
+  [{ kind: 'conversion' }, 'Conversion to hidden nodes'],
   [{ kind: 'lost-site', drain }, 'Loss of old, restoring at new'],
   [{ drain }, 'Fleet upgrade'],
 ] as const)('the rollout %j has the title "%s"', (target, title) => {

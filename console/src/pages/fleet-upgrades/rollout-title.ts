@@ -13,6 +13,8 @@ export function rolloutTitle({ kind, talosVersion, kubernetesVersion, drain }: T
         .join(', ');
     case 'config':
       return 'Config rollout';
+    case 'conversion':
+      return 'Conversion to hidden nodes';
     case 'drain':
       return `Drain of ${drain?.from} to ${drain?.to}`;
     case 'lost-site':

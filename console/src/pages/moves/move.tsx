@@ -14,7 +14,7 @@ const ROUTE = '/api/v1/tenants/{tenant}/clusters/{cluster}:move';
 export const MoveNotice = ({ move }: Pick<ControlPlane, 'move'>) =>
   move === null || move.state === 'done' ? null : (
     <Notice tone={move.state === 'halted' ? 'warn' : 'idle'}>
-      The move to {move.to} is {move.state}
+      The {move.converts ? 'conversion to hidden nodes' : `move to ${move.to}`} is {move.state}
       {move.message === null ? '.' : `: ${move.message}.`}
     </Notice>
   );

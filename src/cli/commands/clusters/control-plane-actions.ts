@@ -50,7 +50,9 @@ function controlPlaneText(plane: ControlPlane, now: number): string {
     ...(cluster.pause === null ? [] : [`Paused ${holdText(cluster.pause, now)}`]),
     ...(move === null
       ? []
-      : [`Move to ${move.to}: ${move.state}${move.message === null ? '' : `; ${move.message}`}`]),
+      : [
+          `${move.converts ? 'Conversion to hidden nodes' : `Move to ${move.to}`}: ${move.state}${move.message === null ? '' : `; ${move.message}`}`,
+        ]),
     ...backupLines(cluster, now),
     ...section(
       'What you can do',

@@ -1,12 +1,12 @@
 import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
-import { namesFlag, type Session } from '../session';
+import type { Session } from '../session';
 import type { FleetUpgradeCluster, Foreseen } from '../../api/api-types';
 import { shouldAsk } from '../../terminal/confirm';
 import { warn } from '../templates/template-views';
 import { confirmMinorUpgrades, printPreview } from './fleet-upgrade-preview';
-import { termsOf, type RolloutFlags } from './rollout-flags';
+import { tenantsOf, termsOf, type RolloutFlags } from './rollout-flags';
 import { rolloutShape } from './rollout-shape';
 
 export interface StartFlags extends RolloutFlags {
@@ -24,14 +24,10 @@ export async function start(
   if (talos === undefined && kubernetes === undefined) {
     throw usageError('no version specified', 'add --talos VERSION, --kubernetes VERSION or both');
   }
-  // Refuse an empty tenant list, as from an unset shell variable: the server would read it as all tenants.
-  if (only !== undefined && namesFlag(only).length === 0) {
-    throw usageError('--only requires at least one tenant', 'omit it to upgrade the clusters of all tenants');
-  }
   const body = {
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
-    ...(only !== undefined && { tenants: namesFlag(only) }),
+    ...tenantsOf(only),
     ...(patchOnly === true && { patchOnly }),
     ...termsOf(flags),
   };

@@ -1,5 +1,6 @@
 /** The flags that every staged rollout takes. */
 import type { FleetUpgrade } from '../../api/api-types';
+import { usageError } from '../../cli-error';
 import { countFlag, namesFlag, secondsFlag } from '../session';
 import type { DryRunFlags } from '../templates/run-change';
 
@@ -34,3 +35,14 @@ export const termsOf = ({
   reason,
   ...(overrideWindows === true && { overridesWindow: true }),
 });
+
+export function tenantsOf(only: string | undefined): { readonly tenants?: string[] } {
+  if (only === undefined) {
+    return {};
+  }
+  // Refuse an empty tenant list, as from an unset shell variable: the server would read it as all tenants.
+  if (namesFlag(only).length === 0) {
+    throw usageError('--only requires at least one tenant', 'omit it to include the clusters of all tenants');
+  }
+  return { tenants: namesFlag(only) };
+}

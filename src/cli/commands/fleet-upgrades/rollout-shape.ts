@@ -21,6 +21,8 @@ function messageOf(upgrade: FleetUpgrade): string {
       return message;
     case 'config':
       return `platform config: ${message}`;
+    case 'conversion':
+      return `conversion to hidden nodes: ${message}`;
     case 'drain':
       return `drain of ${drain?.from} to ${drain?.to}: ${message}`;
     case 'lost-site':

@@ -104,7 +104,8 @@ function evidenceOf(snapshot: ClusterSnapshot, { symptom, message, failed }: Suc
   const isTenants =
     !cluster.managed ||
     symptom === 'Overloaded' ||
-    symptom === 'NotReady' ||
+    // A tenant can block a Node, and the new machine of a conversion has none.
+    (symptom === 'NotReady' && cluster.conversion === undefined) ||
     (symptom === 'ComponentDown' && sharesItsFault(snapshot, failed.machine)) ||
     failed.machine?.newPatches === 'needed';
   return {

@@ -7,6 +7,7 @@ import type { Departure, Transition } from '../../machines/departure';
 import type { Repair } from '../../machines/repair';
 import type { Predecessors } from '../../quota/machine-quotas';
 import type { MachineShape } from '../../sizes/size-tiers';
+import type { Conversion } from './stored/nodes';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { Step } from './plan';
 import type { TaintTimes, WantedNodes } from './autoscaling-view';
@@ -80,8 +81,12 @@ export type ClusterStep =
          * successor that the declaration of a lost site now names.
          */
         readonly placeWith?: 'target' | 'former' | 'successor';
+        /** The conversion that begins with this state. */
+        readonly conversion?: Conversion;
       }
     >
+  /** Removes the record of a conversion. If it is complete, the cluster keeps hidden nodes and konnectivity. */
+  | Of<'EndConversion', { readonly isComplete: boolean }>
   /** Leaves machines of a lost site behind, and places the control plane with that site's successor. */
   | Of<
       'AbandonMachines',

@@ -57,6 +57,8 @@ export interface MachineConfigView {
   readonly needsNoWindow: true | undefined;
   /** The desired config still has a trustd token or discovery identity that a rotation is replacing. */
   readonly keepsRetiring: true | undefined;
+  /** It keeps its registered Node, or its lack of konnectivity, until its cluster's conversion replaces it. */
+  readonly awaitsConversion: true | undefined;
   /** The desired config renames a flag with which the controller manager exits on Talos 1.14. */
   readonly renamesNodeMask: true | undefined;
   /**

@@ -1,4 +1,4 @@
-/** A move of a managed control plane to another provider. Tenants see none of its fields. */
+/** A move of a managed control plane to new machines: at another provider, or hidden ones. Tenants see none of its fields. */
 import { z } from 'zod';
 import { Hold } from '../../shared/hold';
 import type { Stored } from '../../shared/stored';
@@ -18,6 +18,8 @@ export const StoredMove = Hold.extend({
   /** That provider's name. */
   to: z.string(),
   overridesWindow: z.boolean(),
+  /** It replaces the exposed machines by hidden ones with konnectivity, also at its own provider. */
+  converts: z.literal(true).optional(),
   state: z.enum(MOVE_STATES),
   /** Why it halted. */
   message: z.string().optional(),
@@ -35,8 +37,8 @@ export const StoredMove = Hold.extend({
 export type StoredMove = Stored<typeof StoredMove>;
 
 /**
- * Whether a machine is at the move's provider (`target`) or at any other (`source`). It is `none` without a move, and
- * outside a managed control plane.
+ * Whether a machine is at the move's provider (`target`) or at any other (`source`). In a conversion, an exposed
+ * machine is always at the `source`. It is `none` without a move, and outside a managed control plane.
  */
 export type MoveSide = 'none' | 'source' | 'target';
 

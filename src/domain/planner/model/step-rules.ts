@@ -137,6 +137,7 @@ export const STEP_RULES = {
 
   // Moves and lost sites
   AdvanceMove: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
+  EndConversion: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   TimeMove: { ...ROUTINE, deadlineMs: 10 * SECOND_MS, isParallel: false, runsDuring: 'everyHold' },
   ReissueRequest: { ...GIVES_UP, deadlineMs: 10 * SECOND_MS, isParallel: false },
   ShutDownMachine: { ...GIVES_UP, deadlineMs: 2 * MINUTE_MS, isParallel: false },

@@ -20,14 +20,17 @@ import { isMachineReady } from '../observe/health/machine-health';
 import { findMoveFailure, JOIN_LIMIT_MS, type MoveFailure } from '../observe/supply/move-failure';
 import { controlPlaneRequests, mustSuspendMove, windowOfMove } from '../observe/supply/observe-move';
 import { hasPlannedWork } from '../observe/changes/planned-work';
-import { describeLeftRunning, NEEDS_BACKUPS } from './move-texts';
+import { describeLeftRunning, MOVE_FOR_TENANTS, NEEDS_BACKUPS } from './move-texts';
+import { beginConversion, planConversionEnd } from './plan-conversion';
 
-export const MOVE_FOR_TENANTS = 'planned maintenance of the control plane';
-
-type Change = Pick<StepOf<'AdvanceMove'>, 'state' | 'message' | 'isTenantCause' | 'placeWith'>;
+type Change = Pick<StepOf<'AdvanceMove'>, 'state' | 'message' | 'isTenantCause' | 'placeWith' | 'conversion'>;
 
 export function planMove(snapshot: ClusterSnapshot): Contribution {
   const { move } = snapshot.cluster;
+  const ending = planConversionEnd(snapshot);
+  if (ending !== undefined) {
+    return (move && isUnfinished(move) ? planClock(snapshot, move) : undefined) ?? ending;
+  }
   if (move === undefined || move.state === 'done') {
     return NOTHING;
   }
@@ -89,7 +92,7 @@ function begin(snapshot: ClusterSnapshot, move: MoveView): Contribution {
     controlPlaneSet(snapshot)?.replicas === 1 && snapshot.cluster.spec.features.backupIntervalSeconds === 0;
   return isSingleWithoutBackups
     ? halt(snapshot, move, { message: NEEDS_BACKUPS, isTenantCause: true })
-    : advance(snapshot, 'begins', { state: 'running' });
+    : advance(snapshot, 'begins', { state: 'running', ...beginConversion(snapshot) });
 }
 
 /** Halts the move. New machines come from the former provider again, unless all are at a target that is not lost. */

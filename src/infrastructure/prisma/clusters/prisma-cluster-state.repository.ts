@@ -32,6 +32,7 @@ import { addRequests, addRequestSet } from '../provision/add-machine-requests';
 import { abandonMachines } from '../provision/abandon-machines';
 import { askRejoin } from '../provision/ask-rejoin';
 import { advanceMove, timeMove } from '../provision/advance-move';
+import { endConversion } from '../provision/end-conversion';
 import { reissueRequest } from '../provision/reissue-request';
 import { assignGatewayPort } from '../provision/assign-gateway-port';
 import { withQuotas } from '../provision/read-machine-quotas';
@@ -130,6 +131,10 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   advanceMove(lease: Lease, cluster: ClusterRow, step: StepOf<'AdvanceMove'>, at: Date): Promise<void> {
     return this.write(lease, (tx) => advanceMove(tx, cluster, step, at));
+  }
+
+  endConversion(lease: Lease, clusterId: string, convertedAt: Date | undefined): Promise<void> {
+    return this.write(lease, (tx) => endConversion(tx, clusterId, convertedAt));
   }
 
   timeMove(lease: Lease, cluster: ClusterRow, since: Date | undefined): Promise<void> {

@@ -11,13 +11,16 @@ type Tx = Prisma.TransactionClient;
 export async function advanceMove(
   tx: Tx,
   cluster: ClusterRow,
-  { state, message, isTenantCause, placeWith }: StepOf<'AdvanceMove'>,
+  { state, message, isTenantCause, placeWith, conversion }: StepOf<'AdvanceMove'>,
   at: Date,
 ): Promise<void> {
   const { id } = cluster;
   const stored = await lockPlannedMove(tx, cluster);
   if (stored === undefined) {
     return;
+  }
+  if (conversion !== undefined) {
+    await tx.cluster.update({ where: { id }, data: { conversion: json(conversion) }, select: { id: true } });
   }
   const move = { ...stored, state, message, isTenantCause, since: at.toISOString() };
   switch (placeWith) {

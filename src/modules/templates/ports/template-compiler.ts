@@ -80,6 +80,8 @@ export interface ReviewedCluster extends Omit<StoredCluster, 'configRevision'> {
 export interface VersionedCluster {
   readonly spec: VersionPair & BackupSpec;
   readonly maintenance: MaintenanceRecord;
+  /** Since its conversion, a template cannot turn its konnectivity off. */
+  readonly convertedAt?: Date | null;
 }
 
 export interface TemplateReview {

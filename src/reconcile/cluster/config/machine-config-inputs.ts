@@ -18,6 +18,7 @@ import type { MachineSetView, MachineView } from '../../../domain/planner/model/
 import { sortKeys } from '../../../domain/shared/sort-keys';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
+import { rowsForMachine } from './conversion-inputs';
 import { goodPatchesOf, revertOf, sparesNewMachines, withGoodFeatures } from './reverted-patches';
 import { retiringSecretsOf, servingChainOf } from './rotation-inputs';
 import type { RetiringSecret } from '../../../domain/machine-config/secrets/secrets-bundle';
@@ -201,11 +202,12 @@ export const goodInput = (
 };
 
 function inputFrom(
-  rows: ClusterRows,
+  ofCluster: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
   settings: ConfigSettings,
 ): SecretlessInput {
+  const rows = rowsForMachine(ofCluster, set, machine);
   const { cluster } = rows;
   const own = cluster.spec.machines.find((m) => m.machineId === machine.id);
   const { kubernetesVersion } = cluster.spec;

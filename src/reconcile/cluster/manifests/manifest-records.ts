@@ -6,6 +6,8 @@ import { dnsDomainOf } from '../../../domain/network/dns-domain';
 import type { YamlVersion } from '../../../domain/manifest/manifest-json';
 import type { ManifestView } from '../../../domain/planner/model/cluster-snapshot';
 import type { ClusterRow, ClusterRows } from '../cluster-rows';
+import { writesOwnEndpoints } from '../config/conversion-inputs';
+import { ENDPOINTS_MANIFEST } from '../../../domain/konnectivity/service-endpoints';
 import { withFeaturesInForce } from '../config/reverted-patches';
 import {
   usesKonnectivity,
@@ -79,7 +81,9 @@ function konnectivityOf(rows: ClusterRows, settings: ConfigSettings): ManifestSp
   const images = dialsMembers ? agentImagesOf(cluster) : EARLIER_IMAGES.upToRevision3;
   return [
     ...(isWanted ? [membersManifest(memberAddresses(rows))] : []),
-    ...agents.map((manifest) => withImages(manifest, images)),
+    ...agents
+      .filter(({ name }) => name !== ENDPOINTS_MANIFEST || !writesOwnEndpoints(rows))
+      .map((manifest) => withImages(manifest, images)),
   ];
 }
 

@@ -35,6 +35,7 @@ import {
   sparesNewMachines,
   withFeaturesInForce,
 } from '../config/reverted-patches';
+import { awaitsConversion, rowsForMachine } from '../config/conversion-inputs';
 import { mayServeChain } from '../config/rotation-inputs';
 import { unregistered, wantedImage } from '../provision/wanted-image';
 import { agentsOutdatedSince } from '../../../domain/konnectivity/agent-settling';
@@ -104,7 +105,8 @@ function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): 
     caRotation: cluster.caRotation,
     standby: cluster.tenantId === STANDBY_TENANT_ID || undefined,
     rotations: completedRotations(cluster.secretsRevision),
-    mayServeChain: mayServeChain({ ...rows, cluster: withFeaturesInForce(rows) }),
+    // The members that a conversion has yet to replace may have no konnectivity.
+    mayServeChain: mayServeChain({ ...rows, cluster: { ...withFeaturesInForce(rows), isConverting: false } }),
     // The reconciler sets this after it has tried to write the journal.
     unrecorded: undefined,
     wasReady: wasReady(cluster),
@@ -139,7 +141,8 @@ const needsNoWindow = (
   input: SecretlessInput,
 ): boolean =>
   rows.cluster.spec.maintenanceWindow !== undefined &&
-  (onlyTogglesAutoscaler(rows, machine, settings, input) || onlyLacksChain(rows, set, machine, settings));
+  (onlyTogglesAutoscaler(rowsForMachine(rows, set, machine), machine, settings, input) ||
+    onlyLacksChain(rows, set, machine, settings));
 
 function machineViewOf(
   rows: ClusterRows,
@@ -183,6 +186,7 @@ function machineViewOf(
       desiredConfigHash,
       ...markersOf(input),
       newPatches,
+      awaitsConversion: awaitsConversion(cluster, machine) || undefined,
       hasWorkingRelease: input.talosVersion !== cluster.spec.talosVersion || undefined,
       needsNoWindow:
         (machine.configHash !== desiredConfigHash && needsNoWindow(rows, set, machine, settings, input)) ||

@@ -16,7 +16,15 @@ export type NodeTask = Stored<typeof NodeTask>;
 export const NodeCleanup = z.record(z.string(), NodeTask);
 export type NodeCleanup = Stored<typeof NodeCleanup>;
 
+/** While a cluster has this record, its new control-plane machines are hidden and use konnectivity. */
+export const Conversion = z.object({
+  /** The requests of the machines that it had before. They keep their configs until they are replaced. */
+  exposedRequestIds: z.array(z.string()),
+});
+export type Conversion = Stored<typeof Conversion>;
+
 export const NODE_COLUMNS = {
+  conversion: Conversion,
   nodeCleanup: NodeCleanup,
   poolNodes: PoolNodesRecord,
   servingApproval: ServingApproval,

@@ -144,10 +144,13 @@ function describeStall(snapshot: ClusterSnapshot): MoveFailure {
   const unready = voters.find((machine) => !servesWorkers(machine));
   if (unready !== undefined) {
     const fault = agentless.includes(unready) ? 'got no konnectivity agent' : 'was not ready';
-    const wasKilled = agentless.includes(unready) && hasKilledServer(unready.history, snapshot.now);
+    // A conversion may bring the first agents, which the tenant's workers or policies can keep from running.
+    const isTenantCause =
+      agentless.includes(unready) &&
+      (snapshot.cluster.conversion !== undefined || hasKilledServer(unready.history, snapshot.now));
     return {
       message: `the API server of ${unready.hostname} ${fault} within ${limit}`,
-      ...(wasKilled && { isTenantCause: true }),
+      ...(isTenantCause && { isTenantCause }),
     };
   }
   const [leaving] = controlPlaneRemovals(snapshot);

@@ -97,6 +97,7 @@ function findUnreadiness(successor: MachineView, old: MachineView): Defect | und
 
 const isAlike = (successor: MachineView, old: MachineView): boolean =>
   successor.newPatches !== 'needed' &&
+  successor.awaitsConversion === old.awaitsConversion &&
   successor.facts?.talosVersion === old.facts?.talosVersion &&
   (successor.wantedSchematic === undefined || successor.facts?.schematicId === old.facts?.schematicId);
 

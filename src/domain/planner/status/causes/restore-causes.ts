@@ -1,7 +1,7 @@
 /** Waits for backups, in restores, and in moves. Tenants read them, so a move is only called maintenance. */
 import { counted } from '../../../shared/counted';
 import type { RestoreWait } from '../../model/wait';
-import { MOVE_FOR_TENANTS } from '../../moves/plan-move';
+import { MOVE_FOR_TENANTS } from '../../moves/move-texts';
 import { describeWindow } from '../../observe/changes/observe-window';
 import { describeLoss } from '../../observe/etcd/quorum-loss';
 import { TENANT_COMMANDS, OPERATOR_COMMANDS } from '../advised-commands';

@@ -1,0 +1,17 @@
+/** `quorate fleet convert`. */
+import { printOne } from '../../output/print-result';
+import type { Session } from '../session';
+import { printForeseen } from '../templates/run-change';
+import { tenantsOf, termsOf, type RolloutFlags } from './rollout-flags';
+import { rolloutShape } from './rollout-shape';
+
+export async function convert(
+  session: Session,
+  flags: RolloutFlags & { readonly only?: string },
+): Promise<void> {
+  const body = { ...tenantsOf(flags.only), ...termsOf(flags) };
+  if (flags.dryRun === true) {
+    return printForeseen(session, await session.api.dryRun('/fleet/conversions', { body }));
+  }
+  await printOne(session, await session.api.post('/fleet/conversions', { body }), rolloutShape(session.now));
+}

@@ -1,0 +1,31 @@
+/** What the rollout of a conversion will do to the exposed clusters. */
+import { lacksBackupsToMove, type MovedSpec } from '../moves/preview-move';
+import { NEEDS_BACKUPS } from '../planner/moves/move-texts';
+import type { Consequence } from '../shared/consequence';
+import { counted } from '../shared/counted';
+import { firstFew } from '../shared/first-few';
+import type { NewMember } from './version-changes';
+
+export interface ExposedCluster extends NewMember, MovedSpec {
+  readonly optsOut: boolean;
+}
+
+export function describeConversion(
+  clusters: readonly ExposedCluster[],
+  overridesWindow: boolean,
+): Consequence[] {
+  const about = (some: readonly ExposedCluster[], what: string): string[] =>
+    some.length === 0
+      ? []
+      : [`${counted(some.length, 'cluster')} ${what}: ${firstFew(some.map(({ name }) => name))}`];
+  const when = overridesWindow ? 'without waiting for maintenance windows' : 'in its maintenance window';
+  return [
+    `each control plane is backed up, and hidden machines with konnectivity replace its machines one at a time, ${when}`,
+    'the old Nodes are deleted, so pods that select control-plane Nodes no longer run',
+    ...about(
+      clusters.filter(({ optsOut }) => optsOut),
+      'will get konnectivity although the template turns it off',
+    ),
+    ...about(clusters.filter(lacksBackupsToMove), `will be skipped, because ${NEEDS_BACKUPS}`),
+  ].map((what) => ({ what, destructive: false }));
+}
