@@ -4,7 +4,7 @@
  */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
-import { keepsHeldData, keepsWantedWorker } from './departures/wipe-invariants';
+import { keepsClaimedVolumes, keepsHeldData, keepsWantedWorker } from './departures/wipe-invariants';
 import { sparesLostSite } from './placement/placement-invariants';
 import type { LocalVolume } from '../../src/domain/storage/local-volumes';
 import { volumesOn } from './universe/local-volumes';
@@ -246,6 +246,8 @@ export const INVARIANTS = {
   drainsReadyWorker: (world, action, { worker }) => drainsReadyWorker(world, action, worker),
   keepsWantedWorker: (world, action, { worker }) => keepsWantedWorker(world, action, worker),
   keepsHeldData,
+  keepsClaimedVolumes: (world, action, { volumes, worker }) =>
+    keepsClaimedVolumes(world, action, volumes, worker),
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>
     identity !== undefined && identity !== identityOf(machine.clusterId)

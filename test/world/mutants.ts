@@ -21,6 +21,7 @@ import { awaitsBootstrap } from '../../src/domain/planner/observe/etcd/observe-b
 import { observeKubernetes } from '../../src/domain/planner/observe/changes/observe-kubernetes';
 import { observeRollout } from '../../src/domain/planner/observe/changes/observe-talos-versions';
 import * as announcement from '../../src/domain/planner/disruption/announce-wipe';
+import * as removalDrain from '../../src/domain/planner/disruption/plan-removal-drain';
 import * as dataDisks from '../../src/domain/planner/observe/supply/observe-data-disks';
 import * as turnover from '../../src/domain/planner/observe/supply/observe-turnover';
 import * as counting from '../../src/domain/quorum/etcd-membership';
@@ -64,6 +65,7 @@ const { removeNodes } = scaling;
 const { observeMembership } = membership;
 const { DISRUPTIONS } = table;
 const { planMachineTeardown } = machineEnd;
+const { withDrain } = removalDrain;
 const { removeMember } = departure;
 const { refuseRequest } = requestedRepair;
 
@@ -331,6 +333,18 @@ export const MUTANTS = {
   staffRestoreNeverWithdrawn: [{ module: operatorRestore, by: { withdrawOperatorRestore: () => undefined } }],
   rollAwaitsNothing: [{ module: turnover, by: { countReady: () => 1000 } }, NO_SERVICE_GUARD],
   rollOverridesBudgets: [{ module: turnover, by: { isBeingReplaced: () => false } }],
+  everyDrainTimesOut: [
+    {
+      module: removalDrain,
+      by: {
+        withDrain: (...[snapshot, ...rest]: Parameters<typeof withDrain>) =>
+          withDrain(
+            { ...snapshot, sets: snapshot.sets.map((set) => ({ ...set, drainLimitMs: 300_000 })) },
+            ...rest,
+          ),
+      },
+    },
+  ],
   dataDisksLeaveTogether: [
     { module: dataDisks, by: { hasDataDisks: () => false, dataDiskDepartures: () => [] } },
   ],

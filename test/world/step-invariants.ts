@@ -11,7 +11,7 @@ import {
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
 import { dataDisksLeaveInTurn } from './workers/data-invariants';
-import { noteGivenUpDrain } from './workers/drain-invariant';
+import { budgetsHoldWorkers, noteGivenUpDrain } from './workers/drain-invariant';
 import {
   endsTokensBeforeSwitch,
   leavesNoReplacedCa,
@@ -101,6 +101,7 @@ function keepsToWindow(
 const STEP_INVARIANTS = {
   keepsToWindow,
   rollKeepsWorkers,
+  budgetsHoldWorkers,
   dataDisksLeaveInTurn,
   endsTokensBeforeSwitch,
   leavesOneToken,

@@ -79,6 +79,14 @@ export const DEPARTURE_SCENARIOS: readonly NamedScenario[] = [
     ],
     { dataDisks: false },
   ),
+  scenario(
+    'A scale-down wiped workers without data disks against their budget',
+    [
+      [4, 'guardPods'],
+      [5, 'scaleDown', 0.9],
+    ],
+    { dataDisks: false },
+  ),
   scenario('A health check held a worker without power, and its tenant was not told that it is down', [
     [4, 'failHealthCheck'],
     [5, 'changeClass'],

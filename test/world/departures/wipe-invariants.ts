@@ -1,5 +1,7 @@
 /** The invariants of a leaving worker's wipe. */
+import type { LocalVolume } from '../../../src/domain/storage/local-volumes';
 import { isDeleting, listMachines, livingCluster, specOf } from '../universe/cluster-status';
+import { holdsData } from '../universe/local-volumes';
 import type { Machine } from '../universe/machine';
 import type { Action } from '../universe/talos-api';
 import type { World } from '../universe/world';
@@ -21,12 +23,34 @@ export function keepsWantedWorker(
   return because && `${kind} on ${machine.ref}, which works, although ${because}`;
 }
 
-/** Only a person's force or the cluster's deletion takes a data disk that a budget or a health check holds. */
+/** Only a person's force or the cluster's deletion takes data that a budget or a health check holds. */
 export function keepsHeldData(world: World, action: Action): string | undefined {
   const { kind, machine } = action;
-  const { hold, hasDataDisk, ref } = machine;
-  return hasDataDisk && hold !== undefined && hold.until - hold.since >= KNOWN_MS && isWipe(world, action)
-    ? `${kind} on ${ref}, whose data disk ${hold.by} holds`
+  const { hold, ref } = machine;
+  return holdsData(machine) &&
+    hold !== undefined &&
+    hold.until - hold.since >= KNOWN_MS &&
+    isWipe(world, action)
+    ? `${kind} on ${ref}, whose data ${hold.by} holds`
+    : undefined;
+}
+
+/** A worker that has worked loses its claimed volumes at once only after a drain. Otherwise its provider keeps them. */
+export function keepsClaimedVolumes(
+  world: World,
+  action: Action,
+  [volume]: readonly LocalVolume[],
+  { drain }: WorkerBefore,
+): string | undefined {
+  const { kind, machine } = action;
+  if (volume === undefined || drain?.outcome !== undefined || !isWipe(world, action)) {
+    return undefined;
+  }
+  const [row] = world.database.table('machine').find({ where: { id: machine.id } });
+  const [request] = world.database.table('machineRequest').find({ where: { id: machine.requestId } });
+  const hasWorked = (row?.['history'] as { healthyAt?: string } | undefined)?.healthyAt !== undefined;
+  return hasWorked && (kind === 'Reset' || request?.['keepDisk'] !== true)
+    ? `${kind} on ${machine.ref}, which was not drained, does not keep ${volume.name}`
     : undefined;
 }
 
@@ -42,10 +66,11 @@ export function noteHolds(world: World): void {
   }
 }
 
-function findHolder(world: World, { drain, hasDataDisk, clusterId }: Machine): string | undefined {
+function findHolder(world: World, machine: Machine): string | undefined {
+  const { drain, clusterId } = machine;
   if (drain !== undefined) {
     return drain.isRefused === true ? 'a disruption budget' : undefined;
   }
-  const fails = hasDataDisk && world.center.failingChecks.has(clusterId);
+  const fails = holdsData(machine) && world.center.failingChecks.has(clusterId);
   return fails && specOf(world, clusterId)?.healthChecks?.length ? 'a health check' : undefined;
 }

@@ -3,28 +3,26 @@ import type { ClusterSnapshot } from '../../../src/domain/planner/model/cluster-
 import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
 import type { LocalVolume } from '../../../src/domain/storage/local-volumes';
 import type { MemoryDatabase } from '../database/memory-database';
+import { holdsData } from '../universe/local-volumes';
 import type { Machine } from '../universe/machine';
 import type { Action, Surroundings } from '../universe/talos-api';
 
 /** The machines whose removal was seen to begin while their Node was Ready. */
 const departing = new WeakSet<Machine>();
 
-/** A working machine with a data disk begins to leave only when the previous one is gone, and never against a budget. */
+/** A working machine that holds data begins to leave only when the previous one is gone. */
 export function dataDisksLeaveInTurn(
   { center }: Surroundings,
   step: ClusterStep,
   { machines, requests }: ClusterSnapshot,
 ): string | undefined {
   const seen = machines.find(({ hostname }) => hostname === step.target);
-  const machine = center.machines.find(({ id, hasDataDisk }) => id === seen?.id && hasDataDisk);
+  const machine = center.machines.find((one) => one.id === seen?.id && holdsData(one));
   const isLeaving = requests.some(
     ({ id, deprovisionRequestedAt }) => id === seen?.requestId && deprovisionRequestedAt,
   );
   if (machine === undefined || !isLeaving || seen?.facts?.nodeReady !== true || !seen.history.healthyAt) {
     return undefined;
-  }
-  if (step.type === 'GiveUpDrain' && seen.drain?.budgets?.length) {
-    return `the drain of ${step.target} is given up against a budget`;
   }
   if (step.type !== 'DrainNode' || seen.drain !== undefined) {
     return undefined;

@@ -1,8 +1,10 @@
 /** A worker whose Node is Ready is drained before it is wiped or destroyed, unless a person forces its removal. */
 import { DRAIN_LIMIT_MS } from '../../../src/domain/planner/disruption/plan-drain';
+import type { ClusterSnapshot } from '../../../src/domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
 import type { MemoryDatabase } from '../database/memory-database';
 import { listMachines, machineBehind, type Records } from '../universe/cluster-status';
+import { holdsData } from '../universe/local-volumes';
 import type { Machine } from '../universe/machine';
 import type { Action, Surroundings } from '../universe/talos-api';
 
@@ -11,13 +13,29 @@ export const KNOWN_MS = 2 * 60_000;
 
 export type WorkerBefore = Pick<Machine, 'readySince' | 'drain'>;
 
-/** A drain may be given up once evictions have been tried for its time limit. `rollKeepsWorkers` forbids that in a roll. */
+/** A drain may be given up once evictions have been tried for its time limit. `budgetsHoldWorkers` says when it must not. */
 export function noteGivenUpDrain({ center, clock }: Surroundings, step: ClusterStep): void {
   const { drain } =
     center.machines.find(({ id }) => step.type === 'GiveUpDrain' && id === step.machineId) ?? {};
   if (drain !== undefined && clock.now - drain.since >= DRAIN_LIMIT_MS - KNOWN_MS) {
     drain.outcome ??= 'given-up';
   }
+}
+
+/** Only a pool's own drain timeout gives up a leaving worker's drain against a budget, and never for one with data. */
+export function budgetsHoldWorkers(
+  { center }: Surroundings,
+  step: ClusterStep,
+  { machines, sets }: ClusterSnapshot,
+): string | undefined {
+  const seen = machines.find(({ id }) => step.type === 'GiveUpDrain' && id === step.machineId);
+  const machine = center.machines.find(({ id }) => id === seen?.id);
+  if (machine === undefined || seen?.departure.state !== 'Draining' || !seen.drain?.budgets?.length) {
+    return undefined;
+  }
+  const hasTimeout = sets.some(({ id, drainLimitMs }) => id === seen.setId && drainLimitMs !== undefined);
+  const hasData = seen.history.healthyAt !== undefined && holdsData(machine);
+  return hasTimeout && !hasData ? undefined : `the drain of ${step.target} is given up against a budget`;
 }
 
 /** Describes the workers that still have Quorate's cordon. A cluster that has converged has none. */

@@ -36,9 +36,15 @@ export async function rollPool(
     );
   });
   await orders.change(tenant, name, (spec) =>
-    spec.workers.length === 0 ? withWorkers(spec, tenant, 2) : spec,
+    withDrainTimeout(spec.workers.length === 0 ? withWorkers(spec, tenant, 2) : spec),
   );
 }
+
+/** It would override a budget in a scale-down, and must not in a roll. */
+const withDrainTimeout = (spec: ClusterSpec): ClusterSpec => ({
+  ...spec,
+  workers: spec.workers.map((pool) => ({ ...pool, drainTimeoutSeconds: 300 })),
+});
 
 /** A budget holds a pool's change of class, and then the Talos API of the workers that are being drained hangs. */
 export async function rollHungPool(
