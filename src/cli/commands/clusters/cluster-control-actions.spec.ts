@@ -75,6 +75,18 @@ test('delete on a terminal asks for the name', async () => {
   expect(terminal.questions).toHaveLength(2);
 });
 
+test('delete --allow-unprotected sends the waiver, and --yes alone does not', async () => {
+  server
+    .on('GET tenants/acme/clusters/shop', { body: CLUSTER })
+    .on('DELETE tenants/acme/clusters/shop', { status: 202, body: fakeOperation({ kind: 'delete' }) });
+  await terminal.run('cluster', 'delete', 'shop', '--yes');
+  await terminal.run('cluster', 'delete', 'shop', '--yes', '--allow-unprotected');
+  expect(server.asked.filter(({ method }) => method === 'DELETE').map(({ path }) => path)).toEqual([
+    'tenants/acme/clusters/shop',
+    'tenants/acme/clusters/shop?allowUnprotected=true',
+  ]);
+});
+
 test("the server's advice has the name of the cluster in place of NAME", async () => {
   const help = 'To delete it, first run: quorate cluster unprotect NAME.';
   server.on('GET tenants/acme/clusters/shop', { body: CLUSTER });
