@@ -1,7 +1,7 @@
 /** The settings that a cluster's snapshot and configs depend on. */
 import { linkKernelArgs } from '../domain/link/join-configuration';
 import { PUBLIC_IMAGE_FACTORY } from '../domain/machine-config/render/installer-image';
-import { hasBackupStore } from '../platform/config/backup-store';
+import { hasBackupStore } from '../platform/config/backup-settings';
 import type { ConfigValues } from '../platform/config/config';
 import { providerAddressOf } from '../platform/config/public-addresses';
 import type { StepTools } from '../reconcile/cluster/step-tools';

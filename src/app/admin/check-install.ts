@@ -1,7 +1,7 @@
 /** The Helm hook's checks that depend on whether the installation is new, which only its database knows. */
 import type { Command } from 'commander';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { hasBackupStore } from '../../platform/config/backup-store';
+import { hasBackupStore } from '../../platform/config/backup-settings';
 import { ConfigError, loadConfig, type ConfigValues } from '../../platform/config/config';
 
 const NO_STORE =

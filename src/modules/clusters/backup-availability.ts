@@ -1,24 +1,24 @@
 import { Injectable } from '@nestjs/common';
-import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { needsDeletionWaiver, type DeletedCluster } from '../../domain/backups/needs-deletion-waiver';
+import {
+  needsDeletionWaiver,
+  type DeletedCluster,
+} from '../../domain/planner/teardown/needs-deletion-waiver';
 import { DomainError } from '../../domain/shared/errors';
-import { hasBackupStore } from '../../platform/config/backup-store';
+import { hasBackupStore } from '../../platform/config/backup-settings';
 import { Config } from '../../platform/config/config';
+import { BackupStoreRepository } from './backup-store.repository';
 
 /** Whether the installation can take backups. */
 @Injectable()
 export class BackupAvailability {
   constructor(
     private readonly config: Config,
-    private readonly prisma: SystemPrisma,
+    private readonly repository: BackupStoreRepository,
   ) {}
 
-  /** The `api` role may lack the workers' settings. Workers that have a store record their check of its journal. */
+  /** The `api` role may lack the workers' settings. */
   async hasStore(): Promise<boolean> {
-    if (hasBackupStore(this.config.values)) {
-      return true;
-    }
-    return (await this.prisma.journalCheck.count({ where: { incarnation: { not: null } } })) > 0;
+    return hasBackupStore(this.config.values) || this.repository.workersHaveStore();
   }
 
   /** Decides at the request, so that an accepted deletion never waits for a person. */

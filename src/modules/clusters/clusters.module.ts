@@ -44,6 +44,7 @@ import { PreviewProtectionHandler } from './queries/preview-protection.query';
 import { PreviewRestoreHandler } from './queries/preview-restore.query';
 import { ClusterMachineRepository } from './machines/cluster-machine.repository';
 import { BackupAvailability } from './backup-availability';
+import { BackupStoreRepository } from './backup-store.repository';
 import { RestoreChecks } from './restore-checks';
 import { WindowOverrides } from './window-overrides';
 
@@ -60,6 +61,7 @@ import { WindowOverrides } from './window-overrides';
   providers: [
     BackupAvailability,
     BackupRepository,
+    BackupStoreRepository,
     ClusterRepository,
     ClusterMachineRepository,
     ClusterOperations,

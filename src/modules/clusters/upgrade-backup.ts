@@ -1,4 +1,4 @@
-import { areBackupsFailing } from '../../domain/backups/needs-deletion-waiver';
+import { areBackupsFailing } from '../../domain/planner/teardown/needs-deletion-waiver';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { ClusterOverview } from './cluster-rows';
 

@@ -14,6 +14,7 @@ import { PROXY_SETTINGS } from './proxy-settings';
 import { RELEASE_SETTINGS } from './release-settings';
 import { flag, list, port, text } from './setting-types';
 import { TLS_SETTINGS } from './tls-settings';
+import { BACKUP_SETTINGS } from './backup-settings';
 import { DISCOVERY_SETTINGS } from './discovery-settings';
 
 export const DEFAULT_CLUSTER_DOMAIN = 'clusters.quorate.internal';
@@ -174,33 +175,7 @@ export const ConfigSchema = z.object({
   SECRETS_KEY_SECOND: text
     .refine((v) => v === undefined || isKey(v), KEY_HINT)
     .describe('Decrypt-only key for a [key rotation](../how-to/rotate-keys.md).'),
-  BACKUPS: z
-    .enum(['on', 'off'])
-    .default('on')
-    .describe(
-      '`off` allows new managed clusters without a backup store, although nothing is backed up. It has no effect with a store.',
-    ),
-  BACKUP_DIR: text.describe(
-    'Backup directory shared by all `worker` and `api` processes. Keep it off the disks that hold machines.',
-  ),
-  BACKUP_BUCKET: text.describe(
-    'Existing S3 bucket, used instead of `BACKUP_DIR`. Have it abort incomplete uploads after a day.',
-  ),
-  BACKUP_BUCKET_ENDPOINT: z
-    .url()
-    .default('https://s3.amazonaws.com')
-    .describe('URL of the S3-compatible service. The default follows the region.'),
-  BACKUP_BUCKET_REGION: z.string().default('us-east-1').describe('Region of the bucket.'),
-  BACKUP_BUCKET_ACCESS_KEY_ID: z
-    .string()
-    .default('')
-    .describe("S3 access key ID. If empty, the AWS SDK's credential chain is used."),
-  BACKUP_BUCKET_SECRET_ACCESS_KEY: z.string().default('').describe('S3 secret access key.'),
-  BACKUP_DRILLS: flag
-    .default(true)
-    .describe(
-      'Enables weekly [restore drills](../how-to/backups.md), which need temporary space for the largest etcd database.',
-    ),
+  ...BACKUP_SETTINGS,
   MONITORING_INTERVAL_SECONDS: z.coerce
     .number()
     .int()

@@ -307,5 +307,5 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   moveControlPlane: [{ body: { overrideWindow: true } }],
   restoreCluster: async ({ params }) => [{ body: { backup: params['backup'] } }],
   rotateCa: [{ body: { graceSeconds: 60, replaceDiscoveryIdentity: true } }],
-  terminateCluster: afterCall('suspendTenant', {}, { body: { force: true } }),
+  terminateCluster: afterCall('suspendTenant', {}, { body: { force: true, allowUnprotected: true } }),
 };

@@ -1,5 +1,5 @@
-import type { VerdictReason } from '../planner/model/verdict';
-import type { Condition } from '../shared/condition';
+import type { VerdictReason } from '../model/verdict';
+import type { Condition } from '../../shared/condition';
 
 export interface BackupStanding {
   readonly backup: { readonly newest?: object; readonly lastFailure?: object } | null;
