@@ -142,7 +142,12 @@ const MODULE_CYCLES = {
     'invitations/invitations.schemas',
   ],
   templates: ['standbys/standby-claims', 'standbys/standbys.module'],
-  'fleet-upgrades': ['moves/move-targets', 'moves/move.command', 'moves/moves.module'],
+  'fleet-upgrades': [
+    'moves/convert.command',
+    'moves/move-targets',
+    'moves/move.command',
+    'moves/moves.module',
+  ],
 };
 
 const PLANNER = '^src/domain/planner/';

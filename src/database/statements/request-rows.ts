@@ -1,7 +1,7 @@
 /** Turns a cluster's machine requests into the planner's views. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
-import { isExposed } from '../../domain/moves/conversion';
+import { isExposed } from '../../domain/konnectivity/conversion';
 import { Conversion } from '../../domain/planner/model/stored/nodes';
 import { Turnover } from '../../domain/clusters/turnover';
 import { Departure } from '../../domain/machines/departure';

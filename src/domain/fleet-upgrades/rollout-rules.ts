@@ -6,7 +6,7 @@ import {
   earliestStart,
   type UpgradeTiming,
 } from '../maintenance/upgrade-start';
-import { CONVERSION_FOR_TENANTS } from '../moves/conversion';
+import { CONVERSION_FOR_TENANTS } from '../konnectivity/conversion';
 import { evaluateConversionMember, whyConversionWaits } from './conversion-member';
 import { evaluateLostMember } from './evaluate-lost-member';
 import { evaluateMoveMember, isMoveParked } from './evaluate-move-member';

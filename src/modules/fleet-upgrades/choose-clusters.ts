@@ -19,7 +19,7 @@ import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/fleet-upgrades/provider-drain';
 import { counted } from '../../domain/shared/counted';
 import { DomainError, type Violation } from '../../domain/shared/errors';
-import { describeConversion, type ExposedCluster } from '../../domain/fleet-upgrades/preview-conversion';
+import { describeConversion, type ExposedCluster } from '../../domain/moves/preview-conversion';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { PlacementRepository } from '../providers/placement.repository';
 import { PlanUpgrade } from '../upgrades/plan-upgrade.query';

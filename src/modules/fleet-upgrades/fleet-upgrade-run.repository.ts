@@ -11,7 +11,7 @@ import { readColumn } from '../../database/statements/json-columns';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import { Prisma } from '../../generated/prisma/client';
-import type { ExposedCluster } from '../../domain/fleet-upgrades/preview-conversion';
+import type { ExposedCluster } from '../../domain/moves/preview-conversion';
 import { IS_EXPOSED } from '../../database/statements/exposed-clusters';
 import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';

@@ -3,7 +3,7 @@ import { AuditLog } from '../../database/audit-log';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { refuseMaintenance } from '../../domain/clusters/refuse-maintenance';
 import { MOVE_IS_OPEN } from '../../domain/fleet-upgrades/conversion-member';
-import { CONVERSION_FOR_TENANTS } from '../../domain/moves/conversion';
+import { CONVERSION_FOR_TENANTS } from '../../domain/konnectivity/conversion';
 import { lacksBackupsToMove } from '../../domain/moves/preview-move';
 import { isUnfinished } from '../../domain/planner/model/move-view';
 import { NEEDS_BACKUPS } from '../../domain/planner/moves/move-texts';

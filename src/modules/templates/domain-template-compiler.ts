@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { isManaged } from '../../domain/clusters/cluster-spec';
-import { OPT_OUT_IGNORED, optsOut, withoutOptOut } from '../../domain/moves/conversion';
+import { OPT_OUT_IGNORED, optsOut, withoutOptOut } from '../../domain/konnectivity/conversion';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';

@@ -2,7 +2,7 @@
 import type { MemberCluster, MemberState } from '../../../src/domain/fleet-upgrades/fleet-member';
 import type { Rollout } from '../../../src/domain/fleet-upgrades/rollout';
 import { rulesOf } from '../../../src/domain/fleet-upgrades/rollout-rules';
-import { isExposed } from '../../../src/domain/moves/conversion';
+import { isExposed } from '../../../src/domain/konnectivity/conversion';
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../../src/domain/planner/model/verdict';
 import type { Condition } from '../../../src/domain/shared/condition';

@@ -1,6 +1,6 @@
 import { json } from '../../../database/statements/json-columns';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
-import { optsOut, withoutOptOut } from '../../../domain/moves/conversion';
+import { optsOut, withoutOptOut } from '../../../domain/konnectivity/conversion';
 import type { ConfigFeatures } from '../../../domain/templates/config-features';
 import { Prisma } from '../../../generated/prisma/client';
 

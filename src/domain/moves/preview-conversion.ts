@@ -1,10 +1,10 @@
 /** What the rollout of a conversion will do to the exposed clusters. */
-import { lacksBackupsToMove, type MovedSpec } from '../moves/preview-move';
+import { lacksBackupsToMove, type MovedSpec } from './preview-move';
 import { NEEDS_BACKUPS } from '../planner/moves/move-texts';
 import type { Consequence } from '../shared/consequence';
 import { counted } from '../shared/counted';
 import { firstFew } from '../shared/first-few';
-import type { NewMember } from './version-changes';
+import type { NewMember } from '../fleet-upgrades/version-changes';
 
 export interface ExposedCluster extends NewMember, MovedSpec {
   readonly optsOut: boolean;

@@ -1,7 +1,7 @@
 /** The conversion of an exposed control plane to hidden nodes with konnectivity. See ADR 20. */
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import type { ManagedDefaults } from '../clusters/installation-profile';
-import { usesKonnectivity } from '../konnectivity/konnectivity';
+import { usesKonnectivity } from './konnectivity';
 import type { Violation } from '../shared/errors';
 
 /** Whether the tenant of a managed cluster can run pods on the platform's machines, or make them dial its network. */
