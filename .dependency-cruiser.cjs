@@ -58,6 +58,7 @@ const FLOORS = {
   planning: ['providers', 'machines', 'backups', 'rotation', 'maintenance', 'operations', 'planner'],
   fleet: [
     'preview',
+    'consent',
     'checks',
     'exports',
     'standbys',
@@ -155,7 +156,7 @@ const PLANNER = '^src/domain/planner/';
 const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 /** The CLI and the console share the labels of the API's names. */
-const LABELS = '^src/domain/shared/display-labels\\.ts$';
+const LABELS = '^src/domain/shared/(display-labels|effect|isolation-choice)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs)\\.ts$';
 

@@ -120,7 +120,8 @@ describe("the guide's example", () => {
 
   test('a template that the plan could not preview gets no consent, and the next plan shows its effects', async () => {
     shop.write('late.tf', 'resource "terraform_data" "size" { input = "size: 0" }');
-    const [before, after] = ['file("${path.module}/cluster.yaml")', 'replace(file("cluster.yaml"), "size: 1", terraform_data.size.output)'];
+    const before = 'file("${path.module}/cluster.yaml")';
+    const after = 'replace(file("cluster.yaml"), "size: 1", terraform_data.size.output)';
     shop.edit('main.tf', before, after);
     expect(await shop.tofu(APPLY)).toMatch(/^exit 1 .*the apply stops before it/);
     expect(await get(SHOP)).toMatchObject({ pools: [{ size: 1 }] });

@@ -116,11 +116,11 @@ export const runningIn = (
 
 /** An unlimited set has as many machines as it runs, and never shrinks. An autoscaled one keeps those within its range. */
 function sizeOf(set: MachineSetDraft | undefined, running: readonly RunningMachine[], atLeast = 0): number {
-  return set?.source.kind === 'class' && set.source.size === 'unlimited'
-    ? Math.max(running.length, atLeast)
-    : set === undefined
-      ? 0
-      : replicasAfterSync(set, Math.max(running.length, atLeast));
+  if (set === undefined) {
+    return 0;
+  }
+  const current = Math.max(running.length, atLeast);
+  return set.source.kind === 'class' && set.source.size === 'unlimited' ? current : replicasAfterSync(set, current);
 }
 
 /** Names the machines that a scale-down may remove. The planner picks among them later, by their state. */

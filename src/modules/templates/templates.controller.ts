@@ -17,14 +17,12 @@ import { CheckTemplate } from './queries/check-template.query';
 import { CompileTemplate } from './queries/compile-template.query';
 import { GetTemplateStatus } from './queries/template-status.query';
 import { PreviewTemplate } from './queries/preview-template.query';
+import { exportTemplate, listRevisions, presentRevision } from './template-history.schemas';
 import {
   convertTemplate,
   deleteTemplate,
-  exportTemplate,
-  listRevisions,
   presentCheck,
   presentPreview,
-  presentRevision,
   presentStatus,
   presentSynced,
   previewTemplate,

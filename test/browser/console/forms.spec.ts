@@ -18,6 +18,7 @@ async function open(path: string): Promise<Page> {
 async function typeTemplate(page: Page, change: (text: string) => string): Promise<void> {
   const editor = page.getByRole('textbox', { name: 'Template for shop' });
   await editor.press('Control+a');
+  await editor.press('Delete');
   await page.keyboard.insertText(change(String((await read('shop/template'))['template'])));
 }
 

@@ -25,7 +25,7 @@ import { SyncButton, useSync, type Sync } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { TemplateForm } from './template-form';
 import { writeField, writeValue, readField, addWorkers, minorName } from './template-text';
-import { usePreview, type Validation } from './use-preview';
+import { syncable, usePreview, type Validation } from './use-preview';
 import { Workbench } from './workbench';
 import classes from './template.module.css';
 import { HidesTemplate } from '../../ui/problem-notice';
@@ -139,7 +139,7 @@ function useCreateOnEnter(
   const [entered, setEntered] = useState<{ draft: Draft }>();
   const handled = useRef(entered);
   const { mutate, isPending: isSent } = create;
-  const valid = violations.length === 0 && typeof preview?.token === 'string' ? preview : undefined;
+  const valid = violations.length === 0 ? syncable(preview) : undefined;
   useEffect(() => {
     if (entered?.draft === draft && handled.current !== entered && !isPending) {
       handled.current = entered;

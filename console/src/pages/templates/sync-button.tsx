@@ -5,7 +5,7 @@ import { ActionButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { EffectList } from './effect-list';
 import { UpgradeWarning } from '../upgrades/upgrade-warning';
-import type { Validation } from './use-preview';
+import { syncable, type Validation } from './use-preview';
 
 export type Sync = UseMutationResult<void, Error, Preview>;
 
@@ -23,14 +23,17 @@ interface SyncButtonProps {
   readonly children: string;
 }
 
+const changesVersion = ({ changes }: Preview): boolean =>
+  changes.some(({ path }) => /^(talos|kubernetes)Version$/.test(path));
+
 /** The button works only while the current draft has a preview. It asks first for consent, and before an upgrade. */
 export function SyncButton({ sync, validation, refused, children }: SyncButtonProps) {
   const { violations, isPending } = validation;
-  const preview = typeof validation.preview?.token === 'string' ? validation.preview : undefined;
+  const preview = syncable(validation.preview);
   const missing =
     preview === undefined && !isPending ? 'The preview failed, so the effect is unknown' : undefined;
   const reason = refused ?? violations[0]?.reason ?? missing;
-  const isUpgrade = preview?.changes.some(({ path }) => /^(talos|kubernetes)Version$/.test(path)) === true;
+  const isUpgrade = preview !== undefined && changesVersion(preview);
   if (preview !== undefined && (isUpgrade || preview.effects.length > 0)) {
     const { cluster, effects } = preview;
     return (

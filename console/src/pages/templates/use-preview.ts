@@ -49,6 +49,10 @@ export function usePreview(tenant: string, draft: Draft, enabled: boolean, gener
   };
 }
 
+/** A refused change has a preview too, but no token. */
+export const syncable = (preview: Preview | undefined): Preview | undefined =>
+  typeof preview?.token === 'string' ? preview : undefined;
+
 /** A cluster's own page changes no other cluster, and creates none. */
 export function onlyFor(cluster: string, validation: Validation): Validation {
   const named = validation.preview?.cluster ?? cluster;

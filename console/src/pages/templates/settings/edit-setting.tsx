@@ -12,7 +12,7 @@ import { HidesTemplate, ProblemNotice } from '../../../ui/problem-notice';
 import { useCluster } from '../../clusters/cluster-context';
 import { BriefOutcome } from '../effects';
 import { UndoNotice } from '../undo-notice';
-import { usePreview, faultIn } from '../use-preview';
+import { usePreview, faultIn, syncable } from '../use-preview';
 import type { SettingProps } from './setting-fields';
 
 interface EditProps {
@@ -62,8 +62,8 @@ function SettingDialog({
   // Applying a draft of an earlier template would undo the other change.
   const isStale = found.generation !== generation;
   const [isSent, setSent] = useState(false);
-  const { preview } = validation;
-  const isReady = !isStale && typeof preview?.token === 'string' && preview.action !== 'none';
+  const preview = syncable(validation.preview);
+  const isReady = !isStale && preview !== undefined && preview.action !== 'none';
   const apply = async (): Promise<void> => {
     if (isReady) {
       setSent(true);
