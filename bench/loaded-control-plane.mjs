@@ -16,7 +16,7 @@ const {
   renderComponent,
   trustedCas,
 } = require('../src/simulator/control-plane/render-component.ts');
-const { clientUrl } = require('../src/simulator/etcd/etcd-engine.ts');
+const { socketUrl } = require('../src/simulator/etcd/client-socket.ts');
 const { RealEtcd } = require('../src/simulator/etcd/real-etcd.ts');
 const { processesIn } = require('../src/simulator/machine/process-usage.ts');
 const { issueClientCertificate } = require('../src/simulator/pki/kubernetes-certificates.ts');
@@ -61,7 +61,7 @@ export class LoadedControlPlane {
       bin: await binaries.kubernetes(KUBERNETES),
       agent: new https.Agent({ keepAlive: true, ca: trustedCas(config), cert: certPem, key: keyPem }),
       port: await freePort(),
-      etcdUrl: clientUrl(seat),
+      etcdUrl: socketUrl(seat.clientPort),
       etcd: await new RealEtcd(await binaries.etcd()).bootstrap(seat),
     };
   }

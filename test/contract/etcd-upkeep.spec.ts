@@ -1,5 +1,6 @@
 /** A real three-member etcd with a small quota runs out of space, and the real reconciler recovers it. */
 import { until } from '../support/simulated-cloud';
+import { clientSocket } from '../../src/simulator/etcd/client-socket';
 import { GatewayClient, type Json, toBase64 } from '../../src/simulator/etcd/gateway-client';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 
@@ -49,7 +50,7 @@ beforeAll(async () => {
   id = await world.create('full', 'm', 3, 3600);
   await world.patch(id, `cluster: { etcd: { extraArgs: { quota-backend-bytes: "${QUOTA_BYTES}" } } }`);
   await ready();
-  members = world.cloud.files.loadAll().map(({ ports }) => new GatewayClient(ports.etcdClient));
+  members = world.cloud.files.loadAll().map(({ ports }) => new GatewayClient(clientSocket(ports.etcdClient)));
 });
 afterAll(async () => {
   members.forEach((one) => one.close());

@@ -5,9 +5,8 @@
  */
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { Client, credentials } from '@grpc/grpc-js';
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { promisify } from 'node:util';
+import { callEtcd, etcdProcesses, type EtcdProcess } from './support/etcd-processes';
 import { Installation, READY_MS, until } from './support/installation';
 import { statusOfBackup } from './support/read-backup';
 
@@ -15,7 +14,6 @@ const KEYS = 10_000;
 /** Stays within etcd's limit on operations per transaction. */
 const BATCH = 100;
 const LIMIT_MS = 10 * 60_000;
-const run = promisify(execFile);
 
 let installation: Installation;
 beforeAll(async () => {
@@ -53,20 +51,12 @@ ${more}`;
 const destroy = (machine: string): Promise<unknown> =>
   installation.simulator('DELETE', `/machines/${encodeURIComponent(machine)}`);
 
-/** The client URL of one of the cluster's etcd processes. */
-async function etcdUrl(cluster: string): Promise<string> {
-  const { stdout } = await run('ps', ['-ww', '-axo', 'args'], { maxBuffer: 1 << 24 });
-  const line = stdout
-    .split('\n')
-    .find((l) => l.includes(installation.dir) && /^\S*etcd /.test(l) && l.includes(`--name=${cluster}-`));
-  return /--listen-client-urls[= ](\S+)/.exec(line ?? '')?.[1] ?? '';
-}
+/** One of the cluster's etcd processes. */
+const etcdOf = async (cluster: string): Promise<EtcdProcess> =>
+  (await etcdProcesses(installation.dir)).find(({ name }) => name.startsWith(`${cluster}-`))!;
 
-async function ask(cluster: string, path: string, body: object): Promise<unknown> {
-  const answer = await fetch((await etcdUrl(cluster)) + path, { method: 'POST', body: JSON.stringify(body) });
-  expect(answer.status).toBe(200);
-  return answer.json();
-}
+const ask = async (cluster: string, path: string, body: Record<string, unknown>): Promise<unknown> =>
+  callEtcd(await etcdOf(cluster), path, body, READY_MS);
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 async function writeKeys(cluster: string): Promise<void> {
@@ -189,7 +179,7 @@ if (process.env['QUORATE_SOAK'] === '1') {
         `UPDATE clusters SET spec = spec || '{"explicitBackupInterval": true}' WHERE name = 'large'`,
       );
       // gRPC is several times as fast as etcd's JSON gateway. A PutRequest has the key in field 1 and the value in field 2.
-      const etcd = new Client(new URL(await etcdUrl('large')).host, credentials.createInsecure());
+      const etcd = new Client(`unix:${(await etcdOf('large')).socket}`, credentials.createInsecure());
       const same = (bytes: Buffer): Buffer => bytes;
       for (let n = 0; n < count; n += 1) {
         const request = new BinaryWriter()

@@ -7,7 +7,8 @@ import type { NodeConfig } from '../../src/simulator/config/node-config';
 import { checkConfig } from '../../src/simulator/config/validate-config';
 import { ApiClient } from '../../src/simulator/control-plane/api-client';
 import { renderComponent } from '../../src/simulator/control-plane/render-component';
-import { clientUrl, type RunningEtcdMember } from '../../src/simulator/etcd/etcd-engine';
+import { socketUrl } from '../../src/simulator/etcd/client-socket';
+import type { RunningEtcdMember } from '../../src/simulator/etcd/etcd-engine';
 import { RealEtcd } from '../../src/simulator/etcd/real-etcd';
 import { SupervisedProcess } from '../../src/platform/supervised-process';
 import { freePort } from './free-port';
@@ -71,7 +72,7 @@ export async function startRealApiServer(options: RealApiServerOptions = {}): Pr
   const args = await renderComponent('kube-apiserver', config, {
     dir,
     port,
-    upstreamUrl: clientUrl(seat),
+    upstreamUrl: socketUrl(seat.clientPort),
     talosMinor,
   });
   const output: string[] = [];
@@ -95,7 +96,7 @@ export async function startRealApiServer(options: RealApiServerOptions = {}): Pr
     secrets,
     admin,
     etcd,
-    etcdUrl: clientUrl(seat),
+    etcdUrl: socketUrl(seat.clientPort),
     config,
     binaries: path.dirname(program),
     stop,

@@ -1,4 +1,5 @@
 /** A machine's etcd member: a real process or the in-memory model. */
+import { socketName } from './client-socket';
 import type { EtcdStore } from './etcd-store';
 
 export interface EtcdMemberInfo {
@@ -32,6 +33,7 @@ export interface EtcdAlarmInfo {
 export interface EtcdSeat {
   readonly name: string;
   readonly dataDir: string;
+  /** It only names the member's client socket. */
   readonly clientPort: number;
   readonly peerPort: number;
   readonly site?: string;
@@ -99,7 +101,7 @@ export function peerUrl(seat: EtcdSeat): string {
 }
 
 export function clientUrl(seat: EtcdSeat): string {
-  return `http://127.0.0.1:${seat.clientPort}`;
+  return `unix://${socketName(seat.clientPort)}`;
 }
 
 /** Like Talos before a join, removes any old member with the same name or address. */

@@ -1,6 +1,7 @@
 import { openSync, closeSync } from 'node:fs';
 import path from 'node:path';
 import { SupervisedProcess } from '../../platform/supervised-process';
+import { socketDirectory } from './client-socket';
 import type { EtcdSeat } from './etcd-engine';
 import { clientUrl, peerUrl } from './etcd-engine';
 
@@ -15,7 +16,8 @@ export function startEtcd(
 ): SupervisedProcess {
   const log = openSync(path.join(path.dirname(seat.dataDir), 'etcd.log'), 'a', 0o600);
   try {
-    return new SupervisedProcess([binary, ...etcdArgs(seat, initialCluster, joins)], log);
+    const program = binary.includes(path.sep) ? path.resolve(binary) : binary;
+    return new SupervisedProcess([program, ...etcdArgs(seat, initialCluster, joins)], log, {}, socketDirectory());
   } finally {
     closeSync(log);
   }
@@ -24,7 +26,7 @@ export function startEtcd(
 function etcdArgs(seat: ListeningSeat, initialCluster: string | undefined, joins: boolean): string[] {
   const pairs: Record<string, string> = {
     name: seat.name,
-    'data-dir': seat.dataDir,
+    'data-dir': path.resolve(seat.dataDir),
     'listen-client-urls': clientUrl(seat),
     'advertise-client-urls': clientUrl(seat),
     'listen-peer-urls': peerUrl({ ...seat, peerPort: seat.listenPort ?? seat.peerPort }),

@@ -1,4 +1,4 @@
-/** Client of etcd's JSON gateway (/v3/...): plain HTTP on loopback, so no gRPC descriptors of etcd are needed. */
+/** Client of etcd's JSON gateway (/v3/...), so no gRPC descriptors of etcd are needed. */
 import http from 'node:http';
 import { EtcdMembershipError, type MembershipProblem } from './etcd-engine';
 import { EtcdUnavailableError } from './etcd-store';
@@ -10,7 +10,7 @@ export type Json = Record<string, unknown>;
 export class GatewayClient {
   private readonly agent = new http.Agent({ keepAlive: true, maxSockets: 16 });
 
-  constructor(private readonly port: number) {}
+  constructor(private readonly socketPath: string) {}
 
   async call(path: string, body: Json, timeoutMs = TIMEOUT_MS): Promise<Json> {
     const response = await this.open(path, body, timeoutMs);
@@ -89,8 +89,7 @@ export class GatewayClient {
     return new Promise((resolve, reject) => {
       const request = http.request(
         {
-          host: '127.0.0.1',
-          port: this.port,
+          socketPath: this.socketPath,
           path,
           method: 'POST',
           // A stream keeps its connection open, so it must not take one from the pool.

@@ -13,6 +13,7 @@ import {
   type EtcdAlarmInfo,
 } from './etcd-engine';
 import type { SupervisedProcess } from '../../platform/supervised-process';
+import { clientSocket } from './client-socket';
 import { startEtcd } from './etcd-process';
 import { EtcdUnavailableError, type EtcdStore } from './etcd-store';
 import { bigintOf, GatewayClient, textOf, type Json } from './gateway-client';
@@ -139,7 +140,7 @@ class RealMember implements RunningEtcdMember {
     private readonly process: SupervisedProcess,
     private readonly seat: EtcdSeat,
   ) {
-    this.client = new GatewayClient(seat.clientPort);
+    this.client = new GatewayClient(clientSocket(seat.clientPort));
     this.store = new GatewayStore(this.client, () => process.running);
     this.ended = process.exited.then(() => {
       this.client.close();

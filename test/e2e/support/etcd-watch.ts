@@ -1,8 +1,7 @@
 /** Watches an installation's etcd processes directly, independently of Quorate: which are voters, and which answer. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import type { Json } from '../../../src/simulator/etcd/gateway-client';
+import { callEtcd, etcdProcesses, type EtcdProcess } from './etcd-processes';
 
-const run = promisify(execFile);
 const EVERY_MS = 200;
 
 export interface EtcdSample {
@@ -50,47 +49,29 @@ export class EtcdWatch {
   }
 
   private async sample(): Promise<EtcdSample | undefined> {
-    const urls = await this.clientUrls();
-    const alive = (await Promise.all(urls.map(async (url) => ((await isAlive(url)) ? url : [])))).flat();
-    const lists = await Promise.all(alive.map((url) => votersOf(url)));
+    const members = await etcdProcesses(this.dir);
+    const alive = (await Promise.all(members.map(async (one) => ((await isAlive(one)) ? one : [])))).flat();
+    const lists = await Promise.all(alive.map(votersOf));
     const at = Date.now();
     // No member reports the list during a leader election, so keep the previous one.
     this.voters = lists.find((list) => list !== undefined) ?? this.voters;
     if (this.voters.length === 0) {
       return undefined;
     }
-    const healthy = this.voters.filter((url) => alive.includes(url)).length;
+    const healthy = this.voters.filter((url) => alive.some((one) => one.url === url)).length;
     return { at, voters: this.voters.length, healthy };
-  }
-
-  private async clientUrls(): Promise<string[]> {
-    const { stdout } = await run('ps', ['-ww', '-axo', 'args'], { maxBuffer: 1 << 24 });
-    return stdout
-      .split('\n')
-      .filter((line) => line.includes(this.dir) && !line.startsWith('/bin/sh'))
-      .flatMap((line) => /--listen-client-urls[= ](\S+)/.exec(line)?.[1] ?? []);
   }
 }
 
 /** Whether the member runs and has its data. It need not have a leader, because elections take seconds. */
-const isAlive = async (url: string): Promise<boolean> =>
-  (await call(url, '/v3/kv/range', { key: 'AA==', count_only: true, serializable: true })) !== undefined;
+const isAlive = async (member: EtcdProcess): Promise<boolean> =>
+  (await call(member, '/v3/kv/range', { key: 'AA==', count_only: true, serializable: true })) !== undefined;
 
 /** The client URLs of the voters, as etcd reports them. */
-async function votersOf(url: string): Promise<readonly string[] | undefined> {
-  const answer = (await call(url, '/v3/cluster/member/list', {})) as { members?: Member[] } | undefined;
+async function votersOf(member: EtcdProcess): Promise<readonly string[] | undefined> {
+  const answer = (await call(member, '/v3/cluster/member/list', {})) as { members?: Member[] } | undefined;
   return answer?.members?.filter((m) => m.isLearner !== true).flatMap((m) => m.clientURLs ?? []);
 }
 
-async function call(url: string, path: string, body: object): Promise<unknown> {
-  try {
-    const answer = await fetch(url + path, {
-      method: 'POST',
-      body: JSON.stringify(body),
-      signal: AbortSignal.timeout(2_000),
-    });
-    return answer.ok ? await answer.json() : undefined;
-  } catch {
-    return undefined;
-  }
-}
+const call = (member: EtcdProcess, path: string, body: Json): Promise<unknown> =>
+  callEtcd(member, path, body, 2_000).catch(() => undefined);

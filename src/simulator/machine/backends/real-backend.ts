@@ -8,6 +8,7 @@ import { allowedEnvironment, filterExtraArgs } from '../../control-plane/extra-a
 import { KubeletIdentity, type ServingApi } from '../../control-plane/kubelet-identity';
 import { describeKill, untilOutOfMemory } from '../../control-plane/oom-killer';
 import { renderComponent } from '../../control-plane/render-component';
+import { socketUrl } from '../../etcd/client-socket';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import { SupervisedProcess } from '../../../platform/supervised-process';
 import type { Container, ContainerRequest, KubeBackend, Manifests, RunningKubelet } from './kube-backend';
@@ -77,7 +78,7 @@ export class RealBackend implements KubeBackend {
     const { machine } = this;
     const container = await this.launch(program, request, {
       port: machine.record.ports.kubernetes,
-      upstreamUrl: `http://127.0.0.1:${machine.record.ports.etcdClient}`,
+      upstreamUrl: socketUrl(machine.record.ports.etcdClient),
       onHealthy: (client, running) => {
         this.api = { admin: client, config: request.config };
         running.addEventListener('abort', () => (this.api = undefined));

@@ -1,9 +1,10 @@
-/** Puts mutual TLS in front of a real etcd's loopback port, as Talos serves it to clients. */
+/** Puts mutual TLS in front of a real etcd's client socket, as Talos serves it to clients. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { decodePem, type NodeConfig } from '../../config/node-config';
+import { clientSocket } from '../../etcd/client-socket';
 import { issueServingCertificate } from '../../pki/kubernetes-certificates';
 import type { Machine } from '../machine-environment';
 
@@ -27,7 +28,7 @@ export async function openEtcdTlsPort(
     if (machine.isCutOff) {
       client.destroy();
     } else {
-      pipeline(client, connect(ports.etcdClient, '127.0.0.1'), client, () => client.destroy());
+      pipeline(client, connect(clientSocket(ports.etcdClient)), client, () => client.destroy());
     }
   });
   await once(server.listen({ host: '127.0.0.1', port: ports.etcdTls, signal }), 'listening', { signal });
