@@ -214,7 +214,7 @@ services:
 
   # Terminates TLS for the API, the console, the link and discovery. See docs/how-to/https.md.
   https:
-    image: caddy:2.11.4
+    image: caddy:2.11.9
     restart: unless-stopped
     profiles: [https]
     networks:
@@ -384,6 +384,7 @@ services:
       PROXMOX_SDN_ZONE: ${PROXMOX_SDN_ZONE:-}
       PROXMOX_FIRST_VM_ID: ${PROXMOX_FIRST_VM_ID:-}
       PROXMOX_SERVICE_CIDRS: ${PROXMOX_SERVICE_CIDRS:-}
+      PROXMOX_EGRESS_CIDRS: ${PROXMOX_EGRESS_CIDRS:-}
       IMAGE_FACTORY_URL: ${IMAGE_FACTORY_URL:-}
 
   proxmox-workers:

@@ -18,7 +18,7 @@ Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway AD
   --worker-disk-iops       the same, in operations a second
   --worker-network-rate    the MiB a second that a worker may send, and receive; 0 removes the limit
   --memory-reserve         what each host keeps for itself, such as 16GiB or 10%,pve2=32GiB (default: 10%)
-  --disk-overcommit        all disks may add up to this many times their storage's size (default: 2)
+  --disk-overcommit        all disks may add up to this many times their storage's size (default: 1, or 2 without control planes)
   --cpu-type               the processor model, such as x86-64-v3 or host (default: x86-64-v2-AES)
   --iso-storage            for ISO images (default: quorate-iso)
   --pool                   the resource pool (default: quorate)
@@ -28,6 +28,7 @@ Usage: sh tools/add-proxmox.sh URL... --addresses FIRST-LAST/PREFIX --gateway AD
   --first-vm-id            the VM ID for the first address (default: 8000)
   --service-addresses      more unused addresses of that subnet, for clusters' load balancers, as FIRST-LAST
   --service-cidrs          networks that may reach those, and workers' NodePorts and ports 80 and 443
+  --egress-cidrs           private networks that machines may reach, such as those of your mirrors
   --fingerprint            the certificates' SHA-256 fingerprints, instead of confirming them
   --accept-shared-network  offer workers although Proxmox does not isolate clusters
 

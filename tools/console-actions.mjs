@@ -32,6 +32,7 @@ const COMMANDS = {
   removeWorkerPool: 'cluster pool remove',
   resumeTenant: 'tenant resume',
   revokeInvitation: 'invitation revoke',
+  setProviderIsolation: 'provider set-isolation',
   revokeProviderAgent: 'provider revoke-agent',
   scaleCluster: 'cluster pool scale',
   setOfferedClassQuota: 'offered-class set-quota',

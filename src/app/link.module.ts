@@ -29,6 +29,7 @@ import { AuditLog } from '../database/audit-log';
 import { Outbox } from '../database/outbox';
 import { TenantUnitOfWork } from '../database/tenant-unit-of-work';
 import { Config } from '../platform/config/config';
+import { wireGuardAddressOf } from '../platform/config/public-addresses';
 import { renewingKeyPair, type KeyPair } from '../platform/config/renewing-key-pair';
 import { HealthRegistry } from '../platform/health/health-registry';
 import { DerivedKeys } from '../platform/http/derived-keys';
@@ -193,7 +194,7 @@ export class LinkModule implements OnModuleInit {
         tls: this.tls,
         serverPublicKey,
         wireGuardAddress:
-          values.LINK_WIREGUARD_ADDRESS ?? `${new URL(url).hostname}:${values.LINK_WIREGUARD_PORT}`,
+          wireGuardAddressOf(values, url),
         provisioning: new LinkProvisioning({
           keys,
           links,

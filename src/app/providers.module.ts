@@ -24,6 +24,7 @@ import { ProviderStateRepository } from '../modules/providers/state/provider-sta
 import { ProviderWorkSignal } from '../modules/providers/machines/provider-work-signal';
 import { ProviderRepository } from '../modules/providers/agents/provider.repository';
 import { Config, sessionUrls } from '../platform/config/config';
+import { machineEndpointsOf } from '../platform/config/machine-endpoints';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { provide } from '../platform/provide';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
@@ -123,6 +124,7 @@ export class ProvidersRoleModule implements OnModuleInit {
       power,
       state,
       addresses,
+      endpoints: machineEndpointsOf(this.config.values),
       ...(LINK_URL !== undefined && {
         joinFor: async (id, revision) =>
           joinConfiguration(LINK_URL, (await this.linkKeys.load()).requestToken(id, revision), { rootCert }),

@@ -93,6 +93,20 @@ function startAgent(name = 'site-1', joinToken = provider.joinToken): Agent {
 const phase = (id: string, wanted: string): Promise<true> =>
   eventually(`${id} is ${wanted}`, async () => (await world.requestRow(id))?.['phase'] === wanted, 30_000);
 
+it.each([
+  ['strict', { isStrict: true, endpoints: [expect.objectContaining({ host: 'link.example' })] }],
+  ['permissive', { isStrict: false, endpoints: [] }],
+  [null, { isStrict: false, endpoints: [] }],
+])('a provider with the isolation %s learns of it before its first request', async (isolation, expected) => {
+  await world.sql('UPDATE providers SET isolation = $2 WHERE id = $1', [provider.id, isolation]);
+  const id = await world.request(provider);
+  const calls: object[] = [];
+  Object.assign(fleet, { useIsolation: (given: object) => calls.push({ ...given, made: fleet.machines.size }) });
+  startAgent();
+  await phase(id, 'Provisioned');
+  expect(calls[0]).toEqual({ ...expected, made: 0 });
+});
+
 it('provisions several requests, and destroys their machines once deprovisioning is allowed', async () => {
   const ids = [await world.request(provider), await world.request(provider), await world.request(provider)];
   startAgent();

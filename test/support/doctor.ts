@@ -12,11 +12,11 @@ import { createTestApi, type TestApi } from './api';
 const SECRETS_KEY = Buffer.alloc(32, 3).toString('base64');
 
 /** What `quorate-admin doctor` finds wrong. Every name resolves, except those under `.invalid` and `.internal`. */
-export async function doctor(env: NodeJS.ProcessEnv): Promise<string> {
+export async function doctor(env: NodeJS.ProcessEnv, nodeVersion = '24.24.0'): Promise<string> {
   const lines: string[] = [];
   const resolve = (host: string) =>
     /\.(invalid|internal)$/.test(host) ? Promise.reject(new Error('not found')) : Promise.resolve();
-  await runChecks(doctorChecks(env, resolve), (line) => lines.push(line)).catch((error: unknown) =>
+  await runChecks(doctorChecks(env, resolve, nodeVersion), (line) => lines.push(line)).catch((error: unknown) =>
     lines.push(String(error)),
   );
   return lines.filter((line) => !line.startsWith('ok')).join('\n');

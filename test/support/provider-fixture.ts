@@ -178,6 +178,7 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
       audit,
       new MachineNetworks(['10.0.0.0/8']),
     ),
+    endpoints: [{ host: 'link.example', protocol: 'udp', firstPort: 50180, lastPort: 50180 }],
     caPem: () => ca.caPem(),
     certificate: () => ca.issueServerCertificate(['localhost']),
     authenticate: async (call) => authenticateAgent(call, await ca.caPem(), directory, new Date()),

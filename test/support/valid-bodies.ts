@@ -23,6 +23,7 @@ const FIXED_BODIES: Readonly<Record<string, Body>> = {
   createCluster: { name },
   createInvitation: { name, role: 'viewer', method: 'token' },
   createProvider: { name },
+  setProviderIsolation: { isolation: 'strict' },
   createRoleBinding: { issuer: 'corp', group: name, role: 'viewer' },
   createTenant: { name },
   createToken: { name, role: 'viewer' },

@@ -37,6 +37,7 @@ export const FLAGS = [
   'first-vm-id',
   'service-addresses',
   'service-cidrs',
+  'egress-cidrs',
   'fingerprint',
 ];
 

@@ -4,7 +4,7 @@ import { findRoom } from '../providers/proxmox/choose-host';
 import { readHosts, readPrivileges } from '../providers/proxmox/cluster-view';
 import { requiredGrants } from '../providers/proxmox/privileges';
 import type { ProxmoxApi } from '../providers/proxmox/proxmox-api';
-import { forRole, type ProxmoxOptions } from '../providers/proxmox/proxmox-options';
+import { forRole, placementOf, type ProxmoxOptions } from '../providers/proxmox/proxmox-options';
 import { readAddresses, readRelease } from '../providers/proxmox/read-host';
 import { guestAddressesOf } from '../providers/proxmox/used-addresses';
 import { GIB } from '../providers/proxmox/vm-config';
@@ -130,7 +130,7 @@ async function findLackOfRoom(api: ProxmoxApi, census: Census, options: ProxmoxO
   if (census.vms.some(({ identity, isInPool }) => identity !== undefined && isInPool)) {
     return [];
   }
-  const hosts = await findRoom(api, census, { shape: SMALLEST }, { ...options, site: '' });
+  const hosts = await findRoom(api, census, { shape: SMALLEST }, placementOf({ ...options, site: '' }, true, true));
   const reasons = hosts.map(({ name, obstacle }) => `${name} ${obstacle?.reason ?? ''}`);
   return hosts.some(({ obstacle }) => obstacle === undefined)
     ? []

@@ -80,6 +80,7 @@ export class Agent {
   private stateLoop: Promise<void> | undefined;
   private state: HeldState | undefined;
   private stopped: Promise<void> | undefined;
+  private awaitsIsolation: boolean;
 
   constructor(private readonly options: AgentOptions) {
     this.log = options.log;
@@ -109,6 +110,7 @@ export class Agent {
       powerControl && new PowerOperations(powerControl, this.session, this.log, this.ending.signal);
     this.supportsPower = powerControl !== undefined;
     this.supportsRejoin = supportsRejoin(options.provider);
+    this.awaitsIsolation = options.provider.useIsolation !== undefined;
   }
 
   /** Starts the agent and returns at once, even if the server is unavailable. */
@@ -216,7 +218,7 @@ export class Agent {
   }
 
   private async poll(): Promise<number | 'back-off'> {
-    if (this.isStandby) {
+    if (this.isStandby || this.awaitsIsolation) {
       return STANDBY_MS / 4;
     }
     const free = this.maxInFlight - this.inFlight.size;
@@ -300,6 +302,9 @@ export class Agent {
     };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
     this.addresses?.heard(answer.serviceAddressesRevision);
+    const { strictIsolation } = answer;
+    provider.useIsolation?.({ isStrict: strictIsolation !== undefined, endpoints: strictIsolation?.endpoints ?? [] });
+    this.awaitsIsolation = false;
     if (answer.capacityWarning !== undefined) {
       this.log.warn('the server ignored the capacity', { reason: answer.capacityWarning });
     }

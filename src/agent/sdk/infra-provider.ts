@@ -193,6 +193,21 @@ export interface ServiceAddressControl {
   list(signal: AbortSignal): Promise<readonly ServiceAddress[]>;
 }
 
+export interface PlatformEndpoint {
+  /** A name or an IP address. */
+  readonly host: string;
+  /** `tcp` or `udp`. */
+  readonly protocol: string;
+  readonly firstPort: number;
+  readonly lastPort: number;
+}
+
+/** The owner's choice; see StrictIsolation in provider.proto. Machines must reach the `endpoints` in any case. */
+export interface Isolation {
+  readonly isStrict: boolean;
+  readonly endpoints: readonly PlatformEndpoint[];
+}
+
 /** Lets a provider sign join tokens itself; see JoinSigning in provider.proto. */
 export interface JoinSigning {
   readonly linkUrl: string;
@@ -245,6 +260,8 @@ export interface BaseProvider {
    * classes get replacements, but cannot grow.
    */
   readonly partlyIsolatesClusters?: boolean;
+  /** Called after each heartbeat. An agent with this method claims no request before the first call. */
+  useIsolation?(isolation: Isolation): void;
   /** Only for a provider of the platform. */
   readonly serviceAddresses?: ServiceAddressControl | undefined;
   /**

@@ -1,5 +1,6 @@
 /** The `doctor` checks of the platform's providers: whether they have agents, what those cannot do, and their faults. */
 import { evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
+import { TYPES_WITH_CHOICE } from '../../domain/shared/isolation-choice';
 import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
 import { withClient } from '../../infrastructure/prisma/database-checks';
 import { ConfigError, type ConfigValues } from '../../platform/config/config';
@@ -48,6 +49,24 @@ export async function checkProviders(values: ConfigValues): Promise<void> {
   if (offline.length > 0) {
     throw new ConfigError(
       `These providers have machines or requests, but no working agent: ${offline.map(({ name }) => name).join(', ')}. Read their agents' logs. An agent that was revoked, or away for 90 days, needs a new join token: quorate provider token NAME --tenant platform.`,
+    );
+  }
+}
+
+const UNDECIDED = `
+  SELECT p.name FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform'
+  WHERE p.isolation IS NULL AND EXISTS (
+    SELECT FROM provider_agents a WHERE a.provider_id = p.id AND a.revoked_at IS NULL AND a.provider_type = ANY($1))
+  ORDER BY 1`;
+
+/** Throws if nobody has chosen how strictly a provider of the platform keeps tenants apart. */
+export async function checkIsolation(values: ConfigValues): Promise<void> {
+  const { rows } = await withClient(values.DATABASE_SYSTEM_URL, (client) =>
+    client.query<{ name: string }>(UNDECIDED, [TYPES_WITH_CHOICE]),
+  );
+  if (rows.length > 0) {
+    throw new ConfigError(
+      `These providers do not keep tenants strictly apart: ${rows.map(({ name }) => name).join(', ')}. On Proxmox, first list the private networks that machines need, such as your mirrors, in PROXMOX_EGRESS_CIDRS. Then run: quorate provider set-isolation NAME strict --tenant platform. To leave one as it is, choose permissive.`,
     );
   }
 }

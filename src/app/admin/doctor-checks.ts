@@ -27,6 +27,7 @@ import {
 import { unusableAddresses } from '../../platform/config/public-addresses';
 import { isLoopback } from '../../platform/config/safe-url';
 import { drillMode } from '../../platform/drill-mode';
+import { warnOfNode } from '../../platform/node-fixes';
 import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
@@ -41,7 +42,7 @@ import { checkJournal } from './check-journal';
 import { findBacklog } from './check-backlog';
 import { checkProbes } from './check-probes';
 import { openPlatform } from './open-platform';
-import { checkProviders, findAgentProblems } from './check-provider-agents';
+import { checkIsolation, checkProviders, findAgentProblems } from './check-provider-agents';
 import { findExposedClusters } from './check-exposed-clusters';
 import { findStaleCatalogues } from './check-releases';
 import { findMisspelledSettings } from './check-setting-names';
@@ -63,7 +64,8 @@ const CONNECTION_FIX = 'Check the host, password and sslmode in the URL.';
 
 type Resolve = (host: string) => Promise<unknown>;
 
-export const doctorChecks = (env: NodeJS.ProcessEnv, resolve: Resolve = lookup): Check[] => [
+export const doctorChecks = (env: NodeJS.ProcessEnv, resolve: Resolve = lookup, nodeVersion = process.versions.node): Check[] => [
+  { name: 'Node', fix: 'Install a current release.', warns: true, run: async () => warnOfNode(nodeVersion) },
   {
     name: 'settings',
     fix: 'Check the environment.',
@@ -150,6 +152,7 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     notInDrill: true,
     run: () => checkProviders(values),
   },
+  { name: 'isolation', needs: 'schema', fix: CONNECTION_FIX, notInDrill: true, run: () => checkIsolation(values) },
   { ...queueCheck(values), notInDrill: true },
   { name: 'jobs', needs: 'queue', fix: CONNECTION_FIX, notInDrill: true, run: () => checkJobs(values) },
   { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, notInDrill: true, run: () => checkProbes(values) },

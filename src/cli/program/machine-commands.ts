@@ -114,6 +114,14 @@ function declareProviders(program: Command): void {
     run: () => load().listAgents,
   });
   leaf(provider, {
+    usage: 'set-isolation <name> <strict|permissive>',
+    about:
+      'Choose how strictly Proxmox or KubeVirt keeps tenants apart; strict cuts running Proxmox VMs off from private networks, except PROXMOX_EGRESS_CIDRS',
+    summary: 'Choose how strictly Proxmox or KubeVirt keeps tenants apart',
+    examples: ['quorate provider set-isolation workers strict --tenant platform'],
+    run: () => load().setIsolation,
+  });
+  leaf(provider, {
     usage: 'revoke-agent <name> <agent>',
     about: "Revoke an agent's access immediately",
     examples: ['quorate provider revoke-agent rack-1 rack-1-a'],

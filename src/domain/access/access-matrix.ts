@@ -203,6 +203,7 @@ export const ACCESS_MATRIX = [
 
   { resource: 'provider', verb: 'list', reach: { ...everyone, ...operatorsOwn } },
   { resource: 'provider', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
+  { resource: 'provider', verb: 'set-isolation', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'provider', verb: 'delete', reach: admins },
   { resource: 'placement', verb: 'update', reach: { 'platform-admin': 'own' } },
   { resource: 'placement', verb: 'delete', reach: { 'platform-admin': 'own' } },

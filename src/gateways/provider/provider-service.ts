@@ -36,6 +36,7 @@ import {
   readWords,
 } from './read-fields';
 import type { JoinConfiguration } from '../../domain/link/join-configuration';
+import type { MachineEndpoint } from '../../platform/config/machine-endpoints';
 import { readCapacity } from './read-capacity';
 import type { AgentAddresses } from '../../modules/providers/agents/agent-addresses';
 import { describeFirewalls, readFirewallReport, readServiceRange } from './service-address-messages';
@@ -58,6 +59,8 @@ export interface ProviderServiceParts {
   readonly power: AgentPower;
   readonly state: AgentState;
   readonly addresses: AgentAddresses;
+  /** What machines must reach. */
+  readonly endpoints: readonly MachineEndpoint[];
   /** Builds a request's join configuration; absent if the installation has no link role. */
   readonly joinFor?: (requestId: string, revision: number) => Promise<JoinConfiguration>;
   /** Returns what a provider needs to sign join tokens; absent like `joinFor`. */
@@ -158,7 +161,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
     heartbeat: known('Heartbeat', async (q, caller) => {
       const { providerId, ofPlatform } = caller.agent;
       const { capacity, capacityWarning } = readCapacity(q.capacity, providerId, new Date());
-      const serviceAddressesRevision = await registration.heartbeat(
+      const { serviceAddressesRevision, isStrict } = await registration.heartbeat(
         { ...caller, supportsPower: q.supportsPower },
         readText('software_version', q.softwareVersion, 100),
         {
@@ -178,6 +181,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
         nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS,
         capacityWarning,
         serviceAddressesRevision,
+        strictIsolation: isStrict ? { endpoints: [...parts.endpoints] } : undefined,
       };
     }),
     pollMachineRequests: known('PollMachineRequests', async (q, agent, call) => {

@@ -24,10 +24,12 @@ import {
   presentProvider,
   revokeAgent,
   revokeJoinToken,
+  setIsolation,
 } from './providers.schemas';
 import { DeleteTenantProvider } from './delete-tenant-provider.command';
 import { DeleteProvider, PointAlias } from './placement.command';
 import { getProvider, presentProviderDetails } from './provider-details.schemas';
+import { SetProviderIsolation } from './set-isolation.command';
 import { RevokeAgent } from './agents/revoke-agent.command';
 import { RevokeJoinToken } from './agents/revoke-join-token.command';
 
@@ -59,6 +61,12 @@ export class ProvidersController {
   async create(@Checked() call: Call<typeof createProvider>): Promise<ResponseOf<typeof createProvider>> {
     const inPlatform = call.principal.isPlatform && call.tenant.id === call.principal.tenantId;
     const command = new CreateProvider(invocationOf(call), inPlatform, call.body.name, call.body.alias);
+    return presentProvider(await this.commands.execute(command));
+  }
+
+  @Route(setIsolation)
+  async setIsolation(@Checked() call: Call<typeof setIsolation>): Promise<ResponseOf<typeof setIsolation>> {
+    const command = new SetProviderIsolation(invocationOf(call), call.params.name, call.body.isolation);
     return presentProvider(await this.commands.execute(command));
   }
 

@@ -10,6 +10,7 @@ import { DeleteProviderHandler, PointAliasHandler } from './placement.command';
 import { PlacementRepository } from './placement.repository';
 import { ProviderCaController } from './agents/provider-ca.controller';
 import { ProvidersController } from './providers.controller';
+import { SetProviderIsolationHandler } from './set-isolation.command';
 import { RevokeAgentHandler } from './agents/revoke-agent.command';
 import { RevokeJoinTokenHandler } from './agents/revoke-join-token.command';
 import { ServiceAddressRepository } from '../service-addresses/service-address.repository';
@@ -30,6 +31,7 @@ import { TenantProviderRepository } from './tenant-provider.repository';
     RevokeJoinTokenHandler,
     ListJoinTokensHandler,
     RevokeAgentHandler,
+    SetProviderIsolationHandler,
     ListProvidersHandler,
     ListAgentsHandler,
   ],

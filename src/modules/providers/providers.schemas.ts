@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
 import type { SiteLoss } from '../../domain/moves/lost-site';
+import { ISOLATION_CHOICES } from '../../domain/shared/isolation-choice';
 import { aliasesOf } from '../../domain/providers/placement';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
@@ -21,6 +22,10 @@ export const ProviderView = z
       .enum(PROVIDER_STATES)
       .describe('Lost and Draining come before its health. Waiting: no agent has sent a heartbeat yet.'),
     health: z.enum(PROVIDER_HEALTH).describe('By its last heartbeat alone.'),
+    isolation: z
+      .enum(ISOLATION_CHOICES)
+      .nullable()
+      .describe('How strictly Proxmox and KubeVirt keep tenants apart. Null is permissive until its owner chooses.'),
     machineClasses: z
       .array(z.string())
       .describe("The classes that it supplies. The platform's are offered to tenants."),
@@ -52,6 +57,7 @@ export function presentProvider(row: ProviderRow): z.output<typeof ProviderView>
     hidden,
     state,
     health,
+    isolation: ISOLATION_CHOICES.find((choice) => choice === row.isolation) ?? null,
     machineClasses: [...machineClasses],
     takesControlPlanes: hidden && takesControlPlanes(state, machineClasses),
     rollout:
@@ -92,6 +98,21 @@ export const createProvider = declareRoute({
     ),
   }),
   status: 201,
+  response: ProviderView,
+});
+
+export const setIsolation = declareRoute({
+  id: 'setProviderIsolation',
+  method: 'POST',
+  path: 'tenants/{tenant}/providers/{name}:set-isolation',
+  tag: 'Providers',
+  summary: 'Chooses how strictly a Proxmox or KubeVirt provider keeps tenants apart',
+  description:
+    "On Proxmox, strict isolation cuts running machines off from private networks within a minute, except from the agents' PROXMOX_EGRESS_CIDRS.",
+  access: { resource: 'provider', verb: 'set-isolation' },
+  params: TenantParams.extend({ name: PathName }),
+  body: z.strictObject({ isolation: z.enum(ISOLATION_CHOICES) }),
+  status: 200,
   response: ProviderView,
 });
 

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { NEW_PROVIDER_ISOLATION, type IsolationChoice } from '../../domain/shared/isolation-choice';
 import type { TenantProviderUse } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -20,6 +21,8 @@ export interface ProviderRow {
   readonly lastHeartbeatAt: Date | null;
   /** A `SiteLoss`, or null. */
   readonly loss: unknown;
+  /** An `IsolationChoice`, or null. */
+  readonly isolation: string | null;
   readonly machineClasses: readonly string[];
   /** Its latest drain, or the recovery from its loss. */
   readonly rollout: ProviderRollout | undefined;
@@ -88,12 +91,16 @@ export class TenantProviderRepository {
 
   /** Throws PROVIDER_NAME_TAKEN. */
   async create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow> {
-    const write = clientOf(tx).provider.create({ data: { id: newId(), tenantId: tx.tenantId, ...provider } });
+    const write = clientOf(tx).provider.create({ data: { id: newId(), tenantId: tx.tenantId, isolation: NEW_PROVIDER_ISOLATION, ...provider } });
     const row = await translateUnique(write, {
       providers_tenant_id_name_key: () =>
         new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `provider ${provider.name} already exists`),
     });
     return { ...row, machineClasses: [], rollout: undefined };
+  }
+
+  async setIsolation(tx: TenantTx, id: string, isolation: IsolationChoice): Promise<void> {
+    await clientOf(tx).provider.update({ where: { id }, data: { isolation } });
   }
 
   async workOf(tx: TenantTx, providerId: string): Promise<ProviderWork> {

@@ -7,6 +7,7 @@ import type { PolicyPart } from '../../domain/versions/version-policy';
 import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf, inTenant } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { NEW_PROVIDER_ISOLATION } from '../../domain/shared/isolation-choice';
 import { newId } from '../../platform/ids';
 import type { QuotaDefaults } from '../../domain/quota/check-quota';
 import { createFirstQuota } from '../quota/quota-defaults.repository';
@@ -85,7 +86,7 @@ export class InstallationRepository {
   async ensureProvider(tenantId: string, { name, alias, hidden }: ProviderSeed): Promise<string> {
     const row = await this.prisma.provider.upsert({
       where: { tenantId_name: { tenantId, name } },
-      create: { id: newId(), tenantId, name, alias, hidden },
+      create: { id: newId(), tenantId, name, alias, hidden, isolation: NEW_PROVIDER_ISOLATION },
       update: {},
       select: { id: true },
     });

@@ -8,6 +8,9 @@ export function providerAddressOf({ PROVIDER_ADDRESS, PROVIDER_NAMES, PROVIDER_P
   return PROVIDER_ADDRESS ?? `${name.includes(':') ? `[${name}]` : name}:${PROVIDER_PORT}`;
 }
 
+export const wireGuardAddressOf = (values: ConfigValues, linkUrl: string): string =>
+  values.LINK_WIREGUARD_ADDRESS ?? `${new URL(linkUrl).hostname}:${values.LINK_WIREGUARD_PORT}`;
+
 const FOR_USERS = ['PUBLIC_URL', 'KUBE_GATEWAY_ADDRESS', 'TALOS_PROXY_ADDRESS'] as const;
 export type AddressSetting =
   | (typeof FOR_USERS)[number]

@@ -170,6 +170,18 @@ test('Move previews a chosen target once, and is enabled only then', async () =>
   expect([dryRuns.length, await move.isDisabled()]).toEqual([1, false]);
 });
 
+test("a Proxmox provider's page sets its isolation", async () => {
+  const page = await enter(installation.quickstart.operatorToken);
+  await pretend(page, '/tenants/platform/providers/racks', (body) => ({ ...body, type: 'proxmox' }));
+  await open(page, '/platform/providers/racks');
+  await tour.open(page, () => press(page, 'Set isolation…'));
+  await press(page, 'Set isolation…');
+  await page.getByRole('combobox', { name: 'Isolation' }).selectOption('permissive');
+  await press(page, 'Set');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  expect(await asOperator('/tenants/platform/providers/racks')).toMatchObject({ isolation: 'permissive' });
+});
+
 test('with twelve affected clusters, Drain and Declare lost keep their buttons and required inputs in view', async () => {
   await installation.sql(`UPDATE providers SET last_heartbeat_at = now() WHERE name = 'spare'`);
   const page = await enter(installation.quickstart.operatorToken);

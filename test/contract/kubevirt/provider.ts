@@ -137,6 +137,28 @@ function describeObjects(fixture: ProviderFixture): void {
     await expect(provider.provision(rejoin)).rejects.toThrow('was deleted');
   });
 
+  it.each([
+    [true, 'Filesystem'],
+    [false, undefined],
+  ])('with strict isolation %s, volumes get the mode %s by default', async (isStrict, mode) => {
+    const provider = fixture.provider();
+    provider.useIsolation({ isStrict, endpoints: [] });
+    await provider.provision(work());
+    const volumes = await cluster.items<{ spec?: { storage?: { volumeMode?: string } } }>(VOLUMES);
+    expect(volumes.map(({ spec }) => spec?.storage?.volumeMode)).toEqual([mode, mode]);
+  });
+
+  it.each([
+    [{ volumeMode: 'Block' }, true, false],
+    [{ volumeMode: 'Block', hasZeroedBlocks: true }, true, true],
+    [{ volumeMode: 'Block' }, false, true],
+    [{}, true, true],
+  ])('with %j and strict isolation %s, it reports that it isolates clusters: %s', (options, isStrict, isolates) => {
+    const provider = fixture.provider(options);
+    provider.useIsolation({ isStrict, endpoints: [] });
+    expect([provider.isolatesClusters, provider.partlyIsolatesClusters]).toEqual([isolates, !isolates]);
+  });
+
   it('creates objects that match the published schema', async () => {
     const schema = await publishedSchemas();
     const options = {

@@ -13,6 +13,8 @@ import { Loading, Page, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { ProviderHealth } from '../../ui/state';
 import { Moment } from '../../ui/time';
+import { TYPES_WITH_CHOICE } from '../../../../src/domain/shared/isolation-choice';
+import { IsolationButton } from './isolation-button';
 import { JoinTokens } from './join-tokens';
 import { PlacementButtons } from './placement-buttons';
 import { ProviderAgents } from './provider-agents';
@@ -65,8 +67,10 @@ const rangeText = ({
 }: NonNullable<Provider['serviceAddresses']>): string =>
   `${first}–${last}: ${assigned} assigned, ${resting} resting, ${free} free`;
 
+const hasChoice = ({ type }: Provider): boolean => TYPES_WITH_CHOICE.includes(type ?? '');
+
 const Overview = ({ provider }: { provider: Provider }) => (
-  <Section title="Overview">
+  <Section title="Overview" aside={hasChoice(provider) && <IsolationButton provider={provider} />}>
     <Facts
       facts={{
         Aliases:
@@ -77,6 +81,7 @@ const Overview = ({ provider }: { provider: Provider }) => (
         'Agent health': <ProviderHealth health={provider.health} />,
         Type: provider.type ?? 'Not reported',
         Abilities: provider.abilities.join(', ') || 'None reported',
+        Isolation: hasChoice(provider) ? (provider.isolation ?? 'permissive, until you choose') : null,
         'Service addresses': provider.serviceAddresses && rangeText(provider.serviceAddresses),
         'Open requests': (
           <>

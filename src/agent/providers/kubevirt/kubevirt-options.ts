@@ -14,9 +14,11 @@ export interface KubeVirtOptions {
   readonly zones: readonly string[];
   /** Empty means the default storage class. */
   readonly storageClass: string;
-  /** If these are empty, CDI takes them from the class's StorageProfile. */
+  /** If these are empty, CDI takes them from the class's StorageProfile, but strict isolation uses `Filesystem`. */
   readonly accessMode: string;
   readonly volumeMode: string;
+  /** The operator has declared that a new `Block` volume holds only zeros. */
+  readonly hasZeroedBlocks: boolean;
   /** The network binding: `bridge`, or the name of a plugin. */
   readonly binding: string;
   readonly requireSeparateHosts: boolean;
@@ -93,6 +95,7 @@ export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeV
     storageClass: env.optional('KUBEVIRT_STORAGE_CLASS', '', isName, 'a StorageClass name'),
     accessMode: oneOf('KUBEVIRT_ACCESS_MODE', '', 'ReadWriteOnce', 'ReadWriteMany'),
     volumeMode: oneOf('KUBEVIRT_VOLUME_MODE', '', 'Filesystem', 'Block'),
+    hasZeroedBlocks: oneOf('KUBEVIRT_ZEROED_BLOCKS', 'false', 'true', 'false') === 'true',
     binding: env.optional(
       'KUBEVIRT_NETWORK_BINDING',
       'bridge',

@@ -6,6 +6,7 @@ import {
   type InfraProvider,
   type InstallationControl,
   type InventoryMachine,
+  type Isolation,
   type PowerTarget,
   type Work,
   type WorkRequest,
@@ -36,6 +37,9 @@ const MOVE_AFTER_MS = 5 * 60_000;
 const TALOS_PORT = 50_000;
 const CONNECT_MS = 2_000;
 
+const OLD_BLOCKS =
+  "clusters are not isolated, so offered classes get replacements but cannot grow: a Block volume may hold another cluster's old data. Unset KUBEVIRT_VOLUME_MODE, or set KUBEVIRT_ZEROED_BLOCKS=true if the storage zeroes new volumes";
+
 export interface KubeVirtProviderOptions extends MachineOptions {
   readonly kubeconfigFile?: string;
   readonly pollMs?: number;
@@ -49,18 +53,35 @@ export class KubeVirtProvider implements InfraProvider {
   readonly installation: InstallationControl = {
     stop: (machine, signal) => this.powerControl.stop(machine, signal),
   };
-  /** Each machine has a NetworkPolicy. */
-  readonly isolatesClusters = true;
   readonly supportsDataDisks = true;
   readonly supportsClosedDomains = true;
   private readonly client: NamespaceClient;
   private readonly selector: string;
+  /** Until the server has answered, the agent claims no more than strict isolation would. */
+  private isStrict = true;
   private changing: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: KubeVirtProviderOptions) {
     this.client = new NamespaceClient(options.namespace, options.kubeconfigFile);
     this.powerControl = new VirtualMachines(this.client, options.site, options.pollMs ?? POLL_MS);
     this.selector = `${LABELS.site}=${options.site}`;
+  }
+
+  /** Each machine has a NetworkPolicy, so only its disks can leave a gap. */
+  get isolatesClusters(): boolean {
+    return !this.partlyIsolatesClusters;
+  }
+
+  get partlyIsolatesClusters(): boolean {
+    return this.isStrict && this.options.volumeMode === 'Block' && !this.options.hasZeroedBlocks;
+  }
+
+  get problem(): string | undefined {
+    return this.partlyIsolatesClusters ? OLD_BLOCKS : undefined;
+  }
+
+  useIsolation({ isStrict }: Isolation): void {
+    this.isStrict = isStrict;
   }
 
   async provision({ request, signal, progress }: Work): Promise<InventoryMachine> {
@@ -166,11 +187,12 @@ export class KubeVirtProvider implements InfraProvider {
   }
 
   private create(request: WorkRequest, signal: AbortSignal, full?: string): Promise<void> {
+    const volumeMode = this.options.volumeMode || (this.isStrict ? 'Filesystem' : '');
     return this.inTurn(async () => {
       for (const manifest of machineManifests(
         request,
         await this.zoneFor(request, signal, full),
-        this.options,
+        { ...this.options, volumeMode },
       )) {
         await this.client.create(manifest, signal);
       }

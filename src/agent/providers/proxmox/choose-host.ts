@@ -5,7 +5,7 @@ import { memoryForGuests } from '../memory-reserve';
 import type { Census } from './census';
 import { promisedOn } from './promised-disks';
 import { inBatches, ProxmoxError, type ProxmoxApi } from './proxmox-api';
-import type { SiteOptions } from './proxmox-options';
+import type { PlacementOptions } from './proxmox-options';
 import { findStorage, readBridges, readStorages, type Storage } from './read-host';
 import { GIB, identityOf, MIB } from './vm-config';
 
@@ -37,7 +37,7 @@ export async function chooseHost(
   api: ProxmoxApi,
   census: Census,
   request: WorkRequest,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<string> {
   const hosts = (await findRoom(api, census, request, options)).map((host) =>
     request.closedFailureDomains?.includes(host.name) === true ? { ...host, obstacle: CLOSED } : host,
@@ -68,7 +68,7 @@ export async function findRoom(
   api: ProxmoxApi,
   census: Census,
   request: Demand,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<{ name: string; obstacle: Obstacle | undefined }[]> {
   const sizes = await readHostSizes(api);
   return inBatches(census.hosts, async ({ name, isOnline }) => {
@@ -88,7 +88,7 @@ export async function isOverbooked(
   host: string,
   census: Census,
   request: WorkRequest,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<boolean> {
   const size = (await readHostSizes(api)).find(({ node, status }) => node === host && status === 'online');
   const disks = findStorage(await readStorages(api, host), options.storage, 'images');
@@ -102,7 +102,7 @@ export async function isOverbooked(
 export function measureMemory(
   { node, maxmem = 0 }: HostSize,
   census: Census,
-  { memoryReserve }: SiteOptions,
+  { memoryReserve }: PlacementOptions,
 ): { promised: number; free: number } {
   const promised = census.guests
     .filter((guest) => guest.node === node)
@@ -122,7 +122,7 @@ function computeObstacle(
   host: HostSize,
   census: Census,
   shape: MachineShape,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Obstacle | undefined {
   const { maxcpu = 0 } = host;
   if (shape.cpus > maxcpu) {
@@ -138,7 +138,7 @@ function computeObstacle(
 export async function readDiskStorage(
   api: ProxmoxApi,
   host: string,
-  { storage, isoStorage, bridge }: SiteOptions,
+  { storage, isoStorage, bridge }: PlacementOptions,
 ): Promise<Storage | string> {
   try {
     const storages = await readStorages(api, host);
@@ -161,7 +161,7 @@ async function setupObstacle(
   host: string,
   census: Census,
   request: Demand,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<Obstacle | undefined> {
   const { shape } = request;
   const disks = await readDiskStorage(api, host, options);
@@ -184,7 +184,7 @@ function overcommitObstacle(
   disks: Storage,
   census: Census,
   { shape, isRepair = false }: Demand,
-  { diskOvercommit: ratio }: SiteOptions,
+  { diskOvercommit: ratio }: PlacementOptions,
 ): Obstacle | undefined {
   const { storage, total = 0 } = disks;
   const promised = promisedOn(disks, host, census);

@@ -8,7 +8,7 @@ import { turnIntoRecord } from './leftovers';
 import { limitChanges } from './limits';
 import { OwnedVm } from './owned-vm';
 import { isIdBusy, isIdTaken, type ProxmoxApi } from './proxmox-api';
-import type { SiteOptions } from './proxmox-options';
+import type { PlacementOptions } from './proxmox-options';
 import { readRelease } from './read-host';
 import { destroyVm } from './remove-vm';
 import { guestAddressesOf } from './used-addresses';
@@ -27,7 +27,7 @@ export async function createVm(
   finder: VmFinder,
   request: WorkRequest,
   assigned: readonly string[],
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<void> {
   const tried = new Set<number>();
   let refusals = 0;
@@ -71,7 +71,7 @@ export async function createVm(
   throw new ProviderError('DEPENDENCY', `other VMs took the chosen ID or room ${ATTEMPTS} times in a row`);
 }
 
-function noFreeSlot({ range }: SiteOptions, isZeroing: boolean): ProviderError {
+function noFreeSlot({ range }: PlacementOptions, isZeroing: boolean): ProviderError {
   const wait = isZeroing ? 'wait until Proxmox has zeroed the disks of deleted machines, or ' : '';
   const message = `all ${range.addresses.length} addresses or their VM IDs are in use; ${wait}extend PROXMOX_ADDRESSES at its end`;
   return new ProviderError('CAPACITY_DEPLETED', message);
@@ -83,7 +83,7 @@ async function createAt(
   host: string,
   { vmid, address, record }: Slot,
   request: WorkRequest,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<boolean> {
   if (record !== undefined) {
     await new OwnedVm(api, record, record.identity).destroy();
@@ -110,7 +110,7 @@ async function keepsItsPlace(
   finder: VmFinder,
   { vmid, host, config }: Machine,
   request: WorkRequest,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<boolean> {
   for (let poll = 1; ; poll += 1) {
     const others = withoutGuest(await takeCensus(api, await finder.survey(api)), vmid);
@@ -132,7 +132,7 @@ function isNewMachine(config: VmConfig): boolean {
 }
 
 /** Removes a VM that has never run. If it found the disks of an earlier VM with its ID, it stays as their record. */
-function discard(api: ProxmoxApi, own: Machine, options: SiteOptions): Promise<void> {
+function discard(api: ProxmoxApi, own: Machine, options: PlacementOptions): Promise<void> {
   const vm = new OwnedVm(api, own, own.identity);
   const leftovers = disksBefore(own.config);
   return leftovers.length > 0 ? turnIntoRecord(api, vm, leftovers) : destroyVm(api, vm, options);

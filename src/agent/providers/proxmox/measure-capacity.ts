@@ -5,7 +5,7 @@ import { measureMemory, readDiskStorage, readHostSizes, type HostSize } from './
 import { freeSlots } from './free-slots';
 import { promisedOn } from './promised-disks';
 import { inBatches, type ProxmoxApi } from './proxmox-api';
-import type { SiteOptions } from './proxmox-options';
+import type { PlacementOptions } from './proxmox-options';
 import type { Storage } from './read-host';
 
 /** @param assigned the service addresses that Quorate has assigned. */
@@ -13,7 +13,7 @@ export async function measureCapacity(
   api: ProxmoxApi,
   census: Census,
   assigned: readonly string[],
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Promise<DomainCapacity[]> {
   const cluster = await readClusterId(api);
   const sizes = await readHostSizes(api);
@@ -59,7 +59,7 @@ function measureCompute(
   id: string,
   size: HostSize,
   census: Census,
-  options: SiteOptions,
+  options: PlacementOptions,
 ): Pick<DomainCapacity, 'memory' | 'cpus'> {
   const { node, maxcpu = 0, maxmem = 0 } = size;
   const { promised, free } = measureMemory(size, census, options);

@@ -41,8 +41,8 @@ export interface ProxmoxOptions extends ProxmoxAccess {
   readonly zeroedStorages: readonly string[];
   readonly workerLimits: WorkerLimits;
   readonly memoryReserve: MemoryReserve;
-  /** The disks on a storage may add up to this many times its size. */
-  readonly diskOvercommit: number;
+  /** The disks on a storage may add up to this many times its size. Undefined leaves it to `placementOf`. */
+  readonly diskOvercommit: number | undefined;
   readonly isoStorage: string;
   /** QEMU's processor model. */
   readonly cpuType: string;
@@ -59,6 +59,8 @@ export interface ProxmoxOptions extends ProxmoxAccess {
   readonly serviceRange: readonly string[];
   /** Networks that may reach workers' Services. */
   readonly serviceCidrs: readonly string[];
+  /** Private networks that machines may reach under strict isolation. */
+  readonly egressCidrs: readonly string[];
   readonly imageFactory: string;
 }
 
@@ -70,6 +72,17 @@ export interface SiteOptions extends ProxmoxOptions {
 /** The options for one machine, whose disks belong on `storage`. */
 export const forRole = <T extends ProxmoxOptions>(options: T, isControlPlane = false): T =>
   isControlPlane ? options : { ...options, storage: options.workerStorage };
+
+export interface PlacementOptions extends SiteOptions {
+  readonly diskOvercommit: number;
+}
+
+/** Under strict isolation, tenants who fill their disks cannot fill the storage of the control planes. */
+export function placementOf(options: SiteOptions, isStrict: boolean, isControlPlane = false): PlacementOptions {
+  const own = forRole(options, isControlPlane);
+  const usual = isStrict && own.storage === options.storage ? 1 : 2;
+  return { ...own, diskOvercommit: options.diskOvercommit ?? usual };
+}
 
 type Check = (value: string) => boolean;
 
@@ -100,6 +113,8 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
   const name = (key: string, otherwise: string, what: string): string =>
     env.optional(key, otherwise, isName, `the name of ${what}`);
   const storage = name('PROXMOX_STORAGE', 'local-lvm', 'a storage');
+  const overcommit = env.optional('PROXMOX_DISK_OVERCOMMIT', '', isRatio, 'a ratio such as 1 or 2.5');
+  const egress = env.optional('PROXMOX_EGRESS_CIDRS', '', each(isCidr), 'comma-separated IPv4 CIDRs');
   return {
     kind: 'proxmox',
     ...readAccess(env),
@@ -111,7 +126,7 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
     ),
     workerLimits: readWorkerLimits(env),
     memoryReserve: readMemoryReserve(env, 'PROXMOX_MEMORY_RESERVE', { hasHosts: true }),
-    diskOvercommit: Number(env.optional('PROXMOX_DISK_OVERCOMMIT', '2', isRatio, 'a ratio such as 1 or 2.5')),
+    diskOvercommit: overcommit === '' ? undefined : Number(overcommit),
     // Talos needs x86-64-v2. Unlike `host`, this model allows migration between different processors.
     cpuType: env.optional(
       'PROXMOX_CPU_TYPE',
@@ -127,6 +142,7 @@ export function readProxmoxOptions(env: Reader, imageFactory: string): ProxmoxOp
       env.optional('PROXMOX_FIRST_VM_ID', '8000', between(100, 999_000_000), 'from 100 to 999000000'),
     ),
     ...readServices(env, readAddresses(env)),
+    egressCidrs: split(egress).map(networkOf),
     imageFactory: imageFactory.replace(/\/+$/, ''),
   };
 }

@@ -6,6 +6,7 @@ import {
   type DomainCapacity,
   type InstallationControl,
   type InventoryMachine,
+  type Isolation,
   type LeasedWork,
   type PowerControl,
   type PowerTarget,
@@ -28,13 +29,14 @@ import {
 } from './first-boot';
 import { fleetWarnings } from './fleet-warnings';
 import { IsoStorage } from './iso-storage';
+import { SiteEgress, type Resolve } from './isolation/egress-rules';
 import { ServiceFirewalls } from './isolation/service-firewalls';
 import { SiteIsolation } from './isolation/site-isolation';
 import { applyLimits } from './limits';
 import type { OwnedVm, VmPlace } from './owned-vm';
 import { inBatches, ProxmoxApi } from './proxmox-api';
 import { ProxmoxConnections } from './proxmox-connection';
-import { forRole, type SiteOptions } from './proxmox-options';
+import { forRole, placementOf, type PlacementOptions, type SiteOptions } from './proxmox-options';
 import { destroyVm, removeVm } from './remove-vm';
 import { addressOf, type VmConfig } from './vm-config';
 import { VmFinder, type Machine, type Survey } from './vm-finder';
@@ -45,6 +47,7 @@ const STEPS = 3;
 
 export interface ProxmoxProviderOptions extends SiteOptions, BootOptions {
   readonly pollMs?: number;
+  readonly resolve?: Resolve;
 }
 
 export class ProxmoxProvider implements BaseProvider {
@@ -74,6 +77,7 @@ export class ProxmoxProvider implements BaseProvider {
   private readonly finder: VmFinder;
   private readonly isos: IsoStorage;
   private readonly isolation: SiteIsolation;
+  private readonly egress: SiteEgress;
   /** The service addresses in Quorate's latest answer. */
   private assigned: readonly string[] = [];
   private changing: Promise<unknown> = Promise.resolve();
@@ -84,7 +88,8 @@ export class ProxmoxProvider implements BaseProvider {
   ) {
     this.finder = new VmFinder(options);
     this.isos = new IsoStorage(options);
-    this.isolation = new SiteIsolation(this.finder, options);
+    this.egress = new SiteEgress(options, options.resolve);
+    this.isolation = new SiteIsolation(this.finder, options, this.egress);
     this.serviceAddresses = this.controlServiceAddresses();
   }
 
@@ -94,6 +99,10 @@ export class ProxmoxProvider implements BaseProvider {
 
   get partlyIsolatesClusters(): boolean {
     return this.isolation.level === 'partial';
+  }
+
+  useIsolation(isolation: Isolation): void {
+    this.egress.isolation = isolation;
   }
 
   async provision(work: LeasedWork): Promise<InventoryMachine> {
@@ -155,7 +164,7 @@ export class ProxmoxProvider implements BaseProvider {
   async capacity(signal: AbortSignal): Promise<readonly DomainCapacity[]> {
     const api = this.apiFor(signal);
     const census = await takeCensus(api, await this.finder.survey(api));
-    return measureCapacity(api, census, this.assigned, forRole(this.options));
+    return measureCapacity(api, census, this.assigned, this.placement());
   }
 
   /** Also removes the join ISOs that no machine needs, such as one on a host that was offline, and expired ones. */
@@ -187,13 +196,17 @@ export class ProxmoxProvider implements BaseProvider {
     }
   }
 
+  private placement(isControlPlane?: boolean): PlacementOptions {
+    return placementOf(this.options, this.egress.isolation?.isStrict === true, isControlPlane);
+  }
+
   private controlServiceAddresses(): ServiceAddressControl | undefined {
     const { serviceRange } = this.options;
     const [first] = serviceRange;
     if (first === undefined) {
       return undefined;
     }
-    const firewalls = new ServiceFirewalls(this.finder, this.options);
+    const firewalls = new ServiceFirewalls(this.finder, this.options, this.egress);
     return {
       range: { first, last: serviceRange.at(-1) ?? first },
       assign: (all, signal) => {
@@ -221,7 +234,7 @@ export class ProxmoxProvider implements BaseProvider {
     if (request.rejoin === true) {
       throw missingForRejoin();
     }
-    const options = forRole(this.options, request.controlPlane);
+    const options = this.placement(request.controlPlane);
     await progress('fetch-image', 1, STEPS, `Downloading the Talos ${request.talosVersion} image`);
     // No VM is created for an image that does not exist. The host is chosen again after the download.
     const census = await takeCensus(api, await this.finder.survey(api));

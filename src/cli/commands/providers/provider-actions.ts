@@ -5,6 +5,7 @@ import { providerAgentShape, providerShape, providerStateText } from '../../outp
 import { printOne, printList, type ListShape } from '../../output/print-result';
 import type { JoinToken, ProviderDetails } from '../../api/api-types';
 import { relativeAge } from '../../output/relative-age';
+import { TYPES_WITH_CHOICE } from '../../../domain/shared/isolation-choice';
 import { usageError } from '../../cli-error';
 import { ApiError } from '../../api/read-problem';
 import { unlessMissing } from '../../api/unless-missing';
@@ -31,6 +32,11 @@ function rangeLines({
         `Service addresses: ${range.first}-${range.last}; ${range.assigned} assigned, ${range.resting} resting, ${range.free} free`,
       ]
     : [];
+}
+
+function isolationLines({ name, type, isolation }: ProviderDetails): string[] {
+  const undecided = `permissive until you choose: quorate provider set-isolation ${name} strict`;
+  return TYPES_WITH_CHOICE.includes(type ?? '') ? [`Isolation: ${isolation ?? undecided}`] : [];
 }
 
 /** Only the platform's operators see circuit breakers. */
@@ -78,6 +84,7 @@ export async function getProvider(session: Session, name: string): Promise<void>
       : [...providerCapacityLines(capacity), `Clusters: quorate fleet clusters --provider ${name}`]),
     `Type: ${type ?? 'not reported'}`,
     `Abilities: ${abilities.join(', ') || 'none reported'}`,
+    ...isolationLines(provider),
     `Machines: ${machines.join(', ') || '0'}`,
     ...rangeLines(provider),
     `Open requests: ${openRequests}`,
@@ -101,6 +108,12 @@ export async function createProvider(
   const created = await session.api.post('providers', { body });
   await printOne(session, created, providerShape(session.now));
   session.terminal.err(`Next: quorate provider token ${name}\n`);
+}
+
+export async function setIsolation(session: Session, name: string, isolation: string): Promise<void> {
+  const provider = await session.api.post('providers/{name}:set-isolation', { name, body: { isolation } });
+  const text = `${name} has ${isolation} isolation. Its agents apply that within a minute.\n`;
+  await printOne(session, provider, providerShape(session.now), () => text);
 }
 
 export async function pointAlias(

@@ -95,15 +95,15 @@ export class AgentRegistration {
 
   /**
    * Records a heartbeat, and notifies watches only if the provider was offline.
-   * @returns the revision of the provider's service addresses, if the agent supports them.
+   * @returns the revision of the provider's service addresses, if the agent supports them, and its owner's choice.
    */
   heartbeat(
     { agent, supportsPower = false }: AgentCall,
     softwareVersion: string,
     report: Omit<AgentReport, 'supportsPower'>,
-  ): Promise<bigint | undefined> {
+  ): Promise<{ readonly serviceAddressesRevision: bigint | undefined; readonly isStrict: boolean }> {
     return this.work.run(agent.tenantId, async (tx) => {
-      const { previous, revision } = await this.agents.recordHeartbeat(
+      const { previous, revision, isolation } = await this.agents.recordHeartbeat(
         tx,
         agent.providerId,
         agent.agentId,
@@ -116,7 +116,9 @@ export class AgentRegistration {
       if (evaluateHeartbeat(previous, new Date()) !== 'Healthy') {
         await this.outbox.append(tx, { kind: 'Provider', objectId: agent.providerId, change: 'updated' });
       }
-      return report.supportsServiceAddresses ? (revision ?? 0n) : undefined;
+      return {
+ serviceAddressesRevision: report.supportsServiceAddresses ? (revision ?? 0n) : undefined,
+ isStrict: isolation === 'strict' };
     });
   }
 }

@@ -4,6 +4,7 @@ import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 import { newId } from '../../../platform/ids';
 import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import type { CapacityReport } from '../../../domain/capacity/capacity-report';
+import type { IsolationChoice } from '../../../domain/shared/isolation-choice';
 import { Prisma } from '../../../generated/prisma/client';
 
 export interface NewAgent {
@@ -32,6 +33,7 @@ interface RecordedHeartbeat {
   readonly previous: Date | null;
   /** The revision of its service addresses. */
   readonly revision: bigint | null;
+  readonly isolation: IsolationChoice | null;
 }
 
 @Injectable()
@@ -84,7 +86,7 @@ export class ProviderAgentRepository {
         WHERE other.provider_id = p.id AND other.id <> agent.id AND other.supports_power AND other.revoked_at IS NULL
           AND greatest(other.last_heartbeat_at, other.registered_at) >= ${recently})
       FROM agent WHERE p.id = ${providerId}::uuid
-      RETURNING (SELECT last_heartbeat_at FROM providers WHERE id = p.id) AS previous, ${revision} AS revision`;
-    return row ?? { previous: null, revision: null };
+      RETURNING (SELECT last_heartbeat_at FROM providers WHERE id = p.id) AS previous, ${revision} AS revision, p.isolation`;
+    return row ?? { previous: null, revision: null, isolation: null };
   }
 }

@@ -8,7 +8,7 @@ export const HOSTS_SET = 'quorate-hosts';
 /** The service addresses of a worker's cluster. The guard reads this set too. */
 export const SERVICE_SET = 'quorate-services';
 
-const KUBESPAN_PORT = '51820';
+export const KUBESPAN_PORT = '51820';
 const API_PORT = '8006';
 /** SSH, rpcbind, the SPICE proxy, VNC and migration. */
 const HOST_TCP_PORTS = '22,111,3128,5900:5999,60000:60050';

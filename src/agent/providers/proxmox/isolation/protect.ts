@@ -2,13 +2,14 @@
 import { isIPv4 } from 'node:net';
 import { ProviderError } from '../../../sdk/infra-provider';
 import type { Host } from '../cluster-view';
+import type { EgressPlan, SiteEgress } from './egress-rules';
 import { CLUSTER_SET, firewallRules, HOSTS_SET, OWN_SET, SERVICE_SET } from './firewall-rules';
 import { OwnedVm, pathOf, type VmPlace } from '../owned-vm';
 import { inBatches, ProxmoxError, type ProxmoxApi } from '../proxmox-api';
 import { hostOf } from '../proxmox-connection';
 import { mayServe, type ProxmoxOptions } from '../proxmox-options';
 import { readAddresses } from '../read-host';
-import { readSetNames, syncFirewall, type SetEntry, type WantedSet } from './sync-firewall';
+import { readEnabledRules, readSetNames, syncFirewall, type SetEntry, type WantedSet } from './sync-firewall';
 import { addressOf, propertyOf } from '../vm-config';
 import type { Machine, Survey, VmFinder } from '../vm-finder';
 
@@ -33,6 +34,7 @@ export interface Fleet {
   /** The site's machines, without kept disks. */
   readonly machines: readonly Machine[];
   readonly hostsSet: WantedSet;
+  readonly egress: EgressPlan;
 }
 
 export async function readFleet(
@@ -40,9 +42,10 @@ export async function readFleet(
   finder: VmFinder,
   survey: Survey,
   options: ProxmoxOptions,
+  egress: SiteEgress,
 ): Promise<Fleet> {
   const hostsSet = await readHostsSet(api, survey.hosts, options);
-  return { survey, machines: finder.liveMachinesOf(survey), hostsSet };
+  return { survey, machines: finder.liveMachinesOf(survey), hostsSet, egress: await egress.plan() };
 }
 
 /** Whether a cluster may have the service address. No range is asked, so changing the ranges revokes nothing. */
@@ -106,7 +109,8 @@ export async function protect(
     ...serviceSet,
   ];
   const rules = firewallRules(address, { ...identity, hasServiceSet: serviceSet.length > 0 }, options);
-  await syncFirewall(vm, existing, sets, rules);
+  const egress = await fleet.egress.rulesFor(() => readEnabledRules(vm));
+  await syncFirewall(vm, existing, sets, [...rules, ...egress]);
 }
 
 /**

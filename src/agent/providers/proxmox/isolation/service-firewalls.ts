@@ -9,6 +9,7 @@ import { addressOf } from '../vm-config';
 import type { Machine, VmFinder } from '../vm-finder';
 import { OWN_SET, SERVICE_SET } from './firewall-rules';
 import { HOST_MARKER, MARKER_POLLS, readMarkers, serviceMarkerOf } from './guard';
+import type { SiteEgress } from './egress-rules';
 import { isUsable, protect, readFleet, readSet, type Fleet } from './protect';
 import { readSetNames } from './sync-firewall';
 
@@ -32,6 +33,7 @@ export class ServiceFirewalls {
   constructor(
     private readonly finder: VmFinder,
     private readonly options: SiteOptions,
+    private readonly egress: SiteEgress,
   ) {}
 
   /**
@@ -39,7 +41,7 @@ export class ServiceFirewalls {
    * replacements still get the addresses.
    */
   async assign(api: ProxmoxApi, all: readonly ServiceAddress[]): Promise<void> {
-    const fleet = await readFleet(api, this.finder, await this.finder.survey(api), this.options);
+    const fleet = await readFleet(api, this.finder, await this.finder.survey(api), this.options, this.egress);
     const unusable = all.filter(({ address }) => !isUsable(fleet, this.options, address));
     const wantedBy = ({ machine }: Worker): string[] =>
       all.flatMap((one) =>
@@ -76,7 +78,7 @@ export class ServiceFirewalls {
 
   /** @throws if a worker cannot be read, or the range has an address that is in use. */
   async list(api: ProxmoxApi): Promise<ServiceAddress[]> {
-    const fleet = await readFleet(api, this.finder, await this.finder.settledSurvey(api), this.options);
+    const fleet = await readFleet(api, this.finder, await this.finder.settledSurvey(api), this.options, this.egress);
     const unread = fleet.survey.unread.find(({ cause }) => cause !== 'creating');
     if (unread !== undefined) {
       throw new ProviderError('DEPENDENCY', `no release is confirmed while ${unread.reason}`);

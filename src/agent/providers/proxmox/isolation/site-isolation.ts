@@ -9,6 +9,7 @@ import type { SiteOptions } from '../proxmox-options';
 import type { Machine, Survey, VmFinder } from '../vm-finder';
 import { findGaps, type Gap } from './find-gap';
 import { findOldGuards } from './guard';
+import type { SiteEgress } from './egress-rules';
 import { isFirewallOn, protect, readFleet, type Fleet } from './protect';
 
 /** From the weakest to the strongest. `partial` means that Proxmox's firewall is in force, but crafted frames or old blocks may pass. */
@@ -32,6 +33,11 @@ function describeOldGuards(hosts: readonly Host[]): string[] {
       ];
 }
 
+const describeUnresolved = (names: readonly string[]): string[] =>
+  names.length === 0
+    ? []
+    : [`the agent cannot resolve ${names.join(', ')}, so new machines cannot reach that at a private address`];
+
 export class SiteIsolation {
   /** The result of the last audit. */
   level: Level = 'none';
@@ -39,6 +45,7 @@ export class SiteIsolation {
   constructor(
     private readonly finder: VmFinder,
     private readonly options: SiteOptions,
+    private readonly egress: SiteEgress,
   ) {}
 
   /** Gives the VM its firewall, and admits it to those of its cluster's other machines. */
@@ -91,6 +98,7 @@ export class SiteIsolation {
       const reasons = named.map(({ reason }) => reason).join('; ');
       return [
         ...(named.length === 0 ? [] : [`clusters are not isolated${consequence}: ${reasons}`]),
+        ...describeUnresolved(fleet.egress.unresolved),
         ...describeOldGuards(await findOldGuards(api, survey.hosts)),
       ];
     } catch (error) {
@@ -125,6 +133,6 @@ export class SiteIsolation {
   }
 
   private fleetOf(api: ProxmoxApi, survey: Survey): Promise<Fleet> {
-    return readFleet(api, this.finder, survey, this.options);
+    return readFleet(api, this.finder, survey, this.options, this.egress);
   }
 }

@@ -120,6 +120,12 @@ async function putRulesFirst(vm: OwnedVm, rules: readonly FirewallRule[]): Promi
 
 const readRules = (vm: OwnedVm): Promise<StoredRule[]> => vm.get('/firewall/rules');
 
+/** The rules in force, as they would be written. */
+export async function readEnabledRules(vm: OwnedVm): Promise<FirewallRule[]> {
+  const enabled = (await readRules(vm)).filter((rule) => !isDisabled(rule));
+  return JSON.parse(JSON.stringify(enabled, RULE_FIELDS)) as FirewallRule[];
+}
+
 const isDisabled = ({ enable }: StoredRule): boolean => enable !== 1;
 
 const startsWith = (stored: readonly StoredRule[], rules: readonly FirewallRule[]): boolean =>
