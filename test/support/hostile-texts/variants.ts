@@ -154,7 +154,9 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     ['deleteOfferedClass', 'setOfferedClassQuota'],
     afterCall('createOfferedClass', OFFER, { params: { name: 'offered' } }),
   ),
-  startConversion: [{ body: { ...STAGES, tenants: ['acme'] } }],
+  startConversion: afterSql('UPDATE clusters SET hidden_nodes = false', {
+    body: { ...STAGES, tenants: ['acme'] },
+  }),
   startFleetUpgrade: [
     { body: { ...STAGES, tenants: ['acme'], patchOnly: true } },
     { body: { kubernetesVersion: undefined, talosVersion: '1.13.9' } },
