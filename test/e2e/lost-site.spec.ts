@@ -36,7 +36,7 @@ beforeAll(async () => {
   await Promise.all([create('shop', 'm'), create('paused', 'xs'), create('deleted', 'xs')]);
   client = await connectToShop();
   await write(client, 'backed-up');
-  await sh('quorate backup create shop --wait; quorate backup create paused --wait');
+  await sh('for name in shop paused deleted; do quorate backup create $name --wait; done');
   await write(client, 'too-late');
   await sh('quorate cluster pause paused --reason test');
   await loseRack();
