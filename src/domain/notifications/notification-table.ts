@@ -120,7 +120,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'ComponentRefused', ...HALTED },
   { reason: 'DrainBlocked', subject: 'cluster', type: 'drain.blocked', summary: 'has maintenance that a PodDisruptionBudget blocks' },
   { reason: 'DrainGivenUp', subject: 'cluster', type: 'drain.timed_out', summary: 'takes a machine down with pods that were not evicted' },
-  { reason: 'WorkerStranded', subject: 'cluster', type: 'workers.stranded', summary: 'has a leaving worker that is down, and whose data disk stays' },
+  { reason: 'WorkerStranded', subject: 'cluster', type: 'workers.stranded', summary: 'has a leaving worker that is down, and whose data stays' },
   { reason: 'VersionSupportEnding', subject: 'cluster', type: 'version.support_ending', summary: 'runs a version whose support is ending' },
   { reason: 'MaintenanceWindowOverridden', subject: 'cluster', type: 'maintenance_window.overridden', summary: 'had its maintenance window overridden' },
   { reason: CLUSTER_CREATED, subject: 'cluster', type: 'cluster.created', summary: 'was created' },

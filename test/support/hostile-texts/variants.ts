@@ -289,7 +289,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     [{ body: { ...VERSIONS, allowDowngrade: true, allowUnprotected: true } }],
   ),
   addWorkerPool: [{}, { body: { size: undefined, autoscale: { min: 1, max: 2 } } }],
-  removeWorkerPool: [{ body: { name: NAME } }],
+  removeWorkerPool: [{ query: { accept: 'destroy' }, body: { name: NAME } }],
   scaleCluster: [
     { body: { serviceAddresses: 0, machines: { [NAME]: 2 } } },
     { body: { size: undefined, autoscale: { [NAME]: { min: 1, max: 2 } } } },
