@@ -46,7 +46,7 @@ function sync(name: string, sizes: readonly (number | string)[], diskEncryption 
   const workers = sizes.map(
     (size, at) => `---\nkind: Workers\nname: w${at}\nmachineClass: {name: ${name}, size: ${size}}\n`,
   );
-  return world.send('POST', 'templates:sync', {
+  return world.send('POST', 'templates:sync?accept=destroy', {
     template: `features: {diskEncryption: ${diskEncryption}}\n${managedTemplate(name)}${workers.join('')}`,
   });
 }

@@ -65,16 +65,19 @@ test.each([
   expect(await run(verb, text)).toMatch(expected);
 });
 
-test('a key without networks cannot open a cluster, and removing the key says that it does', async () => {
+test('a key without networks cannot open a cluster, and removing the key needs consent', async () => {
   await run('sync', template('closed', LISTED));
   expect(await run('sync', template('closed', BLANK))).toMatch(/^exit [1-9].*lists no networks/s);
   expect(await run('diff', template('closed'))).toContain(
     '~ Cluster.features.authorizedNetworks: [192.0.2.0/24] -> every address (default)',
   );
-  expect(await run('sync', template('closed'))).toMatch(/^exit 0.*opens the Kubernetes API to everyone/s);
+  expect(await run('sync', template('closed'))).toMatch(/^exit 5.*CONSENT_REQUIRED/s);
+  expect(await run('sync', template('closed'), '--accept', 'open')).toMatch(
+    /^exit 0.*Opens: the Kubernetes API to every address/s,
+  );
   const again = await run('sync', template('closed', BLANK));
   expect(again).toMatch(/^exit 0.*Warning: .*lists no networks/s);
-  expect(again).not.toContain('opens');
+  expect(again).not.toContain('Opens');
 });
 
 test('a cluster that was stored with the zone BST can be synced, edited, exported and deleted', async () => {

@@ -19,13 +19,14 @@ type ToolValues = {
   readonly [K in keyof StepTools]?: K extends Whole ? StepTools[K] : Partial<StepTools[K]>;
 };
 
-/** A method that the test did not give throws an error with its name. */
-function port<T extends object>(name: string, methods: Partial<T> = {}): T {
+/** A method that the test did not give, and that has no default, throws an error with its name. */
+function port<T extends object>(name: string, methods: Partial<T> = {}, defaults: Partial<T> = {}): T {
   const missing = (method: string | symbol) => (): never => {
     throw new Error(`the test's tools lack ${name}.${String(method)}`);
   };
   return new Proxy(methods as T, {
-    get: (target, method) => (method in target ? Reflect.get(target, method) : missing(method)),
+    get: (target, method) =>
+      method in target ? Reflect.get(target, method) : (Reflect.get(defaults, method) ?? missing(method)),
   });
 }
 
@@ -35,10 +36,9 @@ export function stepTools(values: ToolValues = {}): StepTools {
     now: () => T0,
     ...values,
     settings: { ...SETTINGS, ...values.settings },
-    store: port('store', {
+    store: port('store', values.store, {
       withEvent: () => tools.store,
       confirmLease: async () => undefined,
-      ...values.store,
     }),
     secrets: port('secrets', values.secrets ?? { load: async () => PLACEHOLDER_SECRETS }),
     autoscalerCertificates: port('autoscalerCertificates', values.autoscalerCertificates),

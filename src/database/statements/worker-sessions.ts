@@ -3,7 +3,7 @@
  * after the worker dies or hangs. A release that changes machine configs or rollout state takes a new name, and adds
  * the last one to the list of older names.
  */
-export const WORKER_SESSION = 'quorate-leader-10';
+export const WORKER_SESSION = 'quorate-leader-9';
 export const OLDER_SESSIONS = [
   'quorate-leader',
   'quorate-leader-2',
@@ -13,7 +13,6 @@ export const OLDER_SESSIONS = [
   'quorate-leader-6',
   'quorate-leader-7',
   'quorate-leader-8',
-  'quorate-leader-9',
 ];
 
 export const OLDER_WORKERS = `

@@ -80,7 +80,8 @@ test('a refusal does not fall back on an earlier backup, and --backup takes none
 
 test('a directory that is not empty, or is a file, is refused before any request', async () => {
   writeFileSync(fileOf('out'), '');
-  expect([await run(), await run('--dir', '.'), server.asked]).toEqual([2, 5, []]);
+  const intoFull = await terminal.run('cluster', 'export', 'shop', '--dir', '.');
+  expect([await run(), intoFull, server.asked]).toEqual([2, 5, []]);
 });
 
 test('a damaged download leaves the directory empty for a retry', async () => {
