@@ -211,7 +211,7 @@ test('a changed patch goes to one cluster, and to the others after the soak time
   expect([await patches(), await newest()]).toEqual(['new old old', 'old']);
   await tick(10);
   expect(await runs()).toMatchObject([
-    { platformConfig: true, message: expect.stringContaining('stage 1 of 3: 0 of 3') },
+    { platformConfig: true, message: expect.stringContaining('stage 1 of 2: 0 of 3') },
   ]);
   await report([a]);
   await tick();

@@ -113,13 +113,18 @@ test('a move that halts fails the cluster, and the next conversion tries it agai
 test('one machine without backups is named in the preview, skipped, and counted', async () => {
   await store(`spec = jsonb_set(spec, '{features,backupIntervalSeconds}', '0')`);
   expect((await convert('?dryRun=true')).body.consequences).toContainEqual({
-    what: expect.stringMatching(/^1 cluster will be skipped, .* backups off: acme\/shop$/),
+    what: expect.stringMatching(/^skips 1 cluster \(acme\/shop\): .* backups off$/),
     destructive: false,
   });
   const { id } = (await convert()).body;
   expect(await advance(id)).toMatch(/^Skipped: .* backups off$/);
   await advance(id);
-  expect((await asOperator('GET', `fleet/upgrades/${id}`)).body.message).toMatch(/^0 of 1 /);
+  expect((await asOperator('GET', `fleet/upgrades/${id}`)).body.message).toBe(
+    '0 of 1 cluster converted, 1 skipped (no backup: 1)',
+  );
+  expect(await rowsOf(`SELECT reason FROM events WHERE reason LIKE 'Upgrade%'`)).toEqual([
+    { reason: 'UpgradeSkipped' },
+  ]);
 });
 
 test('a second conversion is refused, and an upgrade is not', async () => {

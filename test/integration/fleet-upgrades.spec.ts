@@ -113,8 +113,8 @@ describe('with a cluster of the previous minor version', () => {
     await Promise.all(order.map((name) => setTalos(name, '1.8.2')));
   });
 
-  test('a request without patchOnly includes it, and warns that this cannot be undone', async () => {
-    const { body: preview } = await ask('?dryRun=true', WISH);
+  test('patchOnly false includes it, and the preview says that this cannot be undone', async () => {
+    const { body: preview } = await ask('?dryRun=true', { ...WISH, patchOnly: false });
     expect(preview.consequences.slice(0, 2)).toEqual([
       { what: 'Talos 1.8.2 to 1.8.3: 3 clusters', destructive: false },
       {
@@ -123,42 +123,44 @@ describe('with a cluster of the previous minor version', () => {
         irreversible: true,
       },
     ]);
-    const { body: run } = await ask('', WISH);
-    expect(run).toMatchObject({ patchOnly: false, warnings: [{ code: 'MINOR_UPGRADE' }] });
-    expect(preview.warnings).toEqual(run.warnings);
+    const { body: run } = await ask('', { ...WISH, patchOnly: false });
+    expect(run).toMatchObject({ patchOnly: false, clusters: [{ state: 'Waiting', count: 4 }] });
     expect((await members(run.id)).at(-1)).toMatchObject({
       name: order[3],
       earlierVersions: { talosVersion: '1.7.6', kubernetesVersion: '1.31.1' },
     });
   });
 
-  test('patchOnly leaves it alone, and says so', async () => {
-    const { body: preview } = await ask('?dryRun=true', { ...WISH, patchOnly: true });
-    expect(preview.consequences[1].what).toBe(
-      `left alone, because Talos 1.7.6 to 1.8.3 would be a minor upgrade: 1 cluster (${order[3]})`,
-    );
-    expect(preview.clusters.at(-1)).toMatchObject({ name: order[3], stage: null, minor: true });
-    const { body: run } = await ask('', { ...WISH, patchOnly: true });
-    expect(run).toMatchObject({ patchOnly: true, warnings: [] });
-    expect((await members(run.id)).map(({ name }) => name)).toEqual(order.slice(0, 3));
+  test.each([{}, { patchOnly: true }])('a request with %j skips it, and says so', async (terms) => {
+    const { body: preview } = await ask('?dryRun=true', { ...WISH, ...terms });
+    const skip = { cause: 'MinorUpgrade', message: 'Talos 1.7.6 to 1.8.3 would be a minor upgrade' };
+    expect(preview.consequences[2].what).toBe(`skips 1 cluster (${order[3]}): ${skip.message}`);
+    expect(preview.clusters.at(-1)).toMatchObject({ name: order[3], stage: null, minor: true, skip });
+    const { body: run } = await ask('', { ...WISH, ...terms });
+    expect(run).toMatchObject({
+      patchOnly: true,
+      message: '0 of 4 clusters upgraded, 1 skipped (would be a minor upgrade: 1)',
+    });
+    expect((await members(run.id)).at(-1)).toMatchObject({ name: order[3], state: 'Skipped', ...skip });
   });
 
   test('patchOnly skips the clusters that have gone back to that version since the start', async () => {
     const { body: run } = await ask('', { ...WISH, patchOnly: true, stages: ['1'] });
     await Promise.all(order.map((name) => setTalos(name, '1.7.6')));
-    await until('all are skipped', run.id, has('Skipped', 3));
+    await until('all are skipped', run.id, has('Skipped', 4));
     expect((await members(run.id))[0]).toMatchObject({
       message: 'the cluster would now need a minor upgrade',
     });
     expect(await asked()).toEqual([]);
   });
 
-  test('patchOnly is refused if every cluster would need a minor upgrade', async () => {
+  test('a request is refused if every cluster would need a minor upgrade, and names the option', async () => {
     await Promise.all(order.map((name) => setTalos(name, '1.7.6')));
-    const { body } = await ask('', { ...WISH, patchOnly: true });
+    const { body } = await ask('', WISH);
     expect(body).toMatchObject({
       code: 'FLEET_UPGRADE_EMPTY',
       detail: expect.stringContaining('4 clusters would need a minor upgrade'),
+      help: expect.stringContaining('--include-minor'),
     });
   });
 });

@@ -157,7 +157,7 @@ test('after two fleet upgrades, the old template syncs with a warning, and other
     await settle();
     await api.send('POST', 'fleet/upgrades', {
       token: staff,
-      body: { kubernetesVersion, reason: 'fix', stages: [] },
+      body: { kubernetesVersion, reason: 'fix', stages: [], patchOnly: false },
     });
     await tick();
     await settle();
@@ -279,7 +279,7 @@ describe('an automatic patch upgrade', () => {
     expect(await versions()).toEqual(['1.35.1', '1.35.12']);
     await release('1.35.13');
     await tick(6);
-    const body = { talosVersion: '1.14.0', reason: 'fix' };
+    const body = { talosVersion: '1.14.0', reason: 'fix', patchOnly: false };
     expect((await api.send('POST', 'fleet/upgrades', { token: staff, body })).status).toBe(201);
   });
 });
@@ -556,7 +556,7 @@ describe('the warning about the end of support', () => {
   test("names the platform's upgrade to the next minor version instead of advising one", async () => {
     await sync('enrolled', 'v1.33.2', CLOSED);
     await settle();
-    const body = { kubernetesVersion: 'v1.34.3', reason: 'support has ended' };
+    const body = { kubernetesVersion: 'v1.34.3', reason: 'support has ended', patchOnly: false };
     expect((await api.send('POST', 'fleet/upgrades', { token: staff, body })).status).toBe(201);
     const text = `${ENDED}; the platform will upgrade the cluster to 1.34.3`;
     expect(await warningsOf('enrolled')).toEqual([text, `${text} (1)`]);

@@ -201,7 +201,7 @@ test.each<[Kind, Record<string, unknown>]>([
 });
 
 test.each<[Kind, object, string]>([
-  ['versions', { talosVersion: '1.8.3' }, 'another fleet upgrade is in progress'],
+  ['versions', { talosVersion: '1.8.3', patchOnly: true }, 'another fleet upgrade is in progress'],
   ['drain', PROVIDERS, `provider ${HIDDEN_PROVIDER} is already being drained`],
 ])('the start of a %s rollout is audited, and a second one is refused', async (kind, target, detail) => {
   await START[kind]({ overridesWindow: true });
@@ -399,9 +399,9 @@ describe("a cluster's command fails", () => {
     'a %s rollout skips the cluster at an unexpected error, and only logs its text',
     async (kind) => {
       const logged = jest.spyOn(Logger.prototype, 'error').mockReturnValue();
-      expect(await failWith(kind, new Error('a bug'))).toEqual([
-        'Skipped: could not start the upgrade; see the worker log',
-      ]);
+      const [outcome, ...notices] = await failWith(kind, new Error('a bug'));
+      expect(outcome).toBe('Skipped: could not start the upgrade; see the worker log');
+      expect(notices).toEqual(kind === 'lostSite' ? [] : [expect.not.stringMatching(/a bug|worker log/)]);
       expect(logged).toHaveBeenCalledWith(expect.stringContaining('a bug'));
     },
   );
@@ -425,6 +425,36 @@ test.each<[Kind, string]>([
   expect(await rowsOf(`SELECT message FROM events WHERE reason = 'FleetUpgradeSucceeded'`)).toEqual([
     { message: expect.stringContaining(message) },
   ]);
+});
+
+const NOT_UPGRADED = ['UpgradeSkipped: the planned upgrade did not start: the platform has cancelled it'];
+
+test.each<[Kind, string, string[]]>([
+  ['versions', 'upgraded', NOT_UPGRADED],
+  ['patch', 'upgraded', NOT_UPGRADED],
+  ['config', 'reconfigured', []],
+  ['drain', 'moved', ['UpgradeSkipped: the planned maintenance does not take place']],
+])(
+  'an aborted %s rollout counts the cluster that was not %s, and tells its tenant',
+  async (kind, word, told) => {
+    await closeWindow();
+    await START[kind]();
+    await runJob();
+    await asOperator('POST', `fleet/upgrades/${(await rollout()).id}:abort`);
+    await runJob();
+    expect((await rollout()).message).toBe(`0 of 1 cluster ${word}, 1 skipped (aborted: 1)`);
+    expect((await tenantEvents()).filter((event) => event.startsWith('UpgradeSkipped'))).toEqual(told);
+  },
+);
+
+test('a drain that a declared loss replaces counts the cluster that it has not moved', async () => {
+  await START.drain();
+  const { id } = await rollout();
+  await START.lostSite();
+  expect((await asOperator('GET', `fleet/upgrades/${id}`)).body).toMatchObject({
+    state: 'Aborted',
+    message: '0 of 1 cluster moved, 1 skipped (aborted: 1)',
+  });
 });
 
 test.each<[Kind, string]>([
@@ -468,6 +498,25 @@ describe("a target whose machines overlap the cluster's subnets", () => {
   test('the preview of a move warns of a name server inside a subnet', async () => {
     await addMachine('192.0.2.5', ['10.100.0.53']);
     expect(JSON.stringify((await move('?dryRun=true')).body)).toMatch(/name server of a machine of rack-two/);
+  });
+
+  test('the preview of a drain gives the cluster no stage, and no maintenance is announced', async () => {
+    await addMachine('10.100.0.5');
+    const request = { to: 'rack-two', reason: REASON };
+    const { body } = await asOperator(
+      'POST',
+      `fleet/providers/${HIDDEN_PROVIDER}:drain?dryRun=true`,
+      request,
+    );
+    expect(body.consequences).toMatchObject([
+      { what: '0 of 1 cluster will be moved, 1 skipped (refused: 1)' },
+      { what: expect.stringContaining(OVERLAP) },
+    ]);
+    await START.drain();
+    await runJob();
+    expect(await tenantEvents()).toEqual([
+      "UpgradeSkipped: the platform's maintenance of control planes skips this cluster",
+    ]);
   });
 
   test.each(['drain', 'lostSite'] as const)(

@@ -24,6 +24,7 @@ function checkConversion({ state, cluster: { move, held, isExposed } }: MemberCh
     ? { state: 'Failed', message: move.message ?? '', isTenantFailure: move.isTenantCause }
     : {
         state: 'Skipped',
+        cause: 'Superseded',
         message: 'a move has taken its place; convert it again if it is still exposed afterwards',
       };
 }

@@ -40,7 +40,7 @@ export function evaluateConfigMember({
   now,
 }: MemberCheck): Outcome | undefined {
   if (isAborted) {
-    return { state: 'Skipped', message: 'the cluster keeps its previous config' };
+    return { state: 'Skipped', cause: 'Aborted', message: 'the cluster keeps its previous config' };
   }
   if (state === 'Waiting') {
     return undefined;

@@ -17,9 +17,13 @@ export function unlessAborted(begun: Outcome | undefined, check: MemberCheck): O
     return begun;
   }
   if (begun?.state === 'Upgrading' && check.isParked) {
-    return { state: 'Skipped', message: 'the control plane keeps its move, and finishes by itself' };
+    return {
+      state: 'Skipped',
+      cause: 'Unfinished',
+      message: 'the control plane keeps its move, and finishes by itself',
+    };
   }
-  return begun ?? { state: 'Skipped', message: 'the move had not started' };
+  return begun ?? { state: 'Skipped', cause: 'Aborted', message: 'the move had not started' };
 }
 
 function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck): Outcome | undefined {
@@ -34,7 +38,11 @@ function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck)
     return undefined;
   }
   if (move.to !== to) {
-    return { state: 'Skipped', message: `an operator has since moved the control plane to ${move.to}` };
+    return {
+      state: 'Skipped',
+      cause: 'Superseded',
+      message: `an operator has since moved the control plane to ${move.to}`,
+    };
   }
   switch (move.state) {
     case 'halted':

@@ -27,25 +27,36 @@ export function evaluateVersionMember(
     if (state === 'Waiting' && cause === 'Degraded') {
       return {
         state: 'Skipped',
+        cause: 'Degraded',
         message: 'the cluster was already degraded, and its tenant is upgrading it',
       };
     }
     const outcome = checkUpgrade(cluster, now);
     return outcome.state === 'Upgrading' && isAborted && isParked
-      ? { state: 'Skipped', message: 'the cluster keeps the target versions, and finishes by itself' }
+      ? {
+          state: 'Skipped',
+          cause: 'Unfinished',
+          message: 'the cluster keeps the target versions, and finishes by itself',
+        }
       : outcome;
   }
   if (state === 'Upgrading') {
-    return { state: 'Skipped', message: 'the tenant has since requested other versions' };
+    return {
+      state: 'Skipped',
+      cause: 'Superseded',
+      message: 'the tenant has since requested other versions',
+    };
   }
   if (cluster.isNotDue === true) {
     return { state: 'Skipped', cause: 'NotDue', message: 'the cluster no longer needs this release' };
   }
   // Its tenant can take back a Kubernetes version that no machine has yet.
   if (patchOnly && isMinorUpgrade(versions, cluster)) {
-    return { state: 'Skipped', message: 'the cluster would now need a minor upgrade' };
+    return { state: 'Skipped', cause: 'MinorUpgrade', message: 'the cluster would now need a minor upgrade' };
   }
-  return isAborted ? { state: 'Skipped', message: 'the upgrade had not started' } : undefined;
+  return isAborted
+    ? { state: 'Skipped', cause: 'Aborted', message: 'the upgrade had not started' }
+    : undefined;
 }
 
 /** Evaluates a cluster whose spec has the target versions. */
@@ -70,7 +81,7 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
     };
   }
   if (aborted !== undefined) {
-    return { state: 'Skipped', message: aborted.message };
+    return { state: 'Skipped', cause: 'Aborted', message: aborted.message };
   }
   if (isLongDegraded(cluster, now)) {
     return degraded(cluster);

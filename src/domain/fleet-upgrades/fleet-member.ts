@@ -13,8 +13,24 @@ import type { AskedVersions } from '../versions/version-verdict';
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
 
-/** Why a cluster has its state, in the cases where a later decision or a label depends on that. */
-export const MEMBER_CAUSES = ['Degraded', 'NotDue', 'Restored', 'NoRestoreNeeded', 'NotRestored'] as const;
+/** Why a cluster has its state. Every skipped cluster has a cause, so that the result can count them by reason. */
+export const MEMBER_CAUSES = [
+  'Degraded',
+  'NotDue',
+  'Restored',
+  'NoRestoreNeeded',
+  'NotRestored',
+  'MinorUpgrade',
+  'NoUpgradePath',
+  'VersionPolicy',
+  'NoBackup',
+  'Refused',
+  'Deleted',
+  'Aborted',
+  'Superseded',
+  'Unfinished',
+  'InternalError',
+] as const;
 export type MemberCause = (typeof MEMBER_CAUSES)[number];
 
 /** The only conditions of a cluster that a fleet upgrade loads. A rule that reads another one must add it here. */

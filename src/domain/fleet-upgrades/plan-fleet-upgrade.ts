@@ -19,6 +19,7 @@ import { hasStalled } from './park-member';
 import type { Rollout } from './rollout';
 import { rulesOf, type RolloutRules } from './rollout-rules';
 import { hasEnded, stageOf } from './rollout-stages';
+import { describeProgress } from './skipped-members';
 import type { AskedVersions } from '../versions/version-verdict';
 
 export const FLEET_UPGRADE_STATES = ['Running', 'Paused', 'Halted', 'Aborted', 'Succeeded'] as const;
@@ -109,7 +110,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   const waiting = of('Waiting');
   const upgrading = of('Upgrading');
   const failed = of('Failed');
-  const progress = describeProgress(rules, members);
+  const progress = describeProgress(rules.doneWord, members);
   const isOver = waiting.length + upgrading.length === 0;
   const stands = { state: run.state, isOver: false, isStalled: false, message: progress, changes, begin: [] };
 
@@ -127,7 +128,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   if (isOver) {
     return { ...stands, state: 'Succeeded', isOver };
   }
-  const { number, limit, until } = stageOf(run, members, now);
+  const { number, count, limit, until } = stageOf(run, members, now);
   const active = upgrading.filter(
     (member) => member.cluster === undefined || !rules.isParked(member.cluster, now, member),
   );
@@ -137,7 +138,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   const isLastStage = limit === begun + waiting.length;
   const stalled = active.find((member) => run.isFrozen !== true && hasStalled(member, now));
   // A lost site's clusters are all restored at once.
-  const stage = run.rollout.kind === 'lost-site' ? '' : `stage ${number} of ${run.stages.length + 1}: `;
+  const stage = run.rollout.kind === 'lost-site' ? '' : `stage ${number} of ${count}: `;
   const notes = [
     ...(parked === 0 ? [] : [counted(parked, 'cluster is parked', 'clusters are parked')]),
     ...(until === undefined ? [] : [`the next stage starts at ${formatTime(until)}`]),
@@ -153,16 +154,6 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
       .slice(0, run.isFrozen === true ? 0 : room)
       .map(({ clusterId }) => clusterId),
   };
-}
-
-function describeProgress(
-  { doneWord, countsSkipped }: RolloutRules,
-  members: readonly FleetMember[],
-): string {
-  const spared = members.filter(({ cause }) => cause === 'NoRestoreNeeded').length;
-  const done = members.filter(({ state }) => state === 'Done').length - spared;
-  const total = members.filter(({ state }) => countsSkipped || state !== 'Skipped').length;
-  return `${done} of ${counted(total, 'cluster')} ${doneWord}${spared > 0 ? `, ${spared} needed no restore` : ''}`;
 }
 
 /** Counts the failures since the last resume. Those of tenants count once for each tenant, and never for one alone. */
@@ -194,7 +185,7 @@ function evaluateMember(
     return hasFailed ? degraded(cluster) : { state, cause, message };
   }
   if (isGone) {
-    return { state: 'Skipped', message: 'the cluster was deleted' };
+    return { state: 'Skipped', cause: 'Deleted', message: 'the cluster was deleted' };
   }
   const outcome = rules.evaluate({
     state,

@@ -2,42 +2,43 @@
 import { counted } from '../shared/counted';
 import { firstFew } from '../shared/first-few';
 import { splitIntoStages } from './rollout-stages';
+import { withoutSkipped, type ChosenCluster, type Skip } from './skipped-members';
 import { isMinorUpgrade, type ClusterVersions } from './version-changes';
 import type { Consequence } from '../shared/consequence';
 import type { AskedVersions } from '../versions/version-verdict';
 
 export interface PreviewedCluster extends ClusterVersions {
   readonly name: string;
-  /** Null if the cluster is left out. */
+  /** Null if the cluster is skipped. */
   readonly stage: number | null;
   readonly minor: boolean;
+  readonly skip?: Skip;
 }
 
-export const describeStages = (
-  stages: readonly string[],
-  members: readonly { readonly name: string }[],
-): Consequence[] =>
-  splitIntoStages(stages, members)
-    .filter((some) => some.length > 0)
-    .map((some, index) => ({
-      what: `${index === 0 ? 'first' : 'then'} ${counted(some.length, 'cluster')}: ${firstFew(some.map(({ name }) => name))}`,
-      destructive: false,
-    }));
+export const describeStages = (stages: readonly string[], members: readonly ChosenCluster[]): Consequence[] =>
+  splitIntoStages(stages, withoutSkipped(members)).map((some, index) => ({
+    what: `${index === 0 ? 'first' : 'then'} ${counted(some.length, 'cluster')}: ${firstFew(some.map(({ name }) => name))}`,
+    destructive: false,
+  }));
 
-type Named = Omit<PreviewedCluster, 'stage' | 'minor'>;
+type Named = ChosenCluster & ClusterVersions;
 
 export function listClusters(
   asked: AskedVersions,
   stages: readonly string[],
-  chosen: readonly Named[],
-  leftOut: readonly Named[],
+  clusters: readonly Named[],
 ): PreviewedCluster[] {
-  const row = ({ name, talosVersion, kubernetesVersion }: Named, stage: number | null): PreviewedCluster => {
+  const row = (
+    { name, talosVersion, kubernetesVersion, skip }: Named,
+    stage: number | null,
+  ): PreviewedCluster => {
     const has = { talosVersion, kubernetesVersion };
-    return { name, ...has, stage, minor: isMinorUpgrade(asked, has) };
+    return { name, ...has, stage, minor: isMinorUpgrade(asked, has), ...(skip && { skip }) };
   };
   return [
-    ...splitIntoStages(stages, chosen).flatMap((some, index) => some.map((one) => row(one, index + 1))),
-    ...leftOut.map((one) => row(one, null)),
+    ...splitIntoStages(stages, withoutSkipped(clusters)).flatMap((some, index) =>
+      some.map((one) => row(one, index + 1)),
+    ),
+    ...clusters.filter(({ skip }) => skip !== undefined).map((one) => row(one, null)),
   ];
 }

@@ -389,7 +389,7 @@ test.each<[string, Partial<MemberCluster>, Kind[]]>([
   expect(KINDS.filter(makesRoom)).toEqual(parkedIn);
 });
 
-test('the progress has the verb of each kind, and counts skipped clusters only for a lost site', () => {
+test('the progress has the verb of each kind, and counts skipped clusters', () => {
   const progress = (kind: Kind): string =>
     plan(kind, [
       memberOf(kind, 'a', 'Done', { progress: 'finished' }),
@@ -398,10 +398,10 @@ test('the progress has the verb of each kind, and counts skipped clusters only f
     ]).message;
   expect(byKind(progress)).toEqual(
     inFull({
-      others: 'stage 1 of 1: 1 of 2 clusters upgraded',
-      drain: 'stage 1 of 1: 1 of 2 clusters moved',
-      config: 'stage 1 of 1: 1 of 2 clusters reconfigured',
-      lostSite: '1 of 3 clusters restored',
+      others: 'stage 1 of 1: 1 of 3 clusters upgraded, 1 skipped (other reason: 1)',
+      drain: 'stage 1 of 1: 1 of 3 clusters moved, 1 skipped (other reason: 1)',
+      config: 'stage 1 of 1: 1 of 3 clusters reconfigured, 1 skipped (other reason: 1)',
+      lostSite: '1 of 3 clusters restored, 1 skipped (other reason: 1)',
     }),
   );
 });

@@ -1,5 +1,6 @@
 /** The rules and words in which the kinds of rollout differ. A kind or a rule without an entry does not compile. */
 import {
+  describeTargets,
   describeUpgrade,
   describeStart,
   earliestPatchStart,
@@ -20,10 +21,18 @@ import {
   whyConfigWaits,
 } from './evaluate-config-member';
 import { evaluateVersionMember, hasVersions } from './evaluate-version-member';
-import type { FleetMember, MemberCheck, MemberCluster, MemberState, Outcome } from './fleet-member';
+import type {
+  FleetMember,
+  MemberCause,
+  MemberCheck,
+  MemberCluster,
+  MemberState,
+  Outcome,
+} from './fleet-member';
 import { whyChangeWaits, whyMoveWaits, whyPatchWaits } from './member-waits';
 import { hasHadItsTurn, isUpgradeParked } from './park-member';
 import type { Rollout, RolloutKind } from './rollout';
+import type { Skip } from './skipped-members';
 import type { AskedVersions } from '../versions/version-verdict';
 
 /** The command that begins a rollout on one cluster. */
@@ -41,7 +50,10 @@ export type ClusterStart =
 
 export interface TenantNotices {
   readonly planned: (start: Date, now: Date) => string;
-  readonly skipped: (refusal: string) => string;
+  /** For a cluster whose tenant was told that the change is planned. */
+  readonly skipped: (skip: Skip) => string;
+  /** For a cluster that is skipped from the start. */
+  readonly leftOut: (skip: Skip) => string;
 }
 
 interface Labelled extends Pick<FleetMember, 'state' | 'cause'> {
@@ -71,8 +83,6 @@ export interface RolloutRules {
   readonly doneWord: string;
   /** What people read in place of a cluster's state. */
   readonly labelOf: (member: Labelled) => string;
-  /** Whether that total includes skipped clusters. */
-  readonly countsSkipped: boolean;
   /** Undefined if the rollout itself tells tenants nothing. */
   readonly notices: TenantNotices | undefined;
 }
@@ -83,10 +93,22 @@ const BLAMED_FOR_MS = DAY_MS;
 const TRANSIENT: readonly ErrorKind[] = ['stale', 'limited', 'unavailable'];
 const isTransient = ({ kind }: DomainError): boolean => TRANSIENT.includes(kind);
 
+/** The other messages of a rollout are written for operators. */
+const TENANT_REASONS: Readonly<Partial<Record<MemberCause, string>>> = {
+  Aborted: 'the platform has cancelled it',
+  InternalError: 'the platform had an internal error',
+};
+
+const reasonForTenants = ({ cause, message }: Skip): string => TENANT_REASONS[cause] ?? message;
+
 const upgradeNotices = (versions: AskedVersions): TenantNotices => ({
   planned: (start, now) => describeUpgrade(versions, start, now),
-  skipped: (refusal) => `the planned upgrade did not start: ${refusal}`,
+  skipped: (skip) => `the planned upgrade did not start: ${reasonForTenants(skip)}`,
+  leftOut: ({ message }) =>
+    `the fleet upgrade to ${describeTargets(versions)} skips this cluster: ${message}`,
 });
+
+const MAINTENANCE_SKIPS = "the platform's maintenance of control planes skips this cluster";
 
 /** Starts an upgrade. If the cluster's spec already has the versions, it overrides the maintenance window instead. */
 const startUpgrade = (
@@ -128,7 +150,6 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: false,
     doneWord: 'upgraded',
     labelOf: labelled({}),
-    countsSkipped: false,
     notices: upgradeNotices(versions),
   }),
 
@@ -145,7 +166,6 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: true,
     doneWord: 'upgraded',
     labelOf: labelled({}),
-    countsSkipped: false,
     notices: upgradeNotices(versions),
   }),
 
@@ -162,7 +182,6 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: true,
     doneWord: 'reconfigured',
     labelOf: labelled({ Upgrading: 'Reconfiguring' }),
-    countsSkipped: false,
     // Tenants do not see the platform's config.
     notices: undefined,
   }),
@@ -179,12 +198,12 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: false,
     doneWord: 'moved',
     labelOf: labelled({ Upgrading: 'Moving', Done: 'Moved' }),
-    countsSkipped: false,
     // Tenants must not learn of providers, and the refusal of a move can name one.
     notices: {
       planned: (start, now) =>
         `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}`,
       skipped: () => 'the planned maintenance does not take place',
+      leftOut: ({ cause, message }) => `${MAINTENANCE_SKIPS}${cause === 'NoBackup' ? `: ${message}` : ''}`,
     },
   }),
 
@@ -200,12 +219,11 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: false,
     doneWord: 'converted',
     labelOf: labelled({ Upgrading: 'Converting', Done: 'Converted' }),
-    // A skipped cluster is still exposed.
-    countsSkipped: true,
     notices: {
       planned: (start, now) =>
         `planned maintenance: the platform will replace the control plane's machines one at a time, ${describeStart(start, now)}. ${CONVERSION_FOR_TENANTS}`,
-      skipped: (refusal) => `the planned maintenance does not take place: ${refusal}`,
+      skipped: (skip) => `the planned maintenance does not take place: ${reasonForTenants(skip)}`,
+      leftOut: ({ message }) => `${MAINTENANCE_SKIPS}: ${message}`,
     },
   }),
 
@@ -228,8 +246,6 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: false,
     doneWord: 'restored',
     labelOf: labelLostMember,
-    // A skipped cluster may still be down.
-    countsSkipped: true,
     notices: undefined,
   }),
 };

@@ -6,8 +6,10 @@ export const hasEnded = ({ state, isTenantFailure }: FleetMember): boolean =>
   state === 'Done' || (state === 'Failed' && isTenantFailure !== true);
 
 interface Stage {
-  /** The stage number, from 1. */
+  /** The stage number, from 1. Stages without a cluster have no number, as in the preview. */
   readonly number: number;
+  /** The number of the last stage. */
+  readonly count: number;
   /** How many clusters may be upgraded up to and including this stage. */
   readonly limit: number;
   /** Set once the rollout stage has ended: when the next one starts. */
@@ -20,7 +22,10 @@ export function stageOf(
   members: readonly FleetMember[],
   now: Date,
 ): Stage {
-  const total = members.filter(({ state }) => state !== 'Skipped').length;
+  const included = members.filter(({ state }) => state !== 'Skipped');
+  const total = included.length;
+  const count = Math.max(1, splitIntoStages(stages, included).length);
+  const numberOf = (index: number): number => Math.max(1, limitsOf(stages.slice(0, index + 1), total).length);
   const ends = members
     .filter(hasEnded)
     .map(({ endedAt = now }) => endedAt.getTime())
@@ -29,20 +34,25 @@ export function stageOf(
     const limit = Math.min(total, limitOf(share, total));
     const end = ends[limit - 1];
     if (end === undefined) {
-      return { number: index + 1, limit };
+      return { number: numberOf(index), count, limit };
     }
     if (now.getTime() - end < soakMs && limit < total) {
-      return { number: index + 1, limit, until: new Date(end + soakMs) };
+      return { number: numberOf(index), count, limit, until: new Date(end + soakMs) };
     }
   }
-  return { number: stages.length + 1, limit: total };
+  return { number: count, count, limit: total };
 }
 
-/** Splits clusters that are in rollout order into their stages. A stage can be empty. */
+/** Splits clusters that are in rollout order into their stages. It leaves out the stages that would be empty. */
 export function splitIntoStages<T>(stages: readonly string[], members: readonly T[]): T[][] {
-  const total = members.length;
-  const limits = [...stages.map((share) => Math.min(total, limitOf(share, total))), total];
-  return limits.map((limit, index) => members.slice(Math.max(0, ...limits.slice(0, index)), limit));
+  const limits = limitsOf([...stages, '100%'], members.length);
+  return limits.map((limit, index) => members.slice(limits[index - 1] ?? 0, limit));
+}
+
+/** The cumulative limits of the stages that add a cluster. */
+function limitsOf(stages: readonly string[], total: number): number[] {
+  const limits = stages.map((share) => Math.min(total, limitOf(share, total)));
+  return limits.filter((limit, index) => limit > Math.max(0, ...limits.slice(0, index)));
 }
 
 /** Converts a rollout stage, `3` or `10%`, to a number of clusters, at least one. */

@@ -1,9 +1,9 @@
 /** Says what the versions of a fleet upgrade change for its clusters. */
 import { counted } from '../shared/counted';
 import type { Violation } from '../shared/errors';
-import { firstFew } from '../shared/first-few';
 import { isMinorUp, sameVersion } from '../versions/parse-version';
 import type { Consequence } from '../shared/consequence';
+import { groupBy, listClusterNames, withoutSkipped, type ChosenCluster } from './skipped-members';
 import type { AskedVersions } from '../versions/version-verdict';
 
 /** The platform never accepts risks on a tenant's behalf. */
@@ -11,7 +11,7 @@ export const NO_TERMS = { allowDowngrade: false, allowUnprotected: false } as co
 
 export type ClusterVersions = Required<AskedVersions>;
 
-type Named = ClusterVersions & { readonly name: string };
+type Named = ClusterVersions & ChosenCluster;
 
 const PARTS = [
   { key: 'talosVersion', product: 'Talos' },
@@ -21,12 +21,9 @@ const PARTS = [
 export const isMinorUpgrade = (asked: AskedVersions, has: ClusterVersions): boolean =>
   PARTS.some(({ key }) => isMinorUp(has[key], asked[key] ?? has[key]));
 
-/** Counts the clusters by their current versions: patch upgrades, then minor upgrades, then those that are left out. */
-export function describeVersionChanges(
-  asked: AskedVersions,
-  chosen: readonly Named[],
-  leftOut: readonly Named[],
-): Consequence[] {
+/** Counts the clusters that are upgraded by their current versions: patch upgrades, then minor upgrades. */
+export function describeVersionChanges(asked: AskedVersions, all: readonly Named[]): Consequence[] {
+  const chosen = withoutSkipped(all);
   const minor = chosen.filter((one) => isMinorUpgrade(asked, one));
   const patched = chosen.filter((one) => !isMinorUpgrade(asked, one));
   return [
@@ -35,26 +32,11 @@ export function describeVersionChanges(
       destructive: false,
     })),
     ...byChange(asked, minor).map(([change, clusters]) => ({
-      what: `${change} is a minor upgrade, which cannot be undone: ${listed(clusters)}`,
+      what: `${change} is a minor upgrade, which cannot be undone: ${listClusterNames(clusters)}`,
       destructive: false,
       irreversible: true,
     })),
-    ...byChange(asked, leftOut).map(([change, clusters]) => ({
-      what: `left alone, because ${change} would be a minor upgrade: ${listed(clusters)}`,
-      destructive: false,
-    })),
   ];
-}
-
-export function warnOfMinorUpgrades(asked: AskedVersions, chosen: readonly Named[]): Violation[] {
-  const minor = chosen.filter((one) => isMinorUpgrade(asked, one));
-  const warning = {
-    path: '',
-    code: 'MINOR_UPGRADE',
-    reason: `This includes a minor upgrade, which cannot be undone, of ${listed(minor)}.`,
-    remedy: 'To leave those out, use --patch-only, or patchOnly in the API.',
-  };
-  return minor.length === 0 ? [] : [warning];
 }
 
 export const warnOfOpenUpgrade = (id: string): Violation => ({
@@ -64,22 +46,11 @@ export const warnOfOpenUpgrade = (id: string): Violation => ({
   remedy: `Wait for it to finish, or abort it: quorate fleet upgrade abort ${id}`,
 });
 
-const listed = (clusters: readonly Named[]): string =>
-  `${counted(clusters.length, 'cluster')} (${firstFew(clusters.map(({ name }) => name))})`;
-
-function byChange(asked: AskedVersions, clusters: readonly Named[]): [string, Named[]][] {
-  const groups = new Map<string, Named[]>();
-  for (const cluster of clusters) {
-    const change = describeChange(asked, cluster);
-    const group = groups.get(change) ?? [];
-    group.push(cluster);
-    groups.set(change, group);
-  }
-  return [...groups].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
-}
+const byChange = (asked: AskedVersions, clusters: readonly Named[]): [string, Named[]][] =>
+  groupBy(clusters, (cluster) => describeChange(asked, cluster));
 
 /** A cluster that has the versions is included only so that it stops waiting for its window. */
-function describeChange(asked: AskedVersions, has: ClusterVersions): string {
+export function describeChange(asked: AskedVersions, has: ClusterVersions): string {
   const changes = PARTS.flatMap(({ key, product }) => {
     const to = asked[key] ?? has[key];
     return sameVersion(has[key], to) ? [] : `${product} ${has[key]} to ${to}`;
@@ -87,8 +58,7 @@ function describeChange(asked: AskedVersions, has: ClusterVersions): string {
   return changes.join(' with ') || 'an earlier upgrade to these versions no longer waits for its window';
 }
 
-export interface NewMember {
+export interface NewMember extends ChosenCluster {
   readonly clusterId: string;
-  readonly name: string;
   readonly earlierVersions?: ClusterVersions;
 }

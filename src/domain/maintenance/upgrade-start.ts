@@ -25,9 +25,12 @@ export function earliestPatchStart({ window, postponedUntil, noticeUntil }: Upgr
 export const describeStart = (start: Date, now: Date): string =>
   start > now ? `at ${formatTime(start)} at the earliest` : 'when its turn comes';
 
-export function describeUpgrade(versions: Partial<VersionPair>, start: Date, now: Date): string {
+export function describeTargets(versions: Partial<VersionPair>): string {
   const targets = VERSION_PARTS.flatMap((part) =>
     versions[part] === undefined ? [] : `${PART_NAMES[part]} ${versions[part]}`,
   );
-  return `the platform will upgrade the cluster to ${targets.join(' and ')} ${describeStart(start, now)}`;
+  return targets.join(' and ');
 }
+
+export const describeUpgrade = (versions: Partial<VersionPair>, start: Date, now: Date): string =>
+  `the platform will upgrade the cluster to ${describeTargets(versions)} ${describeStart(start, now)}`;

@@ -1,6 +1,5 @@
 /** What the rollout of a conversion will do to the exposed clusters. */
-import { lacksBackupsToMove, type MovedSpec } from './preview-move';
-import { NEEDS_BACKUPS } from '../planner/moves/move-texts';
+import type { MovedSpec } from './preview-move';
 import type { Consequence } from '../shared/consequence';
 import { counted } from '../shared/counted';
 import { firstFew } from '../shared/first-few';
@@ -26,6 +25,5 @@ export function describeConversion(
       clusters.filter(({ optsOut }) => optsOut),
       'will get konnectivity although the template turns it off',
     ),
-    ...about(clusters.filter(lacksBackupsToMove), `will be skipped, because ${NEEDS_BACKUPS}`),
   ].map((what) => ({ what, destructive: false }));
 }

@@ -5,6 +5,7 @@ import { DomainError } from '../shared/errors';
 import { formatTime } from '../shared/format-time';
 import { resourcesOf } from '../sizes/size-tiers';
 import type { Consequence } from '../shared/consequence';
+import type { Skip } from '../fleet-upgrades/skipped-members';
 import { NEEDS_BACKUPS } from '../planner/moves/move-texts';
 
 export interface MovedSpec {
@@ -19,6 +20,10 @@ const hasBackups = ({ features }: MovedSpec): boolean => features.backupInterval
 
 /** The only etcd member is not replaced without a backup. */
 export const lacksBackupsToMove = (spec: MovedSpec): boolean => isSingle(spec) && !hasBackups(spec);
+
+/** A rollout moves only Ready clusters, so it skips one that lacks backups. */
+export const skipWithoutBackups = (spec: MovedSpec): Skip | undefined =>
+  lacksBackupsToMove(spec) ? { cause: 'NoBackup', message: NEEDS_BACKUPS } : undefined;
 
 /**
  * What a move does, in order. Throws ACTION_REFUSED if a failure could lose a cluster that is Ready. One that is not may

@@ -12,7 +12,8 @@ import { formatTime } from '../shared/format-time';
 import { MINUTE_MS } from '../shared/units';
 import { resourcesOf } from '../sizes/size-tiers';
 import { CONSENT_MS, NOT_RESTORED } from '../fleet-upgrades/evaluate-lost-member';
-import { previewMove } from './preview-move';
+import type { Skip } from '../fleet-upgrades/skipped-members';
+import { skipWithoutBackups } from './preview-move';
 import type { ProviderDrain } from '../fleet-upgrades/provider-drain';
 
 export const FORESEEN_OUTCOMES = ['move', 'restore', 'restore-if-down', 'wait', 'skip', 'stay'] as const;
@@ -60,20 +61,26 @@ function tryChecks(check: () => readonly { readonly what: string }[]): { notes: 
   }
 }
 
+/** Undefined if the drain can move the cluster. */
+export function whyDrainSkips(spec: ClusterSpec, { to, targetMachines }: Handover): Skip | undefined {
+  const { refusal } = tryChecks(() => reviewTarget(spec, to, targetMachines));
+  return (
+    skipWithoutBackups(spec) ?? (refusal === undefined ? undefined : { cause: 'Refused', message: refusal })
+  );
+}
+
 export function previewDrainOf(
   { spec, member }: PlacedCluster,
-  { from, to, targetMachines }: Handover,
+  handover: Handover,
   overridesWindow: boolean,
   now: Date,
 ): Foreseen {
-  const { notes, refusal } = tryChecks(() => {
-    // A drain begins only once the cluster is Ready.
-    previewMove({ spec, state: 'Ready' }, { to, overridesWindow }, now);
-    return reviewTarget(spec, to, targetMachines);
-  });
-  if (refusal !== undefined) {
-    return { outcome: 'skip', message: `not moved: ${refusal}`, details: refusal };
+  const { from, to, targetMachines } = handover;
+  const skip = whyDrainSkips(spec, handover);
+  if (skip !== undefined) {
+    return { outcome: 'skip', message: `not moved: ${skip.message}`, details: skip.message };
   }
+  const notes = reviewTarget(spec, to, targetMachines).map(({ what }) => what);
   const rules = rulesOf({ kind: 'drain', drain: { from, to }, overridesWindow });
   const wait = rules.whyWaits(member, now);
   if (wait !== undefined) {

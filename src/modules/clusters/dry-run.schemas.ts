@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MEMBER_CAUSES } from '../../domain/fleet-upgrades/fleet-member';
 import type { Objection } from '../../domain/planner/disruption/operator-requests';
 import { ViolationView } from '../../platform/http/problem';
 import type { Consequence } from '../../domain/shared/consequence';
@@ -36,12 +37,18 @@ export const DryRunView = z
           name: z.string().describe('TENANT/CLUSTER'),
           talosVersion: z.string(),
           kubernetesVersion: z.string(),
-          stage: z.int().min(1).max(11).nullable().describe('Null if patchOnly leaves the cluster out.'),
+          stage: z.int().min(1).max(11).nullable().describe('Null if the cluster will be skipped.'),
+          skip: z
+            .strictObject({ cause: z.enum(MEMBER_CAUSES), message: z.string() })
+            .optional()
+            .describe('Why the cluster will be skipped.'),
           minor: z.boolean().describe('One of the versions is a minor upgrade for it.'),
         }),
       )
       .optional()
-      .describe('For a fleet upgrade: every eligible cluster with its current versions, in rollout order.'),
+      .describe(
+        'For a fleet upgrade: every cluster that is behind, with its current versions. They are in rollout order, and the skipped ones follow.',
+      ),
     warnings: z.array(ViolationView).optional().describe('For a fleet upgrade.'),
   })
   .meta({ id: 'Foreseen' });

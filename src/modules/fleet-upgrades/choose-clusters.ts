@@ -1,38 +1,25 @@
 import { Injectable } from '@nestjs/common';
-import { QueryBus } from '@nestjs/cqrs';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { hasVersions } from '../../domain/fleet-upgrades/evaluate-version-member';
 import {
   describeStages,
   listClusters,
   type PreviewedCluster,
 } from '../../domain/fleet-upgrades/preview-rollout';
-import {
-  describeVersionChanges,
-  isMinorUpgrade,
-  warnOfMinorUpgrades,
-  type NewMember,
-  NO_TERMS,
-} from '../../domain/fleet-upgrades/version-changes';
-import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
+import { describeVersionChanges, type NewMember } from '../../domain/fleet-upgrades/version-changes';
 import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/fleet-upgrades/provider-drain';
-import { counted } from '../../domain/shared/counted';
+import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
+import { describeSkipped, withoutSkipped } from '../../domain/fleet-upgrades/skipped-members';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { describeConversion, type ExposedCluster } from '../../domain/moves/preview-conversion';
+import { skipWithoutBackups } from '../../domain/moves/preview-move';
+import { whyDrainSkips } from '../../domain/moves/preview-provider-action';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import { PlacementRepository } from '../providers/placement.repository';
-import { PlanUpgrade } from '../upgrades/plan-upgrade.query';
-import { FleetUpgradeRunRepository, type Candidate } from './fleet-upgrade-run.repository';
+import { UpgradeChoice } from './choose-upgrades';
+import { FleetUpgradeRunRepository } from './fleet-upgrade-run.repository';
 import type { FleetUpgradeRequest } from './fleet-upgrade.repository';
-import type { AskedVersions } from '../../domain/versions/version-verdict';
 import type { Consequence } from '../../domain/shared/consequence';
-
-/** Policies differ by tenant, so a version is rejected only after this many clusters refuse it. */
-const TRIED = 3;
-/** This refusal concerns one cluster, not the target version. */
-const OF_CLUSTER = 'BACKUP_REQUIRED';
-const MOST_TRIED = 50;
 
 export interface RolloutPreview {
   readonly consequences: Consequence[];
@@ -42,7 +29,7 @@ export interface RolloutPreview {
 }
 
 interface Choice {
-  /** In rollout order. */
+  /** In rollout order, with those that will be skipped. */
   readonly members: readonly NewMember[];
   readonly preview: RolloutPreview;
 }
@@ -51,7 +38,8 @@ interface Choice {
 export class ClusterChoice {
   constructor(
     private readonly repository: FleetUpgradeRunRepository,
-    private readonly queries: QueryBus,
+    private readonly upgrades: UpgradeChoice,
+    private readonly networks: MachineNetworkRepository,
     private readonly work: TenantUnitOfWork,
     private readonly placements: PlacementRepository,
     private readonly clusters: ClusterRepository,
@@ -59,32 +47,32 @@ export class ClusterChoice {
 
   /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY if there are none. */
   async choose(platformId: string, { rollout, tenants, stages }: FleetUpgradeRequest): Promise<Choice> {
+    const describe = (members: readonly NewMember[], effects: readonly Consequence[]): Consequence[] => [
+      ...effects,
+      ...describeSkipped(rulesOf(rollout).doneWord, members),
+      ...describeStages(stages, members),
+    ];
     if (rollout.kind === 'drain') {
       const members = await this.toMove(platformId, rollout.drain);
-      return { members, preview: { consequences: describeStages(stages, members) } };
+      return { members, preview: { consequences: describe(members, []) } };
     }
     if (rollout.kind === 'conversion') {
-      const exposed = await this.toConvert(platformId, tenants);
-      const members = exposed.map(({ clusterId, name }) => ({ clusterId, name }));
-      const effects = describeConversion(exposed, rollout.overridesWindow);
-      return { members, preview: { consequences: [...effects, ...describeStages(stages, members)] } };
+      const members = await this.toConvert(platformId, tenants);
+      const effects = describeConversion(withoutSkipped(members), rollout.overridesWindow);
+      return { members, preview: { consequences: describe(members, effects) } };
     }
     const { versions } = rollout;
-    const { chosen, leftOut } = await this.toUpgrade(rollout, tenants);
-    await this.checkVersions(versions, chosen);
+    const clusters = await this.upgrades.choose(rollout, tenants);
     return {
-      members: chosen.map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({
+      members: clusters.map(({ clusterId, name, skip, talosVersion, kubernetesVersion }) => ({
         clusterId,
         name,
+        skip,
         earlierVersions: { talosVersion, kubernetesVersion },
       })),
       preview: {
-        consequences: [
-          ...describeVersionChanges(versions, chosen, leftOut),
-          ...describeStages(stages, chosen),
-        ],
-        clusters: listClusters(versions, stages, chosen, leftOut),
-        warnings: warnOfMinorUpgrades(versions, chosen),
+        consequences: describe(clusters, describeVersionChanges(versions, clusters)),
+        clusters: listClusters(versions, stages, clusters),
       },
     };
   }
@@ -99,7 +87,8 @@ export class ClusterChoice {
     if (chosen.length === 0) {
       throw nothingToMove(from);
     }
-    return chosen;
+    const handover = { from, to, targetMachines: await this.networks.ofProvider(to) };
+    return chosen.map(({ spec, ...member }) => ({ ...member, skip: whyDrainSkips(spec, handover) }));
   }
 
   private async toConvert(platformId: string, tenants: readonly string[]): Promise<ExposedCluster[]> {
@@ -120,49 +109,6 @@ export class ClusterChoice {
         help: 'Only clusters with registered control-plane nodes or without konnectivity need a conversion.',
       });
     }
-    return exposed;
-  }
-
-  private async toUpgrade(
-    { versions, overridesWindow, patchOnly }: VersionsRollout,
-    tenants: readonly string[],
-  ): Promise<Record<'chosen' | 'leftOut', Candidate[]>> {
-    const eligible = (await this.repository.candidates(tenants)).filter(
-      (one) => isBehind(versions, one) || (overridesWindow && one.awaitsWindow && hasVersions(versions, one)),
-    );
-    const isLeftOut = (one: Candidate): boolean => patchOnly && isMinorUpgrade(versions, one);
-    const chosen = eligible.filter((one) => !isLeftOut(one));
-    if (chosen.length === 0) {
-      const why =
-        eligible.length === 0
-          ? ''
-          : ` as a patch release; ${counted(eligible.length, 'cluster')} would need a minor upgrade`;
-      throw new DomainError(
-        'refused',
-        'FLEET_UPGRADE_EMPTY',
-        `no cluster is eligible for these versions${why}`,
-      );
-    }
-    return { chosen, leftOut: eligible.filter(isLeftOut) };
-  }
-
-  /** Throws the refusal of the first clusters tried, if all of them refuse the versions. */
-  private async checkVersions(versions: AskedVersions, chosen: readonly Candidate[]): Promise<void> {
-    const refusals: string[] = [];
-    let tried = 0;
-    for (const { tenantId, cluster, name } of chosen.slice(0, MOST_TRIED)) {
-      const { preview } = await this.queries.execute(new PlanUpgrade(tenantId, cluster, versions, NO_TERMS));
-      if (preview.refusal === undefined) {
-        return;
-      }
-      refusals.push(`cannot upgrade ${name}: ${whyRefused(preview.refusal)}`);
-      tried += preview.refusal.violations[0]?.code === OF_CLUSTER ? 0 : 1;
-      if (tried === TRIED) {
-        break;
-      }
-    }
-    throw new DomainError('refused', 'FLEET_UPGRADE_REFUSED', refusals[0] ?? '');
+    return exposed.map((one) => ({ ...one, skip: skipWithoutBackups(one) }));
   }
 }
-
-export const whyRefused = ({ violations, message }: DomainError): string => violations[0]?.reason ?? message;

@@ -22,6 +22,10 @@ import { memberConditionsForOperators } from '../../domain/operator-view/rollout
 import { Hold } from '../../domain/shared/hold';
 import { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
+import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
+import type { UpgradedCluster } from '../../domain/fleet-upgrades/foresee-upgrade';
+import { showsRemoval } from '../../domain/machines/departure';
+import type { ClusterOverview } from '../clusters/cluster-rows';
 import type { AskedVersions } from '../../domain/versions/version-verdict';
 
 export interface Candidate extends NewMember, Required<AskedVersions> {
@@ -30,6 +34,18 @@ export interface Candidate extends NewMember, Required<AskedVersions> {
   readonly cluster: string;
   /** An earlier upgrade of the cluster waits for its maintenance window. */
   readonly awaitsWindow: boolean;
+  /** What the rules of an upgrade read. */
+  readonly stored: Omit<UpgradedCluster, 'expectsBackup'> & Pick<ClusterOverview, 'backup' | 'conditions'>;
+}
+
+interface CandidateRow extends Omit<Candidate, 'stored'> {
+  readonly stored: Omit<Candidate['stored'], 'observedTalos'>;
+  /** The machines that run another Talos version than the spec names. */
+  readonly lagging: readonly { talosVersion: string; conditions: Parameters<typeof showsRemoval>[0] }[];
+}
+
+export interface PlacedMember extends NewMember {
+  readonly spec: ClusterSpec;
 }
 
 export interface ClaimedFleetUpgrade extends FleetUpgradeView {
@@ -86,22 +102,34 @@ export class FleetUpgradeRunRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
   /** Lists running managed clusters, in an order independent of their tenant. */
-  candidates(tenants: readonly string[]): Promise<Candidate[]> {
-    return this.prisma.$queryRaw<Candidate[]>`
+  async candidates(tenants: readonly string[]): Promise<Candidate[]> {
+    const rows = await this.prisma.$queryRaw<CandidateRow[]>`
       SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name || '/' || c.name AS name,
              c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion",
              c.conditions @> '[{"type": "TalosUpToDate", "reason": "OutsideWindow"}]'
-               OR c.conditions @> '[{"type": "KubernetesUpToDate", "reason": "OutsideWindow"}]' AS "awaitsWindow"
+               OR c.conditions @> '[{"type": "KubernetesUpToDate", "reason": "OutsideWindow"}]' AS "awaitsWindow",
+             jsonb_build_object('spec', c.spec, 'createdWithTalos', c.created_with_talos, 'backup', c.backup, 'conditions', c.conditions)
+               || jsonb_strip_nulls(jsonb_build_object('kubernetesSpan', c.kubernetes_span)) AS stored,
+             (SELECT coalesce(jsonb_agg(jsonb_build_object('talosVersion', m.talos_version, 'conditions', m.conditions)), '[]')
+              FROM cluster_machines m
+              WHERE m.tenant_id = c.tenant_id AND m.cluster_id = c.id AND m.talos_version <> c.spec ->> 'talosVersion') AS lagging
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
       WHERE t.kind <> 'standby' AND c.managed AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
         AND (${tenants.length === 0} OR t.name = ANY (${[...tenants]}::text[]))
       ORDER BY md5(c.id::text)`;
+    return rows.map(({ lagging, stored, ...row }) => {
+      const staying = lagging.filter(({ conditions }) => !showsRemoval(conditions));
+      return {
+        ...row,
+        stored: { ...stored, observedTalos: staying.map(({ talosVersion }) => talosVersion) },
+      };
+    });
   }
 
   /** Lists the tenants' control planes that have machines at a provider, get their next ones there, or have not recovered from its loss. */
-  placedAt(providerId: string): Promise<NewMember[]> {
-    return this.prisma.$queryRaw<NewMember[]>`
-      SELECT c.id::text AS "clusterId", t.name || '/' || c.name AS name
+  placedAt(providerId: string): Promise<PlacedMember[]> {
+    return this.prisma.$queryRaw<PlacedMember[]>`
+      SELECT c.id::text AS "clusterId", t.name || '/' || c.name AS name, c.spec
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
       WHERE t.kind <> 'standby' AND c.delete_requested_at IS NULL 
         AND (c.id IN (${clustersPlacedAt(Prisma.sql`${providerId}::uuid`)})

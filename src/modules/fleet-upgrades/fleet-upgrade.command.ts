@@ -4,17 +4,15 @@ import { storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { ClusterChoice, type RolloutPreview } from './choose-clusters';
+import { ClusterChoice } from './choose-clusters';
 import {
   FleetUpgradeRepository,
   type FleetUpgradeRequest,
   type FleetUpgradeRow,
 } from './fleet-upgrade.repository';
 
-type StartedRollout = Pick<RolloutPreview, 'warnings'> & { readonly upgrade: FleetUpgradeRow };
-
 /** Fleet upgrade commands run in the platform tenant. */
-export class StartFleetUpgrade extends Command<StartedRollout> {
+export class StartFleetUpgrade extends Command<FleetUpgradeRow> {
   constructor(
     readonly invocation: Invocation,
     readonly input: FleetUpgradeRequest,
@@ -32,11 +30,8 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, input }: StartFleetUpgrade): Promise<StartedRollout> {
-    const {
-      members,
-      preview: { warnings },
-    } = await this.choice.choose(invocation.tenantId, input);
+  async execute({ invocation, input }: StartFleetUpgrade): Promise<FleetUpgradeRow> {
+    const { members } = await this.choice.choose(invocation.tenantId, input);
     return this.work.run(invocation.tenantId, async (tx) => {
       const run = { ...input, by: invocation.actor, startedAt: new Date() };
       const id = await this.upgrades.create(tx, run, members);
@@ -53,7 +48,7 @@ export class StartFleetUpgradeHandler implements ICommandHandler<StartFleetUpgra
         ...(overridesWindow && { overridesWindow }),
         ...(patchOnly && { patchOnly }),
       });
-      return { upgrade: await this.upgrades.get(tx, id), ...(warnings && { warnings }) };
+      return this.upgrades.get(tx, id);
     });
   }
 }

@@ -36,9 +36,7 @@ export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpg
       return preview;
     }
     const open = await this.work.run(tenantId, (tx) => this.upgrades.findOpenUpgrade(tx));
-    return open === undefined
-      ? preview
-      : { ...preview, warnings: [warnOfOpenUpgrade(open), ...(preview.warnings ?? [])] };
+    return { ...preview, warnings: open === undefined ? [] : [warnOfOpenUpgrade(open)] };
   }
 }
 

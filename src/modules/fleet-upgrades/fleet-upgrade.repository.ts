@@ -15,6 +15,8 @@ import {
   type Rollout,
   type VersionsRollout,
 } from '../../domain/fleet-upgrades/rollout';
+import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
+import { describeProgress } from '../../domain/fleet-upgrades/skipped-members';
 import type { ClusterVersions, NewMember } from '../../domain/fleet-upgrades/version-changes';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma, type FleetUpgrade } from '../../generated/prisma/client';
@@ -70,6 +72,12 @@ export interface FleetUpgradeClusterRow {
 
 /** `providers` stands for drains and lost sites, and `upgrades` for all other kinds. */
 export type RolloutGroup = 'upgrades' | 'providers';
+
+/** Why a cluster is skipped if its rollout ends at once, by the state that it had. */
+const OPEN_AT_END: readonly (readonly [MemberState, MemberCause, string])[] = [
+  ['Waiting', 'Aborted', 'the rollout ended before its turn'],
+  ['Upgrading', 'Unfinished', 'the rollout ended after it had begun'],
+];
 
 @Injectable()
 export class FleetUpgradeRepository {
@@ -139,10 +147,20 @@ export class FleetUpgradeRepository {
 
   /** Ends a provider's open drain at once. The moves and restores that it has requested stay. */
   async endDrain(tx: TenantTx, from: string, endedAt: Date): Promise<void> {
-    await clientOf(tx).fleetUpgrade.updateMany({
+    const { fleetUpgrade, fleetUpgradeCluster } = clientOf(tx);
+    const ended = await fleetUpgrade.updateManyAndReturn({
       where: { endedAt: null, drain: { path: ['from'], equals: from } },
       data: { state: 'Aborted', endedAt },
     });
+    for (const run of ended) {
+      for (const [state, cause, message] of OPEN_AT_END) {
+        await fleetUpgradeCluster.updateMany({
+          where: { fleetUpgradeId: run.id, state },
+          data: { state: 'Skipped', cause, message, endedAt },
+        });
+      }
+      await countMembers(tx, run.id, rolloutFrom(run));
+    }
   }
 
   /** Returns the ID of the open upgrade that an operator started, if there is one. */
@@ -175,15 +193,19 @@ export class FleetUpgradeRepository {
         new DomainError('refused', 'FLEET_UPGRADE_OPEN', describeConflict(rollout)),
     });
     await clientOf(tx).fleetUpgradeCluster.createMany({
-      data: members.map(({ clusterId, name, earlierVersions }, position) => ({
+      data: members.map(({ clusterId, name, earlierVersions, skip }, position) => ({
         tenantId,
         fleetUpgradeId: id,
         position,
         clusterId,
         name,
         ...(earlierVersions && { earlierVersions }),
+        ...(skip && { ...skip, state: 'Skipped', endedAt: input.startedAt }),
       })),
     });
+    if (members.some(({ skip }) => skip !== undefined)) {
+      await countMembers(tx, id, rollout);
+    }
     return id;
   }
 
@@ -206,6 +228,17 @@ export class FleetUpgradeRepository {
       throw new DomainError('refused', 'FLEET_UPGRADE_OVER', 'the fleet upgrade has ended');
     }
   }
+}
+
+/** Stores the progress, which the runner otherwise does. */
+async function countMembers(tx: TenantTx, id: string, rollout: Rollout): Promise<void> {
+  const rows = await clientOf(tx).fleetUpgradeCluster.findMany({
+    select: { state: true, cause: true, message: true },
+    where: { fleetUpgradeId: id },
+  });
+  const members = rows.map((row) => ({ state: row.state as MemberState, cause: storedCauseOf(row) }));
+  const message = describeProgress(rulesOf(rollout).doneWord, members);
+  await clientOf(tx).fleetUpgrade.updateMany({ where: { id }, data: { message } });
 }
 
 async function failuresOf(

@@ -4,7 +4,6 @@ import { FLEET_UPGRADE_STATES } from '../../domain/fleet-upgrades/plan-fleet-upg
 import { ROLLOUT_KINDS, storedRollout } from '../../domain/fleet-upgrades/rollout';
 import { Count, Name, PathName, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
-import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
@@ -50,8 +49,10 @@ const StartBody = z
       .describe('Only clusters of these tenants. Empty means all tenants.'),
     patchOnly: z
       .boolean()
-      .default(false)
-      .describe('Leaves out every cluster for which one of the versions would be a minor upgrade.'),
+      .default(true)
+      .describe(
+        'Skips every cluster for which one of the versions would be a minor upgrade. With false, those are upgraded too, which cannot be undone.',
+      ),
     ...ROLLOUT_TERMS,
     overridesWindow: z
       .boolean()
@@ -113,7 +114,7 @@ export const FleetUpgradeModel = z
       .nullable()
       .describe('It moves the control planes of one provider to another, and rolls out no versions.'),
     overridesWindow: z.boolean(),
-    patchOnly: z.boolean().describe('An operator limited it to patch releases.'),
+    patchOnly: z.boolean().describe('An operator started it without minor upgrades.'),
     state: z
       .enum(FLEET_UPGRADE_STATES)
       .describe('Halted: too many clusters failed; no more start until the upgrade is resumed.'),
@@ -121,7 +122,6 @@ export const FleetUpgradeModel = z
     startedAt: Time,
     endedAt: Time.nullable(),
     clusters: z.array(z.strictObject({ state: z.enum(MEMBER_STATES), label: z.string(), count: Count })),
-    warnings: z.array(ViolationView).optional().describe('Only in the response that starts an upgrade.'),
   })
   .meta({ id: 'FleetUpgrade' });
 
@@ -150,7 +150,7 @@ export const FleetUpgradeClusterModel = z
     state: z
       .enum(MEMBER_STATES)
       .describe(
-        'Skipped: the upgrade was rejected, the cluster was deleted, or its tenant requested other versions.',
+        'Skipped: the rollout does not change the cluster, or no longer follows it. The cause says why.',
       ),
     label: z.string().describe("Its state in the words of the rollout's kind, such as Moving or Restored."),
     cause: z
@@ -208,7 +208,7 @@ export const startFleetUpgrade = declareRoute({
   tag,
   summary: 'Upgrades the managed clusters of all tenants in stages',
   description:
-    "Includes clusters at most one minor version behind, or with patchOnly those of the same minor version. A minor upgrade cannot be undone, and gets the warning MINOR_UPGRADE. Each is upgraded under its tenant's rules, when it is Ready, not paused and in its maintenance window. Use dryRun to preview the clusters and their order.",
+    "Upgrades the clusters of the same minor version, and with patchOnly set to false also those of the previous one. Other clusters that are behind are counted as skipped. Each is upgraded under its tenant's rules, when it is Ready, not paused and in its maintenance window. Use dryRun to preview the clusters and their order.",
   access: { resource: 'fleet-upgrade', verb: 'start' },
   query: DryRun,
   body: StartBody,

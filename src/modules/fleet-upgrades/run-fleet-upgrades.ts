@@ -2,7 +2,7 @@ import { Injectable, Logger } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
 import { asStaff } from '../../domain/access/staff-actor';
 import type { MemberChange } from '../../domain/fleet-upgrades/fleet-member';
-import { planFleetUpgrade, type FleetUpgradePlan } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
+import { planFleetUpgrade } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf, type ClusterStart } from '../../domain/fleet-upgrades/rollout-rules';
 import { DomainError } from '../../domain/shared/errors';
 import { ConvertControlPlane } from '../moves/convert.command';
@@ -10,13 +10,13 @@ import { MoveTargets } from '../moves/move-targets';
 import { MoveControlPlane } from '../moves/move.command';
 import { RestoreCluster } from '../clusters/commands/restore-cluster.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
-import { MaintenanceNotices } from '../maintenance/maintenance-notices';
 import { PatchUpgrades } from '../maintenance/patch-upgrades';
 import { WaitingWork } from '../maintenance/waiting-work';
 import type { Invocation } from '../../platform/http/invocation';
 import { StartUpgrade } from '../upgrades/start-upgrade.command';
-import { whyRefused } from './choose-clusters';
+import { skipFor } from './choose-upgrades';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
+import { RolloutNotices } from './rollout-notices';
 import { NO_TERMS } from '../../domain/fleet-upgrades/version-changes';
 
 /** When a claim expires, another replica takes over from the one that crashed. */
@@ -24,8 +24,6 @@ const CLAIM_MS = 60_000;
 
 /** The pause of an idle rollout whose kind rests. */
 const REST_MS = 15_000;
-/** Few enough to finish well within the claim. */
-const ANNOUNCED_AT_ONCE = 200;
 
 /** The routes that start a drain or a conversion admit only this role. */
 const OPERATOR = { role: 'platform-admin', ownTenant: false } as const;
@@ -44,7 +42,7 @@ export class FleetUpgradeRunner {
     private readonly repository: FleetUpgradeRunRepository,
     private readonly freezes: FreezeRepository,
     private readonly patches: PatchUpgrades,
-    private readonly notices: MaintenanceNotices,
+    private readonly notices: RolloutNotices,
     private readonly waitingWork: WaitingWork,
     private readonly targets: MoveTargets,
   ) {}
@@ -67,10 +65,11 @@ export class FleetUpgradeRunner {
   private async advance(run: ClaimedFleetUpgrade, now: Date, signal?: AbortSignal): Promise<void> {
     const isFrozen = (await this.freezes.current()) !== undefined;
     const plan = planFleetUpgrade({ ...run, isFrozen }, now);
-    await this.announce(run, plan, now);
+    const unannounced = await this.notices.announce(run, plan, now);
     const begun = await this.begin(run, plan.begin, now, signal);
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
     const changes = [...others, ...begun];
+    await this.notices.cancel({ ...run, unannounced }, changes);
     const isIdle = rulesOf(run.rollout).restsWhenIdle && changes.length === 0;
     await this.repository.record(
       run,
@@ -80,42 +79,13 @@ export class FleetUpgradeRunner {
     );
   }
 
-  /** Tells the tenants of waiting clusters what is planned. After a crash, one may be told twice. */
-  private async announce(
-    run: ClaimedFleetUpgrade,
-    { state, changes, begin }: FleetUpgradePlan,
-    now: Date,
-  ): Promise<void> {
-    const { notices, earliestStart } = rulesOf(run.rollout);
-    const left = new Set(changes.filter((one) => one.state !== 'Waiting').map(({ clusterId }) => clusterId));
-    const waiting = new Map(
-      run.members.filter((m) => m.state === 'Waiting').map((m) => [m.clusterId, m.cluster]),
-    );
-    const ids = run.unannounced
-      .filter((id) => state === 'Running' && waiting.has(id) && !left.has(id))
-      .filter((id, index) => index < ANNOUNCED_AT_ONCE || begin.includes(id));
-    if (notices !== undefined && ids.length > 0) {
-      for (const { tenantId, clusterId } of await this.repository.locate(ids)) {
-        const start = earliestStart(waiting.get(clusterId)?.timing ?? {}, now);
-        await this.notices.post(
-          tenantId,
-          clusterId,
-          'UpgradePlanned',
-          run.rollout.kind,
-          notices.planned(start, now),
-        );
-      }
-      await this.repository.markAnnounced(run.id, ids);
-    }
-  }
-
   private async begin(
     run: ClaimedFleetUpgrade,
     clusterIds: readonly string[],
     now: Date,
     signal?: AbortSignal,
   ): Promise<MemberChange[]> {
-    const { start, retries, notices } = rulesOf(run.rollout);
+    const { start, retries } = rulesOf(run.rollout);
     if (start === undefined) {
       return clusterIds.map((clusterId) => ({ clusterId, state: 'Upgrading', message: '' }));
     }
@@ -136,22 +106,16 @@ export class FleetUpgradeRunner {
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {
-          const state = retries(error) ? 'Waiting' : 'Skipped';
-          const message = whyRefused(error);
-          changes.push({ clusterId, state, message });
-          if (state === 'Skipped' && notices !== undefined) {
-            await this.notices.post(
-              tenantId,
-              clusterId,
-              'UpgradeSkipped',
-              run.rollout.kind,
-              notices.skipped(message),
-            );
-          }
+          const { cause, message } = skipFor(error);
+          changes.push({
+            clusterId,
+            message,
+            ...(retries(error) ? { state: 'Waiting' } : { state: 'Skipped', cause }),
+          });
         } else {
           // Skip this cluster: throwing would block all others on every run.
           this.logger.error(`cannot upgrade cluster ${cluster} (${clusterId}): ${String(error)}`);
-          changes.push({ clusterId, state: 'Skipped', message: FAULT });
+          changes.push({ clusterId, state: 'Skipped', cause: 'InternalError', message: FAULT });
         }
       }
     }

@@ -23,6 +23,6 @@ export async function startOrPreview(
     );
     return new HttpResponse({ ...presentDryRun(consequences), ...details }, { status: 200 });
   }
-  const { upgrade, ...warned } = await commands.execute(new StartFleetUpgrade(invocationOf(call), input));
-  return new HttpResponse({ ...presentFleetUpgrade(upgrade), ...warned }, {});
+  const upgrade = await commands.execute(new StartFleetUpgrade(invocationOf(call), input));
+  return new HttpResponse(presentFleetUpgrade(upgrade), {});
 }

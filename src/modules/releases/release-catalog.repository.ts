@@ -58,4 +58,18 @@ export class ReleaseCatalogRepository {
     });
     return Object.fromEntries(rows.map((row) => [row.scope, row.policy as PolicyPart]));
   }
+
+  /** Reads every policy with one query. Returns the function that selects those of a subject. */
+  async allPolicies(): Promise<(subject: PolicySubject) => WrittenPolicies> {
+    const rows = await this.prisma.versionPolicy.findMany();
+    return ({ tenantId, tier }) =>
+      Object.fromEntries(
+        rows
+          .filter(
+            ({ scope, subject }) =>
+              scope === 'installation' || subject === (scope === 'tier' ? tier : tenantId),
+          )
+          .map((row) => [row.scope, row.policy as PolicyPart]),
+      );
+  }
 }

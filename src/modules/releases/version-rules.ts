@@ -8,6 +8,7 @@ import {
   DEFAULT_VERSION_POLICY,
   effectivePolicy,
   type VersionPolicy,
+  type WrittenPolicies,
 } from '../../domain/versions/version-policy';
 import type { VersionContext } from '../../domain/versions/version-verdict';
 import { Config } from '../../platform/config/config';
@@ -28,19 +29,21 @@ export class VersionRules {
 
   async contextFor({ managed, ...subject }: RulesFor): Promise<VersionContext> {
     const [catalogue, policy] = await Promise.all([this.catalogue(), this.policyFor(subject)]);
-    const warnsOfDefaultKubernetes = this.config.values.DEFAULT_KUBERNETES_WARNING;
-    return { catalogue, policy, managed, now: new Date(), warnsOfDefaultKubernetes };
+    return this.contextOf(catalogue, policy, managed);
   }
 
   async contextForSpec(tenantId: string, spec: ClusterSpec): Promise<VersionContext> {
-    const { source } = spec.controlPlane;
-    const isOurs = source.kind === 'managed';
-    const context = await this.contextFor({
-      tenantId,
-      managed: isOurs,
-      tier: isOurs ? source.size : undefined,
-    });
-    return { ...context, extensions: listExtensions(spec) };
+    return { ...(await this.contextFor(subjectOf(tenantId, spec))), extensions: listExtensions(spec) };
+  }
+
+  /** Like `contextForSpec`, for many clusters: it reads the catalog and the policies once. */
+  async readAllContexts(): Promise<(tenantId: string, spec: ClusterSpec) => VersionContext> {
+    const [catalogue, policiesOf] = await Promise.all([this.catalogue(), this.repository.allPolicies()]);
+    return (tenantId, spec) => {
+      const subject = subjectOf(tenantId, spec);
+      const context = this.contextOf(catalogue, this.policyOf(policiesOf(subject)), subject.managed);
+      return { ...context, extensions: listExtensions(spec) };
+    };
   }
 
   async catalogue(): Promise<ReleaseCatalogue> {
@@ -51,7 +54,19 @@ export class VersionRules {
   }
 
   async policyFor(subject: PolicySubject): Promise<VersionPolicy> {
+    return this.policyOf(await this.repository.policies(subject));
+  }
+
+  private policyOf(written: WrittenPolicies): VersionPolicy {
     const base = { ...DEFAULT_VERSION_POLICY, allowPrereleases: this.config.values.ALLOW_PRERELEASES };
-    return effectivePolicy(base, await this.repository.policies(subject));
+    return effectivePolicy(base, written);
+  }
+
+  private contextOf(catalogue: ReleaseCatalogue, policy: VersionPolicy, managed: boolean): VersionContext {
+    const warnsOfDefaultKubernetes = this.config.values.DEFAULT_KUBERNETES_WARNING;
+    return { catalogue, policy, managed, now: new Date(), warnsOfDefaultKubernetes };
   }
 }
+
+const subjectOf = (tenantId: string, { controlPlane: { source } }: ClusterSpec): RulesFor =>
+  source.kind === 'managed' ? { tenantId, managed: true, tier: source.size } : { tenantId, managed: false };

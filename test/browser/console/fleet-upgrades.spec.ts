@@ -29,8 +29,8 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'New upgrade' }).click();
     await page.getByLabel('Talos').selectOption('1.13.9');
     await page.getByText('first 1 cluster: demo/older').waitFor();
-    await page.getByText(/left alone, because Talos 1\.12.*demo\/legacy/).waitFor();
-    await page.getByLabel('Patch releases only').uncheck();
+    await page.getByText(/skips 1 cluster \(demo\/legacy\): Talos 1\.12/).waitFor();
+    await page.getByLabel('Include minor upgrades').check();
     const warning = page.getByText(/is a minor upgrade, which cannot be undone.*demo\/legacy/);
     await warning.waitFor();
     await page.setViewportSize({ width: 390, height: 844 });
@@ -38,9 +38,9 @@ describe('the console', () => {
     const below = await page.getByText('Reason').boundingBox();
     expect(above!.y + above!.height).toBeLessThan(below!.y);
     await page.setViewportSize({ width: 1280, height: 800 });
-    await page.getByLabel('Patch releases only').check();
+    await page.getByLabel('Include minor upgrades').uncheck();
     await page.getByText('List 2 clusters').click();
-    await page.getByRole('row', { name: /demo\/legacy.*minor.*left alone/ }).waitFor();
+    await page.getByRole('row', { name: /demo\/legacy.*minor.*Skipped/ }).waitFor();
     expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
     // The old preview disappears even though the new one is never answered.
     let previews = 0;
@@ -49,6 +49,10 @@ describe('the console', () => {
       return route.request().postData()?.includes('"demo"') ? undefined : route.continue();
     });
     await page.getByText('Tenants and schedule').click();
+    await page.getByLabel('Hours between stages').fill('');
+    await page.getByText('Enter a number of hours, or 0.').waitFor();
+    expect(await page.getByRole('button', { name: 'Start' }).isDisabled()).toBe(true);
+    await page.getByLabel('Hours between stages').fill('1');
     await page.getByLabel('Limit to tenants').first().click();
     await page.getByRole('option', { name: 'demo' }).click();
     await page.getByText('first 1 cluster: demo/older').waitFor({ state: 'hidden' });
@@ -60,7 +64,7 @@ describe('the console', () => {
     await page.getByRole('button', { name: 'Start' }).click();
     await page.getByRole('heading', { name: 'Talos 1.13.9' }).waitFor();
     expect(await barriers(page)).toEqual([]);
-    await page.getByText('1 of 1 cluster upgraded').waitFor(LONG);
+    await page.getByText('1 of 2 clusters upgraded, 1 skipped (would be a minor upgrade: 1)').waitFor(LONG);
     // Another preview would be refused, because the upgrade is now in progress.
     expect(previews).toBe(previewsBeforeStart);
     await page.getByText('Succeeded').waitFor();
@@ -114,7 +118,9 @@ describe('the console', () => {
     )?.ref;
     await installation.simulator('PUT', '/faults', { machine: machine ?? name, kind: 'roll-back' });
     const body = JSON.stringify({ talosVersion: 'v1.14.7', allowUnprotected: true });
-    expect((await installation.api(`${path}/upgrade:start?accept=minor`, { method: 'POST', body })).status).toBe(202);
+    expect(
+      (await installation.api(`${path}/upgrade:start?accept=minor`, { method: 'POST', body })).status,
+    ).toBe(202);
     await reaches('/upgrade', 'Halted');
     // After its reboot the machine must be healthy again, or the retry would wait for it.
     await reaches('', 'Ready');

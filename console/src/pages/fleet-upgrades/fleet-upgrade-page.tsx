@@ -81,6 +81,9 @@ const columnsOf = (upgrade: FleetUpgrade): readonly Column<Cluster>[] => [
   },
 ];
 
+const scopeOf = ({ patchOnly }: FleetUpgrade): string =>
+  patchOnly ? 'Patch releases only' : 'Includes minor upgrades';
+
 export function FleetUpgradePage() {
   const { upgrade: id = '', provider } = useParams();
   const { data: upgrade, error, refetch } = useQuery(fleetUpgradeQuery(id));
@@ -102,7 +105,7 @@ export function FleetUpgradePage() {
   // A lost site's clusters are all restored at once, whatever fails.
   const terms = kind !== 'lost-site' && {
     Tenants: kind === 'drain' ? null : tenants.join(', ') || 'all',
-    Scope: upgrade.patchOnly ? 'Patch releases only' : null,
+    Scope: kind === 'versions' ? scopeOf(upgrade) : null,
     Stages: [...stages, 'all'].join(', '),
     'Soak time': formatDuration(upgrade.soakSeconds * 1000),
     Concurrency: upgrade.atOnce,

@@ -17,7 +17,7 @@ const CELLS: PlainTableProps<Cluster>['cells'] = {
   Talos: ({ talosVersion }) => talosVersion,
   Kubernetes: ({ kubernetesVersion }) => kubernetesVersion,
   Upgrade: ({ minor }) => (minor ? <Tag tone="warn">minor</Tag> : 'patch'),
-  Stage: ({ stage }) => stage ?? 'left alone',
+  Stage: ({ stage, skip }) => stage ?? ['Skipped', skip?.message].filter(Boolean).join(': '),
 };
 
 /** Takes the request as JSON, so that only a change of its content starts another preview. */

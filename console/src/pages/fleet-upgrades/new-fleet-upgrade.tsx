@@ -11,11 +11,12 @@ import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { namesIn } from '../../ui/forms/fields';
 import { VersionSelect } from '../releases/version-select';
 import { FleetUpgradePreview } from './fleet-upgrade-preview';
+import { soakSecondsIn } from './soak-seconds';
 
 const INITIAL = {
   talosVersion: '',
   kubernetesVersion: '',
-  patchOnly: true,
+  includesMinor: false,
   tenants: [] as string[],
   stages: '1, 10%',
   hours: '1',
@@ -26,19 +27,21 @@ const KEEP = 'Keep the current version';
 const toRequest = (values: typeof INITIAL, reason: string): FleetUpgradeRequest => ({
   talosVersion: values.talosVersion || undefined,
   kubernetesVersion: values.kubernetesVersion || undefined,
-  patchOnly: values.patchOnly,
+  patchOnly: !values.includesMinor,
   tenants: values.tenants,
   stages: namesIn(values.stages),
-  soakSeconds: Math.round(Number(values.hours.replace(',', '.')) * 3600),
+  soakSeconds: soakSecondsIn(values.hours),
   overridesWindow: values.overridesWindow,
   reason,
 });
+
+const lacksHours = ({ hours }: { hours: string }): boolean => soakSecondsIn(hours) === undefined;
 
 const describeSchedule = ({ tenants, stages, hours, overridesWindow }: typeof INITIAL): string =>
   [
     tenants.length === 0 ? 'All tenants' : counted(tenants.length, 'tenant'),
     `stages ${[...namesIn(stages), 'all'].join(', ')}`,
-    `${hours} h apart`,
+    lacksHours({ hours }) ? 'enter the hours between stages' : `${hours} h apart`,
     overridesWindow ? 'ignores maintenance windows' : 'in maintenance windows',
   ].join(' · ');
 
@@ -53,6 +56,7 @@ export function NewFleetUpgrade() {
       needsReason
       isWide
       initial={INITIAL}
+      isBlocked={lacksHours}
       act={async ({ values, reason }) =>
         navigate(`/platform/upgrades/${await startFleetUpgrade(toRequest(values, reason))}`)
       }
@@ -64,9 +68,9 @@ export function NewFleetUpgrade() {
             <VersionSelect part="kubernetes" label="Kubernetes" none={KEEP} {...field('kubernetesVersion')} />
           </SimpleGrid>
           <Checkbox
-            label="Patch releases only"
-            description="Leaves out clusters of the previous minor version. A minor upgrade cannot be undone."
-            {...field('patchOnly')}
+            label="Include minor upgrades"
+            description="Also upgrades clusters of the previous minor version, which cannot be undone."
+            {...field('includesMinor')}
           />
           <Fold title="Tenants and schedule" note={describeSchedule(values)}>
             <SimpleGrid cols={{ base: 1, sm: 3 }}>
@@ -80,6 +84,7 @@ export function NewFleetUpgrade() {
                 label="Hours between stages"
                 description="Soak time to detect delayed failures."
                 {...field('hours')}
+                {...(lacksHours(values) && { error: 'Enter a number of hours, or 0.' })}
               />
             </SimpleGrid>
             <Checkbox

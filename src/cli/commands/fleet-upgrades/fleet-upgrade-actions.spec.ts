@@ -38,79 +38,31 @@ test.each<[string, object, string]>([
 
 describe('starting a fleet upgrade', () => {
   const START = ['fleet', 'upgrade', 'start', '--talos', 'v1.13.9', '--reason', 'a fix'];
-  const WARNING = {
-    path: '',
-    code: 'MINOR_UPGRADE',
-    reason: 'It cannot be undone.',
-    remedy: 'Use --patch-only.',
-  };
-  const cluster = (minor: boolean) => ({
-    name: 'acme/shop',
-    talosVersion: '1.12.4',
-    kubernetesVersion: '1.34.3',
-    stage: 1,
-    minor,
-  });
-  const starts = (): unknown[] =>
-    server.asked.filter(({ path }) => !path.includes('dryRun')).map(({ body }) => body);
 
-  function answer(preview: object): void {
-    server.on('POST fleet/upgrades', ({ path }) => ({
-      body: path.includes('dryRun') ? { consequences: [], ...preview } : { ...RUN, warnings: [WARNING] },
-    }));
-  }
-
-  function onTerminal(...answers: string[]): void {
+  test.each<[string[], boolean]>([
+    [[], true],
+    [['--yes'], true],
+    [['--patch-only'], true],
+    [['--include-minor'], false],
+  ])('the flags %j send patchOnly %s, and a terminal is asked nothing', async (flags, patchOnly) => {
+    server.on('POST fleet/upgrades', { body: RUN });
     terminal.stdinIsTty = true;
     terminal.stderrIsTty = true;
-    terminal.answers = answers;
-  }
-
-  test.each([
-    ['no', 1, 0],
-    ['yes', 0, 1],
-  ])('on a terminal, the answer "%s" to a minor upgrade exits with %i', async (typed, code, count) => {
-    answer({ clusters: [cluster(true)], warnings: [WARNING] });
-    onTerminal(typed);
-    expect(await terminal.run(...START)).toBe(code);
-    expect(terminal.stderr.match(/cannot be undone/g)).toHaveLength(1);
-    expect(starts()).toHaveLength(count);
+    expect(await terminal.run(...START, ...flags)).toBe(0);
+    expect(server.asked.map(({ body }) => body)).toMatchObject([{ patchOnly }]);
   });
 
-  test('on a terminal, a preview without minor upgrades limits the upgrade to patch releases', async () => {
-    answer({ clusters: [cluster(false)] });
-    onTerminal();
-    expect(await terminal.run(...START)).toBe(0);
-    expect(starts()).toMatchObject([{ patchOnly: true }]);
+  test('--patch-only with --include-minor is a usage error', async () => {
+    expect(await terminal.run(...START, '--patch-only', '--include-minor')).toBe(2);
+    expect(server.asked).toEqual([]);
   });
 
-  test('on a terminal, an open fleet upgrade exits with 5 before any question', async () => {
-    const open = { ...WARNING, code: 'FLEET_UPGRADE_OPEN', reason: 'Fleet upgrade u-0 is in progress.' };
-    answer({ clusters: [cluster(true)], warnings: [open, WARNING] });
-    onTerminal('yes');
-    expect(await terminal.run(...START)).toBe(5);
-    expect(terminal.stderr).toContain(open.reason);
-    expect(terminal.answers).toEqual(['yes']);
-    expect(starts()).toEqual([]);
-  });
-
-  test('an older server is not sent patchOnly', async () => {
-    answer({});
-    onTerminal();
-    expect(await terminal.run(...START)).toBe(0);
-    expect(starts()).toEqual([expect.not.objectContaining({ patchOnly: true })]);
-  });
-
-  test('a script is warned of minor upgrades, and not asked', async () => {
-    answer({});
-    expect(await terminal.run(...START)).toBe(0);
-    expect(terminal.stderr).toContain('Warning: ');
-    expect(starts()).toEqual([expect.not.objectContaining({ patchOnly: true })]);
-  });
-
-  test('a dry run with -o wide lists each cluster', async () => {
-    answer({ clusters: [{ ...cluster(true), stage: null }] });
-    expect(await terminal.run(...START, '--patch-only', '--dry-run', '-o', 'wide')).toBe(0);
-    expect(terminal.stdout).toMatch(/acme\/shop +1\.12\.4 +1\.34\.3 +minor +left alone/);
+  test('a dry run with -o wide says why a cluster is skipped', async () => {
+    const skip = { cause: 'NoBackup', message: 'it has no backup' };
+    const versions = { talosVersion: '1.13.4', kubernetesVersion: '1.34.3' };
+    const clusters = [{ name: 'acme/shop', ...versions, stage: null, minor: false, skip }];
+    server.on('POST fleet/upgrades', { body: { consequences: [], clusters } });
+    expect(await terminal.run(...START, '--dry-run', '-o', 'wide')).toBe(0);
+    expect(terminal.stdout).toMatch(/acme\/shop +1\.13\.4 +1\.34\.3 +patch +skipped +it has no backup/);
   });
 });

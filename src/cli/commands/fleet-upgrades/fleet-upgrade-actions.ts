@@ -2,10 +2,8 @@ import { usageError } from '../../cli-error';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import type { Session } from '../session';
-import type { FleetUpgradeCluster, Foreseen } from '../../api/api-types';
-import { shouldAsk } from '../../terminal/confirm';
-import { warn } from '../templates/template-views';
-import { confirmMinorUpgrades, printPreview } from './fleet-upgrade-preview';
+import type { FleetUpgradeCluster } from '../../api/api-types';
+import { printPreview } from './fleet-upgrade-preview';
 import { tenantsOf, termsOf, type RolloutFlags } from './rollout-flags';
 import { rolloutShape } from './rollout-shape';
 
@@ -13,13 +11,12 @@ export interface StartFlags extends RolloutFlags {
   readonly talos?: string;
   readonly kubernetes?: string;
   readonly only?: string;
-  readonly patchOnly?: boolean;
-  readonly yes?: boolean;
+  readonly includeMinor?: boolean;
 }
 
 export async function start(
   session: Session,
-  { talos, kubernetes, only, patchOnly, dryRun, ...flags }: StartFlags,
+  { talos, kubernetes, only, includeMinor, dryRun, ...flags }: StartFlags,
 ): Promise<void> {
   if (talos === undefined && kubernetes === undefined) {
     throw usageError('no version specified', 'add --talos VERSION, --kubernetes VERSION or both');
@@ -28,20 +25,14 @@ export async function start(
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
     ...tenantsOf(only),
-    ...(patchOnly === true && { patchOnly }),
+    // It is always sent, because a server of release 0.8.0 makes minor upgrades by default.
+    patchOnly: includeMinor !== true,
     ...termsOf(flags),
   };
-  const preview = (): Promise<Foreseen> => session.api.dryRun('/fleet/upgrades', { body });
   if (dryRun === true) {
-    return printPreview(session, await preview());
+    return printPreview(session, await session.api.dryRun('/fleet/upgrades', { body }));
   }
-  const mayAsk = patchOnly !== true && shouldAsk(session.terminal, flags);
-  const agreed = mayAsk ? await confirmMinorUpgrades(session, await preview()) : {};
-  const started = await session.api.post('/fleet/upgrades', { body: { ...body, ...agreed } });
-  if (!mayAsk) {
-    warn(session.terminal, started.warnings ?? []);
-  }
-  await printOne(session, started, rolloutShape(session.now));
+  await printOne(session, await session.api.post('/fleet/upgrades', { body }), rolloutShape(session.now));
 }
 
 export async function list(session: Session): Promise<void> {

@@ -264,6 +264,7 @@ test('a fleet upgrade is previewed, started and paused', async () => {
   expect(server.asked.at(-1)?.body).toEqual({
     talosVersion: 'v1.13.9',
     tenants: ['acme', 'globex'],
+    patchOnly: true,
     stages: ['2', '5%'],
     soakSeconds: 3600,
     atOnce: 5,

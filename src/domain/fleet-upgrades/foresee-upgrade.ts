@@ -1,0 +1,50 @@
+/** Applies the rules of a cluster's upgrade that need only stored data, so that a preview can apply them to every cluster. */
+import type { ClusterSpec } from '../clusters/cluster-spec';
+import { refuseUnavailableChange } from '../templates/refuse-unavailable-change';
+import { checkClusterVersionChange, type ClusterVersionChange } from '../versions/check-version-change';
+import { compareVersions } from '../versions/parse-version';
+import { VERSION_PARTS } from '../versions/resolve-versions';
+import type { AskedVersions, VersionContext } from '../versions/version-verdict';
+import { hasVersions } from './evaluate-version-member';
+import { isBehind } from './plan-fleet-upgrade';
+import type { VersionsRollout } from './rollout';
+import { skipForRefusal, type Skip } from './skipped-members';
+import { describeChange, isMinorUpgrade, type ClusterVersions } from './version-changes';
+
+export interface UpgradedCluster extends Pick<
+  ClusterVersionChange,
+  'createdWithTalos' | 'observedTalos' | 'kubernetesSpan'
+> {
+  readonly spec: ClusterSpec;
+  /** It has a backup, or its first is on its way. */
+  readonly expectsBackup: boolean;
+}
+
+const NO_PATH = 'a version is more than one minor version behind its target, or ahead of it';
+
+/** Whether one of the cluster's versions is older than its target. */
+export const lacksVersions = (asked: AskedVersions, has: ClusterVersions): boolean =>
+  VERSION_PARTS.some((part) => compareVersions(has[part], asked[part] ?? has[part]) < 0);
+
+/** Undefined if these rules allow the upgrade. */
+export function whyUpgradeSkips(
+  { versions, patchOnly }: VersionsRollout,
+  { spec, expectsBackup, ...machines }: UpgradedCluster,
+  context: VersionContext,
+): Skip | undefined {
+  if (hasVersions(versions, spec)) {
+    return undefined;
+  }
+  if (!isBehind(versions, spec)) {
+    return { cause: 'NoUpgradePath', message: NO_PATH };
+  }
+  if (patchOnly && isMinorUpgrade(versions, spec)) {
+    return { cause: 'MinorUpgrade', message: `${describeChange(versions, spec)} would be a minor upgrade` };
+  }
+  const after = { ...spec, ...versions };
+  const [refusal] = [
+    ...checkClusterVersionChange({ ...machines, from: spec, to: after }, context).violations,
+    ...refuseUnavailableChange({ before: spec, after, allowUnprotected: expectsBackup }),
+  ];
+  return refusal && skipForRefusal(refusal.code, refusal.reason);
+}
