@@ -172,7 +172,7 @@ describe('the routes that change a cluster', () => {
     'names its only effect, and so is its own consent': `deleteCluster deleteTemplate terminateCluster restoreCluster
       forceEndMachine forceEndStandbyMachine remediateMachine rotateCa declareProviderLost setStandbyPool`,
     "is the platform's, with rules of its own": `startFleetUpgrade resumeFleetUpgrade drainProvider moveControlPlane
-      overrideMaintenanceWindow startMaintenance releaseRemediationBreakers`,
+      startConversion overrideMaintenanceWindow startMaintenance releaseRemediationBreakers`,
     'holds or continues work that has its consent': `pauseCluster resumeCluster pauseUpgrade resumeUpgrade abortUpgrade
       retryUpgrade postponeMaintenance pauseFleetUpgrade abortFleetUpgrade freezePlatform unfreezePlatform keepMachine
       unkeepMachine lockMachine unlockMachine protectCluster unprotectCluster withdrawProviderLoss`,

@@ -1,5 +1,5 @@
 /** Reads and writes the size of a worker pool in the template's text. */
-import { countOf, type Count } from '../../ui/forms/fields';
+import { countOf, type Count } from '../../ui/forms/count';
 import type { PoolSize } from '../clusters/machines/pool-size';
 import { hasField, readField, writeField, writeValue, type Place } from './template-text';
 

@@ -9,7 +9,7 @@ import { PoolSizeFields, type PoolSize } from '../clusters/machines/pool-size';
 import { labelsOf, pairsOf } from '../machines/labels';
 import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-classes';
 import { Fold } from '../../ui/fold';
-import type { Count } from '../../ui/forms/fields';
+import type { Count } from '../../ui/forms/count';
 import { readPoolSize, writePoolSize } from './pool-text';
 import {
   addWorkers,

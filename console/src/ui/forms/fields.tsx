@@ -1,12 +1,8 @@
 import { NumberInput, type NumberInputProps } from '@mantine/core';
 import type { Fields } from './use-request-form';
+import { countOf } from './count';
 
 export const GIB = 2 ** 30;
-
-/** An emptied field is not 0. */
-export type Count = number | '';
-
-export const countOf = (value: number | string): Count => (value === '' ? value : Number(value));
 
 export const CountInput = ({ onChange, ...input }: NumberInputProps) => (
   <NumberInput

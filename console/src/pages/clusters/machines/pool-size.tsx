@@ -3,7 +3,8 @@ import { Checkbox } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Cluster } from '../../../api/clusters';
 import { optionsQuery } from '../../../api/templates';
-import { CountInput, type Count } from '../../../ui/forms/fields';
+import type { Count } from '../../../ui/forms/count';
+import { CountInput } from '../../../ui/forms/fields';
 import type { Fields } from '../../../ui/forms/use-request-form';
 
 export type Pool = Cluster['pools'][number];
