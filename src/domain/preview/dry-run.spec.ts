@@ -49,12 +49,18 @@ test.each([
   },
   { no: undefined, first: 'cp-1 is drained for up to 5 minutes' },
 ])('the preview of a replacement starts with "$first"', ({ no, first }) => {
-  expect(previewReplacement('cp-1', no, false)[0]?.what).toBe(first);
+  expect(previewReplacement('cp-1', no, 'member')[0]?.what).toBe(first);
+});
+
+test("the preview of a worker's replacement promises no end to its drain", () => {
+  expect(previewReplacement('w-1', undefined, 'worker')[0]?.what).toContain('within its disruption budgets');
 });
 
 test('replacing the only control-plane machine warns of data loss', () => {
-  expect(textOf(previewReplacement('cp-1', undefined, true))).toMatch(/^! .*later changes are lost$/m);
-  expect(textOf(previewReplacement('cp-1', undefined, false))).not.toContain('backup');
+  expect(textOf(previewReplacement('cp-1', undefined, 'only-member'))).toMatch(
+    /^! .*later changes are lost$/m,
+  );
+  expect(textOf(previewReplacement('cp-1', undefined, 'member'))).not.toContain('backup');
 });
 
 test('rebooting or defragmenting warns of API downtime only for a single member', () => {

@@ -75,14 +75,16 @@ const blocked = (what: string, { reason, message }: Objection): Consequence[] =>
 export function previewReplacement(
   machine: string,
   no: Objection | undefined,
-  isOnlyMember: boolean,
+  kind: 'worker' | 'member' | 'only-member',
 ): Consequence[] {
+  const drain =
+    kind === 'worker' ? 'within its disruption budgets, unless its Node is down' : 'for up to 5 minutes';
   const rebuild = `if ${machine} has been unreachable for 15 minutes, etcd is restored from its newest backup and later changes are lost`;
   return no === undefined
     ? [
-        harmless(`${machine} is drained for up to 5 minutes`),
+        harmless(`${machine} is drained ${drain}`),
         { what: `${machine} is wiped, released and replaced by a new machine`, destructive: true },
-        ...(isOnlyMember ? [{ what: rebuild, destructive: true }] : []),
+        ...(kind === 'only-member' ? [{ what: rebuild, destructive: true }] : []),
       ]
     : blocked('replacement', no);
 }

@@ -176,9 +176,10 @@ function previewRequestedReplacement(
 ): Consequence[] {
   const machine = snapshot.machines.find(({ hostname }) => hostname === name);
   const set = snapshot.sets.find(({ id }) => id === machine?.setId);
+  const member = isOnlyMember ? 'only-member' : 'member';
   return no === undefined && machine && set && mayAwaitSuccessor(snapshot, machine)
     ? previewSuccession(name, maxSurgeOf(set))
-    : previewReplacement(name, no, isOnlyMember);
+    : previewReplacement(name, no, machine?.role === 'worker' ? 'worker' : member);
 }
 
 export class PreviewDefragmentation extends Query<CheckedPreview> {
