@@ -1,7 +1,8 @@
 /** Applies that are interrupted, time out or meet changes by others. The tests run in order. */
+import { breakBackups } from '../e2e/support/break-backups';
 import { READY_MS, until } from '../e2e/support/installation';
 import { behindBusyProxy } from '../fakes/busy-proxy';
-import { APPLY, example, get, installation, post, startInstallation, untilMatch } from './fixture';
+import { APPLY, DESTROY, example, get, installation, post, startInstallation, untilMatch } from './fixture';
 import type { Workspace } from './tofu';
 
 startInstallation();
@@ -96,6 +97,31 @@ describe('clusters without workers', () => {
       expect(await late.tofu(APPLY)).toMatch(/^exit 1 .*did not finish within 1s.*untaint/);
     });
     expect(await late.succeed('plan')).toMatch(/is tainted, so (it )?must be replaced/);
+  });
+
+  test('a cluster whose first backup has failed is destroyed only once the waiver is applied', async () => {
+    const path = '/tenants/demo/clusters/unsaved';
+    const unsaved = await example();
+    unsaved.edit('cluster.yaml', 'size: 2', 'size: 0');
+    unsaved.edit(
+      'cluster.yaml',
+      'name: shop',
+      'name: unsaved\nfeatures:\n  backupConfiguration: { interval: 0s }',
+    );
+    await unsaved.succeed(APPLY);
+    await breakBackups(installation, 'unsaved');
+    unsaved.edit('cluster.yaml', 'interval: 0s', 'interval: 1h');
+    await unsaved.succeed(APPLY);
+    await untilMatch(path, /the backup store cannot be written/);
+    expect(await unsaved.tofu(DESTROY)).toMatch(/^exit 1 .*set allow_unprotected to true and apply/);
+
+    unsaved.edit('main.tf', '  files = {', '  allow_unprotected = true\n  files = {');
+    await unsaved.succeed(APPLY);
+    // The deletion still tries to take a final backup for some minutes.
+    const run = unsaved.start(DESTROY);
+    await untilMatch(path, /"state":"Deleting"/);
+    run.signal('SIGINT');
+    await run.output;
   });
 
   test('a cluster that was deleted by another client is planned again', async () => {

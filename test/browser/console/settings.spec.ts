@@ -1,5 +1,6 @@
 /** A cluster's settings and template: forms, previews and failed actions. */
 import type { Page } from 'playwright-core';
+import { breakBackups } from '../../e2e/support/break-backups';
 import { barriers, cutOff } from '../support/browser';
 import { collisions } from '../support/pages';
 import { enter, goTo, installation, LONG, order, startConsole } from './fixture';
@@ -206,4 +207,25 @@ test('a service address from the settings becomes active, and the overview has i
   await page.getByText('MetalLB objects').click();
   await page.getByText('- 192.0.2.200/32').waitFor();
   expect([...(await barriers(page)), ...(await cutOff(page)), ...(await collisions(page))]).toEqual([]);
+});
+
+test('deletes a cluster whose first backup has failed only with the waiver', async () => {
+  const path = '/tenants/demo/clusters/unsaved';
+  await order('unsaved');
+  await breakBackups(installation, 'unsaved');
+  const page = await enter(undefined, /status of 409/);
+  await page.goto(`${installation.quickstart.url}/t/demo/clusters/unsaved/backups`);
+  await page.getByText('the backup store cannot be written').first().waitFor(LONG);
+  await goTo(page, 'Settings');
+  await page.getByRole('button', { name: 'Delete…' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Type unsaved to confirm').fill('unsaved');
+  await dialog.getByRole('button', { name: 'Delete cluster' }).click();
+  await dialog.getByText('select “Delete without a backup”').waitFor();
+  expect((await installation.api(path)).body).not.toMatchObject({ state: 'Deleting' });
+
+  await dialog.getByLabel('Delete without a backup').check();
+  await dialog.getByRole('button', { name: 'Delete cluster' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  await page.getByText('Taking a final backup').first().waitFor(LONG);
 });

@@ -171,7 +171,8 @@ func (c cluster) Delete(ctx context.Context, req resource.DeleteRequest, resp *r
 	deletion, err := c.api.DeleteClusterWithResponse(ctx, c.tenant, found.Name, params)
 	if api.HasCode(err, "BACKUP_REQUIRED") {
 		diags.AddError(summary, "The cluster has no backup, and none can be taken now. "+
-			"To delete it with all its data, set allow_unprotected to true and apply, then destroy it.")
+			"To delete it with all its data, set allow_unprotected to true and apply, then destroy it. "+
+			"If it is tainted or cannot be applied, run: quorate cluster delete "+found.Name+" --allow-unprotected")
 		return
 	}
 	if !api.HasCode(err, "CLUSTER_NOT_FOUND") && !reported(diags, summary, err) {
