@@ -1,9 +1,13 @@
 /** Which agents get a machine with a data disk, and when its disk is kept, on the real gateway and PostgreSQL. */
 import { clientOf } from '../../src/database/prisma/prisma-tenant-unit-of-work';
+import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { writeDeparture } from '../../src/database/statements/write-departure';
 import { openGate, syncDeprovisionTerms } from '../../src/database/statements/write-deprovision';
+import { readMachineQuotas } from '../../src/infrastructure/prisma/provision/read-machine-quotas';
 import { remediate } from '../../src/infrastructure/prisma/remediation/write-remediation';
 import { MachineClassRepository } from '../../src/modules/machines/machine-class.repository';
+import { A_SPEC } from '../support/a-cluster';
 import { aClusterRow, aSetRow } from '../support/cluster-rows';
 import {
   createProviderFixture,
@@ -116,8 +120,31 @@ test('the agent is told to keep the disk of a worker that has local volumes and 
   const to = { state: 'Wiping', reason: 'Repair', isHeld: false, overridesProtection: false } as const;
   await world.system.$transaction(async (tx) => {
     await writeDeparture(tx, requestId, { machineId: 'w', to, keepsDataDisk: true }, new Date());
-    await openGate(tx, clusterId, requestId, 'ResetSkipped', new Date());
+    await openGate(tx, clusterId, requestId, 'DisksKept', new Date());
   });
+  await world.sql('UPDATE clusters SET spec = $2 WHERE id = $1', [clusterId, A_SPEC]);
+  const { requests } = rowsOf((await readClusterRecords(world.system, clusterId))!);
+  expect(requests).toMatchObject([{ keepsLocalVolumes: true }]);
   const { request } = await older.call('claimMachineRequest', { requestId });
   expect(request?.keepDiskSeconds).toBe(86_400);
+});
+
+test("a tenant's quota counts the repaired workers whose wipe is not ordered yet", async () => {
+  for (const [state, reason] of [
+    ['Draining', 'Repair'],
+    ['Wiping', 'Repair'],
+    ['Draining', 'ScaleDown'],
+  ] as const) {
+    const requestId = await world.request(provider, {
+      phase: 'Provisioned',
+      provider_machine_ref: state + reason,
+    });
+    const to = { state, reason, isHeld: false, overridesProtection: false };
+    await world.system.$transaction((tx) =>
+      writeDeparture(tx, requestId, { machineId: 'w', to }, new Date()),
+    );
+  }
+  expect(await readMachineQuotas(world.system, provider.tenantId, [])).toMatchObject([
+    { held: 3, repaired: 1 },
+  ]);
 });

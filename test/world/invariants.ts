@@ -262,11 +262,16 @@ export const INVARIANTS = {
       ? `${kind} on ${nameOf(machine)} although it is an etcd member`
       : undefined,
 
-  opensNoGateEarly: (world, { kind, machine }, { answeredMs }) => {
+  opensNoGateEarly: (world, { kind, machine }, { answeredMs, volumes }) => {
     if (kind !== 'Destroy' || machine.config === undefined) {
       return undefined;
     }
-    const { deprovisionRequestedAt, gateOpenedAt, gateReason } = requestOf(world, machine) ?? {};
+    const { deprovisionRequestedAt, gateOpenedAt, gateReason, keepDisk } = requestOf(world, machine) ?? {};
+    // A reset would wipe the claimed volumes that the provider is to keep, until the cluster's deletion gives them up.
+    const isKept = keepDisk === true || clusterOf(world, machine.clusterId)?.['deleteRequestedAt'] !== null;
+    if (gateReason === 'DisksKept' && volumes.length > 0 && isKept) {
+      return undefined;
+    }
     // A cluster's deletion is requested before that of its machines.
     const deleted = clusterOf(world, machine.clusterId)?.['deleteRequestedAt'] ?? deprovisionRequestedAt;
     const asked = Math.min((deleted as Date).getTime(), (deprovisionRequestedAt as Date).getTime());

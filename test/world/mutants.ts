@@ -22,6 +22,7 @@ import { observeKubernetes } from '../../src/domain/planner/observe/changes/obse
 import { observeRollout } from '../../src/domain/planner/observe/changes/observe-talos-versions';
 import * as announcement from '../../src/domain/planner/disruption/announce-wipe';
 import * as removalDrain from '../../src/domain/planner/disruption/plan-removal-drain';
+import * as claims from '../../src/domain/planner/observe/supply/observe-claims';
 import * as dataDisks from '../../src/domain/planner/observe/supply/observe-data-disks';
 import * as turnover from '../../src/domain/planner/observe/supply/observe-turnover';
 import * as counting from '../../src/domain/quorum/etcd-membership';
@@ -376,6 +377,7 @@ export const MUTANTS = {
   removalNeverWithdrawn: [{ module: wantedAgain, by: { workersWantedAgain: () => [] } }],
   protectionNeverRefused: [{ module: protectionRequest, by: { decideProtection: () => ({}) } }],
   outageReleasesData: [{ module: heldData, by: { whyDataStays: () => undefined } }],
+  localVolumesNotKept: [{ module: claims, by: { mayHoldClaims: () => false } }],
   secondBootstrap: [
     {
       module: bootstrap,

@@ -130,6 +130,7 @@ function requestOf(
     ...given('storedDeparture', readNullable(r, 'departure', Departure)),
     ...(r.onlyIfStopped && r.phase !== 'Deprovisioned' && { onlyIfStopped: true }),
     ...given('gateOpenedAt', r.gateOpenedAt),
+    ...(r.gateReason === 'DisksKept' && { keepsLocalVolumes: true }),
     ...(lastError !== undefined && { lastError }),
     ...(isCapacityError(code) && { lacksCapacity: true }),
   };

@@ -122,6 +122,10 @@ export const isDepartureUnderWay = (
 export const isRevocable = (departure: Departure): boolean =>
   isDepartureUnderWay(departure) && allows(departure, 'withdraw');
 
+/** Whether a repair has replaced the worker, and something may still hold it. */
+export const isLeavingAfterRepair = (departure: Departure): boolean =>
+  isDepartureUnderWay(departure) && isRevocable(departure) && departure.reason === 'Repair';
+
 /** Whether a machine's published conditions say that it is a leaving worker. */
 export const showsRemoval = (
   conditions: readonly { readonly type: string; readonly reason: string }[],

@@ -7,6 +7,8 @@ export interface MachineQuota {
   readonly limit: number;
   /** The machines that count toward it, including those that are leaving. */
   readonly held: number;
+  /** Those of them that a repair has replaced, and whose wipe is not ordered yet. Absent if there are none. */
+  readonly repaired?: number;
 }
 
 /** The old workers that wait for a pool's new ones. */

@@ -264,6 +264,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     deprovisionRequestedAt: VALUE,
     storedDeparture: DEPARTURE,
     gateOpenedAt: VALUE,
+    keepsLocalVolumes: VALUE,
     onlyIfStopped: VALUE,
     providerHealth: WORD,
     providerSeenAt: VALUE,
@@ -281,7 +282,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
   },
   machines: MACHINE_FIELDS,
   setAside: { requestId: NAME, hostname: NAME, since: VALUE },
-  quotas: { className: NAME, limit: VALUE, held: VALUE },
+  quotas: { className: NAME, limit: VALUE, held: VALUE, repaired: VALUE },
   sizes: {
     name: SIZE,
     description: MESSAGE,

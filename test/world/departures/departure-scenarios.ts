@@ -87,6 +87,14 @@ export const DEPARTURE_SCENARIOS: readonly NamedScenario[] = [
     ],
     { dataDisks: false },
   ),
+  scenario(
+    'A worker without a Node was reset in a scale-down, although it had a claimed volume',
+    [
+      [12.3113, 'blockNode', 0.5454],
+      [15.02125, 'scaleDown', 0.7414],
+    ],
+    { seed: 24, clusters: [{ size: 'm', workers: 2 }] },
+  ),
   scenario('A health check held a worker without power, and its tenant was not told that it is down', [
     [4, 'failHealthCheck'],
     [5, 'changeClass'],

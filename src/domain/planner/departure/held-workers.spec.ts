@@ -71,6 +71,10 @@ describe('a worker with a claimed local volume', () => {
   test.each<[string, SnapshotBuilder]>([
     ['its drain begins', leaving(STALE, 'Waiting')],
     ['it is wiped without a drain', down(leaving(STALE, 'Waiting'), 'x')],
+    [
+      'it is repaired after a reboot for which it was drained',
+      down(leaving(STALE, 'Waiting', { reason: 'Repair' }), 'x').marked('x', { drain: DRAINED }),
+    ],
     ['two drains begin', pool(1, STALE, false).leaving('x').leaving('y')],
   ])('is looked for once before %s', (_, given) => {
     expect(stepsOf(given)).toEqual(['ListClaims w']);
@@ -109,6 +113,16 @@ describe('a worker with a claimed local volume', () => {
       'transition' in one && one.transition?.keepsDataDisk,
     ]);
     expect(ends).toEqual([[type, keeps]]);
+  });
+
+  test('is not reset if its claim is deleted before its provider has stopped it, unless a person forces that', () => {
+    const [gate] = planCluster(drained('Repair').build()).steps;
+    expect(gate).toMatchObject({ type: 'OpenGate', reason: 'DisksKept' });
+    const given = leaving(claims([]), 'Wiping', { reason: 'Repair' })
+      .marked('x', { drain: DRAINED })
+      .requested('x', { gateOpenedAt: LATE, keepsLocalVolumes: true });
+    expect(stepsOf(given)).toEqual([]);
+    expect(stepsOf(given.marked('x', FORCED))).toEqual(['ResetMachine x']);
   });
 
   test.each([
@@ -162,7 +176,19 @@ describe('beside a repaired worker that a budget holds, with a quota of 3 and an
     ['is down', 5, false, (given) => down(given, 'y')],
   ])('a worker that %s, when the tenant has %i, may be replaced: %s', (_, count, mayBeReplaced, fail) => {
     const given = fail(held({}, { reason: 'Repair' }).remediated({ hostname: 'x', setId: 'w', endedAt: T0 }));
-    const { explain } = planCluster({ ...given.build(), quotas: [{ limit: 3, held: count }] });
+    const { explain } = planCluster({ ...given.build(), quotas: [{ limit: 3, held: count, repaired: 1 }] });
     expect(explain.refused.some(({ reason }) => reason === 'MachineBeingDeleted')).toBe(!mayBeReplaced);
   });
+
+  test.each([
+    [1, ['MachineBeingDeleted']],
+    [0, []],
+  ])(
+    'with %i of them in other clusters and the allowance used up, the refusals are %j',
+    (repaired, reasons) => {
+      const quotas = [{ limit: 3, held: 4, repaired }];
+      const { explain } = planCluster({ ...flapping(pool(3, {}, false)).build(), quotas });
+      expect(explain.refused.map(({ reason }) => reason)).toEqual(reasons);
+    },
+  );
 });

@@ -7,7 +7,7 @@ import {
   type Transition,
 } from '../../machines/departure';
 import type { Contribution } from '../model/cluster-plan';
-import { isProtected, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
+import { isProtected, requestOf, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { isDataHeld } from '../observe/supply/held-data';
 import { mayHoldClaims } from '../observe/supply/observe-claims';
 import { holdsData } from '../observe/supply/observe-data-disks';
@@ -44,10 +44,13 @@ const mayKeepDisks = (snapshot: ClusterSnapshot, machine: MachineView): boolean 
 
 /**
  * Whether the provider keeps a worker's disks for its claimed local volumes, after a repair or without a drain. They may
- * be on the system disk, so the worker must not be reset first.
+ * be on the system disk, so the worker must not be reset first. Once it is handed over, no later listing changes that.
  */
 export function keepsLocalVolumes(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const { departure, resetSentAt } = machine;
+  const { departure, resetSentAt, requestId, drainSkipAsked } = machine;
+  if (requestOf(snapshot, requestId)?.keepsLocalVolumes === true) {
+    return drainSkipAsked === undefined;
+  }
   return (
     isDepartureUnderWay(departure) &&
     resetSentAt === undefined &&

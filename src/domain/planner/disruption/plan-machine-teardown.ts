@@ -59,7 +59,7 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
 function chooseEnd(snapshot: ClusterSnapshot, machine: MachineView, requestedAt: Date): End {
   const end = checkEnd(snapshot.now, machine, requestedAt);
   const isKept = snapshot.cluster.deleteRequestedAt === undefined && keepsLocalVolumes(snapshot, machine);
-  return end === 'reset' && isKept ? 'ResetSkipped' : end;
+  return isKept && (end === 'reset' || end === 'ResetSkipped') ? 'DisksKept' : end;
 }
 
 const latest = (one: Date, other: Date): Date => (other > one ? other : one);

@@ -136,6 +136,8 @@ export interface MachineRequestView {
   /** The input of `readDeparture`. Rules use the machine's `departure`. */
   readonly storedDeparture?: Departure;
   readonly gateOpenedAt?: Date;
+  /** The worker was handed to its provider without a reset, so that its local volumes are kept. */
+  readonly keepsLocalVolumes?: true;
   /** The provider must not destroy the machine while it may be running. */
   readonly onlyIfStopped?: true;
   readonly providerHealth?: ProviderHealth;

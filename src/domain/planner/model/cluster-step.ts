@@ -420,6 +420,7 @@ export const GATE_REASONS = [
   'NeverConfigured',
   'ResetConfirmed',
   'ResetSkipped',
+  'DisksKept',
   'MachineGone',
 ] as const;
 export type GateReason = (typeof GATE_REASONS)[number];

@@ -62,11 +62,14 @@ function dependsOnData(one: ClusterStep, machine: MachineView): boolean {
   if (!actsOn(one, machine)) {
     return false;
   }
+  const isWaiting = machine.departure.state === 'Waiting';
   if (one.type === 'DrainNode') {
-    return machine.departure.state === 'Waiting';
+    return isWaiting;
   }
+  // A waiting worker's drain was for a reboot, from which it may not have returned.
+  const isDrained = !isWaiting && machine.drain?.endedAt !== undefined;
   const ordersWipe = 'transition' in one && one.transition?.to.state === 'Wiping';
-  return one.type === 'GiveUpDrain' || (ordersWipe && machine.drain?.endedAt === undefined);
+  return one.type === 'GiveUpDrain' || (ordersWipe && !isDrained);
 }
 
 function awaitListing(

@@ -63,15 +63,14 @@ export function mayRemoveFirst(snapshot: ClusterSnapshot, set: MachineSetView): 
 }
 
 /**
- * How many more machines the quotas of a repaired worker allow, with their allowance. It is negative beyond that, and
- * infinite for a worker that no repair has replaced.
+ * How many more machines a worker's quotas allow, with their allowance. It is negative beyond that. Only the quotas
+ * count that repaired workers still use, in any cluster of the tenant.
  */
 export function roomBesideRepaired(
-  { quotas = [], requests, remediations }: ClusterSnapshot,
+  { quotas = [], requests }: ClusterSnapshot,
   { requestId }: MachineView,
 ): number {
   const request = requests.find(({ id }) => id === requestId);
-  const isRepaired = remediations.some((remediation) => remediation.requestId === requestId);
-  const counting = isRepaired ? quotasOf(quotas, request?.offeredClass) : [];
+  const counting = quotasOf(quotas, request?.offeredClass).filter(({ repaired = 0 }) => repaired > 0);
   return Math.min(...counting.map((quota) => quota.limit + surgeAllowance(quota) - quota.held));
 }
