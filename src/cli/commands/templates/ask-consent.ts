@@ -14,6 +14,10 @@ export interface ConsentFlags {
 export const effectLine = (effect: Effect): string =>
   plain(`${describeEffect(effect)}${effect.remedy === undefined ? '' : ` -> ${effect.remedy}`}`);
 
+/** `--accept` limits the consent to its kinds, also beside `--yes`. */
+export const isAccepted = (kind: EffectKind, { yes, accept, implied }: ConsentFlags): boolean =>
+  kind === implied || (accept === undefined ? yes === true : accept.includes(kind));
+
 /** Whether to ask about these effects: on a terminal, unless the flags accept them all. */
 export const needsAnswer = (terminal: Terminal, effects: readonly Effect[], flags: ConsentFlags): boolean =>
   shouldAsk(terminal, flags) && effects.some(({ kind }) => flags.accept?.includes(kind) !== true);
@@ -28,8 +32,6 @@ export async function askConsent(
   if (isAsked) {
     await confirmYes(terminal);
   }
-  const kinds = kindsOfEffects(effects).filter(
-    (kind) => isAsked || flags.yes === true || flags.implied === kind || flags.accept?.includes(kind),
-  );
+  const kinds = kindsOfEffects(effects).filter((kind) => isAsked || isAccepted(kind, flags));
   return kinds.length === 0 ? undefined : kinds.join();
 }

@@ -40,12 +40,14 @@ async function editOnce(
     throw new ConcurrentChangeError(cluster);
   }
   warn(terminal, preview.warnings);
+  // The command itself is the consent to the kind that it implies.
+  const shown = { ...preview, effects: preview.effects.filter(({ kind }) => kind !== flags.implied) };
   if (flags.dryRun === true) {
-    return printOne(session, preview, PREVIEW, () => previewText(preview, terminal));
+    return printOne(session, preview, PREVIEW, () => previewText(shown, terminal));
   }
   const isChange = preview.action !== 'none';
   if (isChange) {
-    terminal.err(previewText(preview, terminal, 'applied'));
+    terminal.err(previewText(shown, terminal, 'applied'));
   }
   // On a terminal, every setting is confirmed, unless the flags have answered already.
   const isAnswered = preview.effects.length > 0 && !needsAnswer(terminal, preview.effects, flags);

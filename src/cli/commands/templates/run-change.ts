@@ -10,7 +10,7 @@ import { PREVIEW, warn } from './template-views';
 import type { Input } from '../../api/routes';
 import { shouldAsk } from '../../terminal/confirm';
 import type { Effect } from '../../../domain/shared/effect';
-import { askConsent, effectLine, needsAnswer, type ConsentFlags } from './ask-consent';
+import { askConsent, effectLine, isAccepted, needsAnswer, type ConsentFlags } from './ask-consent';
 import type { NamedInput } from '../../../domain/shared/name-inputs';
 import { inFlagTerms } from './in-flag-terms';
 import { repeatIfStale } from './repeat-if-stale';
@@ -118,12 +118,17 @@ async function confirmChange(
   }
   // A person also confirms the wipes that need no consent: those of a scale-down, and of an earlier change.
   const shown = [
-    ...consequences.flatMap(({ what, destructive }): Effect[] => (destructive ? [{ kind: 'destroy', what }] : [])),
+    ...consequences.flatMap(({ what, destructive }): Effect[] =>
+      destructive ? [{ kind: 'destroy', what }] : [],
+    ),
     ...effects.filter(({ kind }) => kind !== 'destroy'),
   ];
-  shown.forEach((effect) => terminal.err(`${effectLine(effect)}\n`));
-  keptWorkers.forEach((name) => terminal.err(`Keeps: ${plain(name)}, whose removal is withdrawn\n`));
   const isAsked = needsAnswer(terminal, flags.previewToken === undefined ? shown : effects, flags);
+  // Otherwise nothing will be changed, and the server's refusal names the effects.
+  if (isAsked || effects.every(({ kind }) => isAccepted(kind, flags))) {
+    shown.forEach((effect) => terminal.err(`${effectLine(effect)}\n`));
+    keptWorkers.forEach((name) => terminal.err(`Keeps: ${plain(name)}, whose removal is withdrawn\n`));
+  }
   const isBound =
     shouldAsk(terminal, flags) || shown.length + keptWorkers.length > 0 || flags.destroy === false;
   return {

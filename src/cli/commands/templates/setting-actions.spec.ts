@@ -150,6 +150,18 @@ test.each([
   expect([await run(WINDOW), syncs().length]).toEqual([code, count]);
 });
 
+test('set authorized-networks accepts the opening, and does not say that it needs consent', async () => {
+  const effects = [{ kind: 'open', what: 'the Kubernetes API to every address' }];
+  server.on(SYNC, ({ path }) =>
+    path.includes('dryRun')
+      ? { body: { ...PREVIEW, action: 'update', effects } }
+      : { status: 202, body: { ...fakeOperation(), warnings: [] } },
+  );
+  expect(await run('set authorized-networks shop all')).toBe(0);
+  expect(syncs()).toMatchObject([{ path: expect.stringContaining('accept=open') }]);
+  expect(terminal.stderr).not.toContain('needs consent');
+});
+
 test('after one change by another request, the edit is made again', async () => {
   const generations = [1];
   server.on('GET tenants/acme/clusters/shop', () => ({

@@ -44,12 +44,18 @@ describe('a sync that wipes a worker, reverts a label and starts a minor upgrade
     ['--accept minor,open', 5, ['?accept=minor&previewToken=tok']],
     ['--accept destroy,revert --accept minor', 0, [ALL]],
     ['--yes', 0, [ALL]],
+    ['--yes --accept minor', 5, ['?accept=minor&previewToken=tok']],
     ['--yes --no-destroy', 1, []],
     ['--yes --no-revert', 5, ['?noRevert=true&dryRun=true']],
     ['--accept all', 2, []],
   ])('in a script with "%s" exits with %i', async (flags, code, sent) => {
     expect(await sync(...flags.split(' ').filter((flag) => flag !== ''))).toBe(code);
     expect(syncs()).toEqual(sent);
+  });
+
+  test('in a script without consent leaves it to the refusal to name the effects', async () => {
+    expect(await sync('--accept', 'minor')).toBe(5);
+    expect(terminal.stderr).not.toContain('Destroys:');
   });
 
   test('with -o json prints the operation and the effects, but not the changes', async () => {
@@ -64,12 +70,15 @@ describe('a sync that wipes a worker, reverts a label and starts a minor upgrade
   test.each([
     ['no', 1, []],
     ['yes', 0, [ALL]],
-  ])('on a terminal asks if a kind is not accepted; the answer %s exits with %i', async (typed, code, sent) => {
-    useTty();
-    terminal.answers.push(typed);
-    expect(await sync('--accept', 'destroy')).toBe(code);
-    expect(syncs()).toEqual(sent);
-  });
+  ])(
+    'on a terminal asks if a kind is not accepted; the answer %s exits with %i',
+    async (typed, code, sent) => {
+      useTty();
+      terminal.answers.push(typed);
+      expect(await sync('--accept', 'destroy')).toBe(code);
+      expect(syncs()).toEqual(sent);
+    },
+  );
 
   test('on a terminal does not ask if every kind is accepted', async () => {
     useTty();
