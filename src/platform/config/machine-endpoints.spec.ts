@@ -1,7 +1,7 @@
 import { loadConfig } from './config';
 import { machineEndpointsOf } from './machine-endpoints';
 
-test('machines get the external host and ports of every service that they use', () => {
+test('machines get the external host and ports of every service that they use, except the public discovery service', () => {
   const { values } = loadConfig({
     DATABASE_URL: 'postgresql://app@localhost/q',
     DATABASE_SYSTEM_URL: 'postgresql://system@localhost/q',
@@ -19,7 +19,6 @@ test('machines get the external host and ports of every service that they use', 
   ).toEqual([
     'tcp q.example 443-443',
     'tcp link.example 8090-8090',
-    'tcp discovery.talos.dev 443-443',
     'tcp discovery.example 443-443',
     'tcp factory.example 443-443',
     'udp link.example 50180-50180',

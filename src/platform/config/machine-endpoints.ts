@@ -1,6 +1,8 @@
 /** The services of an installation that machines connect to. A provider's firewall must let them through. */
+import { PUBLIC_IMAGE_FACTORY } from '../../domain/machine-config/render/installer-image';
 import { splitEndpoint } from '../network/machine-dialer';
 import type { ConfigValues } from './config';
+import { PUBLIC_DISCOVERY_HOST } from './discovery-settings';
 import { providerAddressOf, wireGuardAddressOf } from './public-addresses';
 
 export interface MachineEndpoint {
@@ -9,6 +11,9 @@ export interface MachineEndpoint {
   readonly firstPort: number;
   readonly lastPort: number;
 }
+
+/** They need no rule, and an agent in a network without public DNS would report forever that it cannot resolve them. */
+const PUBLIC_HOSTS = [PUBLIC_DISCOVERY_HOST, PUBLIC_IMAGE_FACTORY];
 
 function ofAddress(address: string, protocol: MachineEndpoint['protocol'] = 'tcp'): MachineEndpoint {
   const { host, port } = splitEndpoint(address);
@@ -26,7 +31,10 @@ export function machineEndpointsOf(values: ConfigValues): MachineEndpoint[] {
   const gateway = ofAddress(values.KUBE_GATEWAY_ADDRESS);
   const { first, last } = values.KUBE_GATEWAY_CLUSTER_PORTS;
   return [
-    ...urls.filter((url) => url !== undefined).map(ofUrl),
+    ...urls
+      .filter((url) => url !== undefined)
+      .map(ofUrl)
+      .filter(({ host }) => !PUBLIC_HOSTS.includes(host)),
     ...(LINK_URL === undefined ? [] : [ofAddress(wireGuardAddressOf(values, LINK_URL), 'udp')]),
     ofAddress(providerAddressOf(values)),
     gateway,
