@@ -17,7 +17,9 @@ function specOf(values: Values = {}): ClusterSpec {
   const text = [
     `kind: Cluster\nname: shop\nkubernetes: {version: v${kubernetes}}\ntalos: {version: v${talos}}\n${values.extra ?? ''}`,
     `kind: ControlPlane\nmachineClass: {name: own, size: ${members}}`,
-    ...(workers === 'no pool' ? [] : [`kind: Workers\nname: db\nmachineClass: {name: ${className}, size: ${workers}}`]),
+    ...(workers === 'no pool'
+      ? []
+      : [`kind: Workers\nname: db\nmachineClass: {name: ${className}, size: ${workers}}`]),
   ].join('\n---\n');
   return parseTemplate({ text }).spec!;
 }
@@ -85,6 +87,18 @@ describe('a request to scale', () => {
   test('ignores the data of workers that stay, if it names the one that leaves', () => {
     const machines = [worker('a'), worker('b', { isChosen: true }), worker('c')];
     expect(scaled({ machines, storage: [{ ...empty, hasDataDisk: true }] })).toEqual([]);
+  });
+
+  test('to zero names a protected worker, although an earlier change has yet to remove another', () => {
+    const machines = [worker('a', { marks: [{ kind: 'keep' }] }), worker('b')];
+    const before = specOf({ workers: 1 });
+    expect(effects({ workers: 0 }, { isScaling: true, before, machines })).toContain(
+      'destroy: Wiped although locked or protected: a (protected)',
+    );
+  });
+
+  test('that only cancels a machine that never came does not name the protected worker that stays', () => {
+    expect(scaled({ machines: [worker('a', { marks: [{ kind: 'keep' }] })] })).toEqual([]);
   });
 
   test('does not ask for the removal of control-plane machines', () => {

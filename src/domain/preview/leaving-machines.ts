@@ -21,6 +21,8 @@ const idsOf = ({ source }: MachineSetDraft): readonly string[] =>
 interface Shrinkage {
   readonly set: MachineSetDraft;
   readonly count: number;
+  /** The new size. More or fewer machines may be running than the old one, while an earlier change is under way. */
+  readonly staying: number;
   /** The IDs that the set no longer lists. */
   readonly named: readonly string[];
   readonly running: readonly RunningMachine[];
@@ -38,8 +40,9 @@ function shrinkages(
     const named = idsOf(was).filter((id) => !kept.has(id));
     const running = runningIn(was, machines);
     const size = sizeOf(was, running);
-    const count = was.sourceKind === 'machines' ? named.length : size - sizeOf(is, running, size);
-    return count > 0 ? { set: was, count, named, running } : [];
+    const staying = sizeOf(is, running, size);
+    const count = was.sourceKind === 'machines' ? named.length : size - staying;
+    return count > 0 ? { set: was, count, staying, named, running } : [];
   });
 }
 
@@ -77,7 +80,7 @@ export function markedRemovals(
       const chosen = chosenIn(shrinkage);
       const others = shrinkage.named.length > 0 ? [] : shrinkage.running.filter((m) => !chosen.includes(m));
       const marked = others.filter(isMarked);
-      const missing = shrinkage.count - chosen.length - (others.length - marked.length);
+      const missing = marked.length - shrinkage.staying;
       const certain = [...chosen.filter(isMarked), ...(missing >= marked.length ? marked : [])];
       const possible = missing > 0 && missing < marked.length ? marked : [];
       return [
@@ -120,7 +123,9 @@ function sizeOf(set: MachineSetDraft | undefined, running: readonly RunningMachi
     return 0;
   }
   const current = Math.max(running.length, atLeast);
-  return set.source.kind === 'class' && set.source.size === 'unlimited' ? current : replicasAfterSync(set, current);
+  return set.source.kind === 'class' && set.source.size === 'unlimited'
+    ? current
+    : replicasAfterSync(set, current);
 }
 
 /** Names the machines that a scale-down may remove. The planner picks among them later, by their state. */

@@ -12,7 +12,7 @@ import { SetBlocked } from './use-blocking';
 export interface ConfirmProps<V> extends DialogMark {
   readonly title: string;
   readonly label: string;
-  readonly isDanger?: boolean | ((values: V) => boolean);
+  readonly isDanger?: boolean;
   /** `private` says that no tenant reads the reason. */
   readonly needsReason?: boolean | 'private';
   readonly isWide?: boolean;
@@ -100,7 +100,7 @@ function Question<V extends object>(props: DialogProps<V>) {
           </Button>
           <Button
             type="submit"
-            color={(typeof isDanger === 'function' ? isDanger(form.values) : isDanger) ? 'red' : undefined}
+            color={isDanger === true ? 'red' : undefined}
             loading={form.isPending}
             disabled={isBlocked === true || isContentBlocked || (name !== undefined && typed !== name)}
           >
