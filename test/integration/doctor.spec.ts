@@ -139,11 +139,23 @@ it.each(['strict', 'permissive'])('fails for a Proxmox provider until its owner 
   await api.sql.query(
     `WITH stored AS (UPDATE providers SET isolation = NULL WHERE name = $1 RETURNING id, tenant_id)
      INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, provider_type)
-     SELECT id, tenant_id, id, 'proxmox', '1', 'proxmox' FROM stored`,
+     SELECT id, tenant_id, id, 'proxmox', '0.9.0', 'proxmox' FROM stored`,
     [name],
   );
   expect(await doctor(env)).toMatch(new RegExp(`^FAIL {2}isolation: .*: ${name}\\..*provider set-isolation`));
   await api.send('POST', `tenants/platform/providers/${name}:set-isolation`, { token, body: { isolation } });
+  expect(await doctor(env)).toBe('');
+});
+
+it('fails while an agent that ignores strict isolation runs', async () => {
+  const token = await api.token('platform', 'platform-admin');
+  await api.send('POST', 'tenants/platform/providers', { token, body: { name: 'strict' } });
+  await api.sql.query(
+    `INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, provider_type, last_heartbeat_at)
+     SELECT id, tenant_id, id, 'lagging', '0.8.0', 'proxmox', now() FROM providers WHERE name = 'strict'`,
+  );
+  expect(await doctor(env)).toMatch(/^FAIL {2}isolation: .*: strict\/lagging\. Upgrade them/);
+  await api.sql.query(`UPDATE provider_agents SET software_version = '0.9.0' WHERE name = 'lagging'`);
   expect(await doctor(env)).toBe('');
 });
 

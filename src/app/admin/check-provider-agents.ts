@@ -1,6 +1,7 @@
 /** The `doctor` checks of the platform's providers: whether they have agents, what those cannot do, and their faults. */
+import semver from 'semver';
 import { evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
-import { TYPES_WITH_CHOICE } from '../../domain/shared/isolation-choice';
+import { STRICT_AGENTS, TYPES_WITH_CHOICE, type IsolationChoice } from '../../domain/shared/isolation-choice';
 import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
 import { withClient } from '../../infrastructure/prisma/database-checks';
 import { ConfigError, type ConfigValues } from '../../platform/config/config';
@@ -53,20 +54,37 @@ export async function checkProviders(values: ConfigValues): Promise<void> {
   }
 }
 
-const UNDECIDED = `
-  SELECT p.name FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform'
-  WHERE p.isolation IS NULL AND EXISTS (
-    SELECT FROM provider_agents a WHERE a.provider_id = p.id AND a.revoked_at IS NULL AND a.provider_type = ANY($1))
-  ORDER BY 1`;
+const WITH_CHOICE = `
+  SELECT p.name AS provider, p.isolation, a.name, a.software_version AS version, a.last_heartbeat_at > now() - interval '5 minutes' AS "isRunning"
+  FROM provider_agents a JOIN providers p ON p.id = a.provider_id JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform'
+  WHERE a.revoked_at IS NULL AND a.provider_type = ANY($1)
+  ORDER BY 1, 3`;
 
-/** Throws if nobody has chosen how strictly a provider of the platform keeps tenants apart. */
+interface AgentWithChoice {
+  readonly provider: string;
+  readonly isolation: IsolationChoice | null;
+  readonly name: string;
+  readonly version: string;
+  readonly isRunning: boolean | null;
+}
+
+/** Throws if nobody has chosen how strictly a provider of the platform keeps tenants apart, or an agent ignores the choice. */
 export async function checkIsolation(values: ConfigValues): Promise<void> {
   const { rows } = await withClient(values.DATABASE_SYSTEM_URL, (client) =>
-    client.query<{ name: string }>(UNDECIDED, [TYPES_WITH_CHOICE]),
+    client.query<AgentWithChoice>(WITH_CHOICE, [TYPES_WITH_CHOICE]),
   );
-  if (rows.length > 0) {
+  const undecided = new Set(rows.filter(({ isolation }) => isolation === null).map(({ provider }) => provider));
+  if (undecided.size > 0) {
     throw new ConfigError(
-      `These providers do not keep tenants strictly apart: ${rows.map(({ name }) => name).join(', ')}. On Proxmox, first list the private networks that machines need, such as your mirrors, in PROXMOX_EGRESS_CIDRS. Then run: quorate provider set-isolation NAME strict --tenant platform. To leave one as it is, choose permissive.`,
+      `These providers do not keep tenants strictly apart: ${[...undecided].join(', ')}. On Proxmox, first list the private networks that machines need, such as your mirrors, in PROXMOX_EGRESS_CIDRS. Then run: quorate provider set-isolation NAME strict --tenant platform. To leave one as it is, choose permissive.`,
+    );
+  }
+  const outdated = rows.filter(
+    ({ isolation, isRunning, version }) => isolation === 'strict' && isRunning === true && !semver.satisfies(version, STRICT_AGENTS),
+  );
+  if (outdated.length > 0) {
+    throw new ConfigError(
+      `These agents are too old for their provider's strict isolation, and ignore it: ${outdated.map(({ provider, name }) => `${provider}/${name}`).join(', ')}. Upgrade them.`,
     );
   }
 }

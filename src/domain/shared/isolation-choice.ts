@@ -6,3 +6,6 @@ export const NEW_PROVIDER_ISOLATION: IsolationChoice = 'strict';
 
 /** The types of provider for which the choice makes a difference. */
 export const TYPES_WITH_CHOICE: readonly string[] = ['proxmox', 'kubevirt'];
+
+/** The versions of those agents that apply strict isolation. */
+export const STRICT_AGENTS = '>=0.9.0';
