@@ -193,8 +193,7 @@ export class LinkModule implements OnModuleInit {
         ...this.provision,
         tls: this.tls,
         serverPublicKey,
-        wireGuardAddress:
-          wireGuardAddressOf(values, url),
+        wireGuardAddress: wireGuardAddressOf(values, url),
         provisioning: new LinkProvisioning({
           keys,
           links,

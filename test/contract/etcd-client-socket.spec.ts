@@ -13,7 +13,12 @@ test("a web page's write reaches etcd through none of its ports", async () => {
   const clientPort = await freePort();
   const peerPort = await freePort();
   try {
-    const member = await engine.bootstrap({ name: 'one', dataDir: path.join(dir, 'data'), clientPort, peerPort });
+    const member = await engine.bootstrap({
+      name: 'one',
+      dataDir: path.join(dir, 'data'),
+      clientPort,
+      peerPort,
+    });
     await member.store.put('/kept', 'mine');
     const body = JSON.stringify({ key: btoa('/kept'), value: btoa('theirs') });
     const write = (port: number): Promise<number | string> =>

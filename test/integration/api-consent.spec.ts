@@ -19,10 +19,15 @@ ${cluster}
 kind: ControlPlane
 managed: {enabled: true, size: m}
 ${pools}`;
-const pool = (size: number): string => `---\nkind: Workers\nname: db\nmachineClass: {name: small, size: ${size}}\n`;
+const pool = (size: number): string =>
+  `---\nkind: Workers\nname: db\nmachineClass: {name: small, size: ${size}}\n`;
 
 const post = (path: string, body: object, writer?: string): Promise<Answered> =>
-  api.send('POST', `tenants/acme/${path}`, { token, body, headers: writer ? { 'x-quorate-writer': writer } : {} });
+  api.send('POST', `tenants/acme/${path}`, {
+    token,
+    body,
+    headers: writer ? { 'x-quorate-writer': writer } : {},
+  });
 const sync = (text: string, query = '', writer?: string): Promise<Answered> =>
   post(`templates:sync${query}`, { template: text }, writer);
 const preview = async (text: string): Promise<{ token: string; effects: { kind: string }[] }> =>
@@ -53,7 +58,9 @@ beforeAll(async () => {
   await api.send('POST', 'offered-classes', { token: operator, body });
   await api.send('PATCH', 'tenants/acme/quota', { token: operator, body: { clusters: 100, machines: 100 } });
   api.app.get(ClusterVolumes).read = (_cluster, hostnames) =>
-    Promise.resolve(hostnames.map((hostname) => ({ hostname, hasDataDisk: dataDisks.includes(hostname), volumes: [] })));
+    Promise.resolve(
+      hostnames.map((hostname) => ({ hostname, hasDataDisk: dataDisks.includes(hostname), volumes: [] })),
+    );
 });
 afterAll(() => api.close());
 
@@ -71,19 +78,24 @@ describe('an unchanged file, after a colleague has added a pool and closed the A
     dataDisks = ['db-1'];
   });
 
-  test.each(['file', undefined])('is refused for the writer %s, with every effect and the remedy', async (writer) => {
-    const before = await cluster();
-    const { status, body } = await sync(template(), '', writer);
-    expect([status, body.code]).toEqual([409, 'CONSENT_REQUIRED']);
-    expect(body.errors.map(({ reason }: { reason: string }) => reason)).toEqual([
-      'Destroys: 1 machine of pool db wiped and released: db-1',
-      'Destroys: The data disks of db-1 are deleted with their machines',
-      expect.stringMatching(/^Reverts: what token:\S+ changed with a command: .*authorizedNetworks.*Workers\[db\]$/),
-      'Opens: the Kubernetes API to every address',
-    ]);
-    expect(body.help).toContain('accept=destroy,revert,open');
-    expect(await cluster()).toEqual(before);
-  });
+  test.each(['file', undefined])(
+    'is refused for the writer %s, with every effect and the remedy',
+    async (writer) => {
+      const before = await cluster();
+      const { status, body } = await sync(template(), '', writer);
+      expect([status, body.code]).toEqual([409, 'CONSENT_REQUIRED']);
+      expect(body.errors.map(({ reason }: { reason: string }) => reason)).toEqual([
+        'Destroys: 1 machine of pool db wiped and released: db-1',
+        'Destroys: The data disks of db-1 are deleted with their machines',
+        expect.stringMatching(
+          /^Reverts: what token:\S+ changed with a command: .*authorizedNetworks.*Workers\[db\]$/,
+        ),
+        'Opens: the Kubernetes API to every address',
+      ]);
+      expect(body.help).toContain('accept=destroy,revert,open');
+      expect(await cluster()).toEqual(before);
+    },
+  );
 
   test('is refused with the token of its preview alone', async () => {
     const shown = await preview(template());
@@ -183,7 +195,8 @@ describe('the routes that change a cluster', () => {
       revokeMachineJoinToken labelMachine removeMachine planUpgrade convertTemplate previewTemplate renderTemplate
       templateStatus validateTemplate`,
   };
-  const NOT_ABOUT_CLUSTERS = 'Identity Tenancy Support Notifications Monitoring Operations Providers Releases Options';
+  const NOT_ABOUT_CLUSTERS =
+    'Identity Tenancy Support Notifications Monitoring Operations Providers Releases Options';
 
   const writes = (): RouteDeclaration[] =>
     api.app
@@ -192,17 +205,24 @@ describe('the routes that change a cluster', () => {
 
   test('either ask for consent or have a reason not to', () => {
     const known = [...Object.keys(ASKING), ...Object.values(OTHERS).flatMap((ids) => ids.split(/\s+/))];
-    expect(writes().map(({ id }) => id).sort()).toEqual(known.sort());
+    expect(
+      writes()
+        .map(({ id }) => id)
+        .sort(),
+    ).toEqual(known.sort());
   });
 
-  test.each(Object.entries(ASKING))('%s is refused without consent, and passes with it', async (_id, [path, body, kind]) => {
-    await sync(template({ pools: pool(1) }));
-    await addWorker('db-1');
-    dataDisks = ['db-1'];
-    const before = await cluster();
-    expect((await post(path(), body())).body.code).toBe('CONSENT_REQUIRED');
-    expect(await cluster()).toEqual(before);
-    expect((await post(`${path()}?accept=${kind}`, body())).status).toBe(202);
-    expect((await cluster()).generation).toBe(before.generation + 1);
-  });
+  test.each(Object.entries(ASKING))(
+    '%s is refused without consent, and passes with it',
+    async (_id, [path, body, kind]) => {
+      await sync(template({ pools: pool(1) }));
+      await addWorker('db-1');
+      dataDisks = ['db-1'];
+      const before = await cluster();
+      expect((await post(path(), body())).body.code).toBe('CONSENT_REQUIRED');
+      expect(await cluster()).toEqual(before);
+      expect((await post(`${path()}?accept=${kind}`, body())).status).toBe(202);
+      expect((await cluster()).generation).toBe(before.generation + 1);
+    },
+  );
 });

@@ -17,7 +17,10 @@ machineClass: {name: big, size: ${gpus}}
 let api: TestApi;
 let token: string;
 const sync = (size: string, gpus: number): Promise<Answered> =>
-  api.send('POST', 'tenants/acme/templates:sync?accept=destroy,revert', { token, body: { template: template(size, gpus) } });
+  api.send('POST', 'tenants/acme/templates:sync?accept=destroy,revert', {
+    token,
+    body: { template: template(size, gpus) },
+  });
 const scale = (body: object, query = ''): Promise<Answered> =>
   api.send('POST', `tenants/acme/clusters/growing:scale${query}`, { token, body });
 const sizes = async (): Promise<unknown[]> => {

@@ -38,7 +38,10 @@ describe("a template's writers", () => {
     }
     expect((await acme.get('clusters/shop')).body.labels).toEqual({ team: 'shop' });
 
-    expect((await write('file', managed('shop'))).body).toMatchObject({ code: 'CONSENT_REQUIRED', errors: [{ reason }] });
+    expect((await write('file', managed('shop'))).body).toMatchObject({
+      code: 'CONSENT_REQUIRED',
+      errors: [{ reason }],
+    });
     await write('file', managed('shop'), '?accept=revert');
     expect((await acme.get('clusters/shop')).body.labels).toEqual({});
     expect(await settings('shop')).toMatchObject({ lastWriter: { kind: 'file' } });

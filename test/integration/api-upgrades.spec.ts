@@ -21,7 +21,10 @@ beforeAll(async () => {
 afterAll(() => api.close());
 
 const ask = (verb: 'plan' | 'start', body: object): Promise<Answered> =>
-  api.send('POST', `tenants/acme/clusters/rising/upgrade:${verb === 'start' ? 'start?accept=minor' : verb}`, { token, body });
+  api.send('POST', `tenants/acme/clusters/rising/upgrade:${verb === 'start' ? 'start?accept=minor' : verb}`, {
+    token,
+    body,
+  });
 const both = { talosVersion: 'v1.13.9', kubernetesVersion: 'v1.36.3' };
 
 test('a plan lists operations, checks, consequences and violations', async () => {

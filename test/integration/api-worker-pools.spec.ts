@@ -123,7 +123,9 @@ test('of two pools that race for the last machine of the quota, one is refused',
   expect(codesOf(await acme('POST', `clusters/${winner}:add-pool`, { ...pool, size: 0 }))).toEqual([
     'SET_EXISTS',
   ]);
-  expect((await acme('POST', `clusters/${winner}:remove-pool?accept=destroy`, { name: 'extra' })).status).toBe(202);
+  expect(
+    (await acme('POST', `clusters/${winner}:remove-pool?accept=destroy`, { name: 'extra' })).status,
+  ).toBe(202);
   expect(codesOf(await acme('POST', `clusters/${winner}:remove-pool`, { name: 'extra' }))).toEqual([
     'SET_UNKNOWN',
   ]);
@@ -244,7 +246,9 @@ test("an emptied pool that changes its class gets its next machines from that cl
   await acme('POST', 'machine-classes', { name: 'own', provider: 'own-rack', ...SHAPE, cpus: 8 });
   const template = (await acme('GET', 'clusters/shop/template')).body.template as string;
   const changed = template.replace('name: small', 'name: own').replace('size: 0', 'size: 1');
-  expect((await acme('POST', 'templates:sync?accept=destroy,revert', { template: changed })).status).toBe(202);
+  expect((await acme('POST', 'templates:sync?accept=destroy,revert', { template: changed })).status).toBe(
+    202,
+  );
   const { rows } = await api.sql.query(
     `SELECT p.name, r.tenant_id, r.offered_class, r.spec #> '{shape,cpus}' AS cpus FROM machine_requests r JOIN providers p ON p.id = r.provider_id
      WHERE r.cluster_id = $1 AND r.name LIKE '%workers%' AND r.phase = 'Pending'`,

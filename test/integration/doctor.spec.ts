@@ -131,21 +131,29 @@ it('names a Node that lacks the security fixes', async () => {
   expect(await doctor(env, '22.23.2')).toMatch(/^warn {2}Node: Node 22\.23\.2 lacks security fixes.*$/);
 });
 
-it.each(['strict', 'permissive'])('fails for a Proxmox provider until its owner chooses %s isolation', async (isolation) => {
-  const token = await api.token('platform', 'platform-admin');
-  const name = `before-${isolation}`;
-  const created = await api.send('POST', 'tenants/platform/providers', { token, body: { name } });
-  expect(created.body.isolation).toBe('strict');
-  await api.sql.query(
-    `WITH stored AS (UPDATE providers SET isolation = NULL WHERE name = $1 RETURNING id, tenant_id)
+it.each(['strict', 'permissive'])(
+  'fails for a Proxmox provider until its owner chooses %s isolation',
+  async (isolation) => {
+    const token = await api.token('platform', 'platform-admin');
+    const name = `before-${isolation}`;
+    const created = await api.send('POST', 'tenants/platform/providers', { token, body: { name } });
+    expect(created.body.isolation).toBe('strict');
+    await api.sql.query(
+      `WITH stored AS (UPDATE providers SET isolation = NULL WHERE name = $1 RETURNING id, tenant_id)
      INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version, provider_type)
      SELECT id, tenant_id, id, 'proxmox', '0.9.0', 'proxmox' FROM stored`,
-    [name],
-  );
-  expect(await doctor(env)).toMatch(new RegExp(`^FAIL {2}isolation: .*: ${name}\\..*provider set-isolation`));
-  await api.send('POST', `tenants/platform/providers/${name}:set-isolation`, { token, body: { isolation } });
-  expect(await doctor(env)).toBe('');
-});
+      [name],
+    );
+    expect(await doctor(env)).toMatch(
+      new RegExp(`^FAIL {2}isolation: .*: ${name}\\..*provider set-isolation`),
+    );
+    await api.send('POST', `tenants/platform/providers/${name}:set-isolation`, {
+      token,
+      body: { isolation },
+    });
+    expect(await doctor(env)).toBe('');
+  },
+);
 
 it('fails while an agent that ignores strict isolation runs', async () => {
   const token = await api.token('platform', 'platform-admin');

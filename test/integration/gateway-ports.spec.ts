@@ -9,7 +9,10 @@ const direct = randomUUID();
 
 async function sync(name: string, workers?: string) {
   const template = managedTemplate(name) + (workers === undefined ? '' : `---\nkind: Workers\n${workers}\n`);
-  const { status, body } = await world.send('POST', 'templates:sync?accept=destroy', { template, fileName: 'a.yaml' });
+  const { status, body } = await world.send('POST', 'templates:sync?accept=destroy', {
+    template,
+    fileName: 'a.yaml',
+  });
   return status < 300 ? 'accepted' : body;
 }
 

@@ -101,7 +101,9 @@ it.each([
   await world.sql('UPDATE providers SET isolation = $2 WHERE id = $1', [provider.id, isolation]);
   const id = await world.request(provider);
   const calls: object[] = [];
-  Object.assign(fleet, { useIsolation: (given: object) => calls.push({ ...given, made: fleet.machines.size }) });
+  Object.assign(fleet, {
+    useIsolation: (given: object) => calls.push({ ...given, made: fleet.machines.size }),
+  });
   startAgent();
   await phase(id, 'Provisioned');
   expect(calls[0]).toEqual({ ...expected, made: 0 });

@@ -13,8 +13,12 @@ test('the upgrade makes only those providers strict whose machines that cannot c
        SELECT id, tenant_id, id, name, '0.8.0', nullif(name, 'unknown') FROM stored WHERE name <> 'unused'`,
       [api.tenantIds.acme, ['kubevirt', 'libvirt', 'proxmox', 'unknown', 'unused']],
     );
-    await api.sql.query(readFileSync(`${MIGRATIONS_DIR}/20270106040001_provider_isolation/migration.sql`, 'utf8'));
-    const { body } = await api.send('GET', 'tenants/acme/providers', { token: await api.token('acme', 'viewer') });
+    await api.sql.query(
+      readFileSync(`${MIGRATIONS_DIR}/20270106040001_provider_isolation/migration.sql`, 'utf8'),
+    );
+    const { body } = await api.send('GET', 'tenants/acme/providers', {
+      token: await api.token('acme', 'viewer'),
+    });
     expect(body.items).toMatchObject([
       { name: 'kubevirt', isolation: null },
       { name: 'libvirt', isolation: 'strict' },

@@ -105,7 +105,9 @@ const outcome = ({ status, body }: Pick<Answered, 'status' | 'body'>): string =>
     : `${body.errors?.[0].code ?? body.code}: ${body.errors?.[0].reason ?? body.detail}`;
 const sync = async (tenant: TestTenant, ...template: Parameters<typeof templateOf>): Promise<string> =>
   outcome(
-    await send(tenant, 'POST', `tenants/${tenant}/templates:sync?accept=destroy,revert`, { template: templateOf(...template) }),
+    await send(tenant, 'POST', `tenants/${tenant}/templates:sync?accept=destroy,revert`, {
+      template: templateOf(...template),
+    }),
   );
 const preview = async (...template: Parameters<typeof templateOf>) =>
   (await send('acme', 'POST', 'tenants/acme/templates:preview', { template: templateOf(...template) })).body;
@@ -218,7 +220,9 @@ test('a token for one cluster scales and reads its addresses, and no other', asy
   const scoped = { name: 'shop-only', role: 'operator', clusters: ['shop'] };
   tokens.acme = (await send('acme', 'POST', 'tenants/acme/tokens', scoped)).body.token;
   const scale = async (serviceAddresses: number): Promise<string> =>
-    outcome(await send('acme', 'POST', 'tenants/acme/clusters/shop:scale?accept=destroy', { serviceAddresses }));
+    outcome(
+      await send('acme', 'POST', 'tenants/acme/clusters/shop:scale?accept=destroy', { serviceAddresses }),
+    );
   expect([await scale(2), await scale(1)]).toEqual([expect.stringMatching(/^QUOTA_EXCEEDED/), 'accepted']);
   expect([await addressesOf('acme', 'shop'), await addressesOf('acme', 'blog')]).toEqual([[TWO], undefined]);
   expect([await scale(0), await addressesOf('acme', 'shop')]).toEqual(['accepted', []]);

@@ -28,7 +28,8 @@ const asOwner = (database: string): string =>
 async function sync(name: string, size: string): Promise<void> {
   const template = managedTemplate(name).replace('size: xs', `size: ${size}`);
   expect(
-    (await api.send('POST', 'tenants/acme/templates:sync?accept=destroy', { token, body: { template } })).status,
+    (await api.send('POST', 'tenants/acme/templates:sync?accept=destroy', { token, body: { template } }))
+      .status,
   ).toBeLessThan(300);
 }
 

@@ -31,7 +31,10 @@ describe('version races', () => {
   afterAll(() => api.close());
 
   const sync = (talosVersion: string): Promise<Answered> =>
-    api.send('POST', 'tenants/acme/templates:sync?accept=minor', { token, body: { template: template(talosVersion) } });
+    api.send('POST', 'tenants/acme/templates:sync?accept=minor', {
+      token,
+      body: { template: template(talosVersion) },
+    });
   const current = async (): Promise<string> => {
     const { rows } = await api.sql.query<{ version: string }>(
       `SELECT spec ->> 'talosVersion' AS version FROM clusters WHERE name = 'raced'`,

@@ -16,8 +16,8 @@ export async function doctor(env: NodeJS.ProcessEnv, nodeVersion = '24.24.0'): P
   const lines: string[] = [];
   const resolve = (host: string) =>
     /\.(invalid|internal)$/.test(host) ? Promise.reject(new Error('not found')) : Promise.resolve();
-  await runChecks(doctorChecks(env, resolve, nodeVersion), (line) => lines.push(line)).catch((error: unknown) =>
-    lines.push(String(error)),
+  await runChecks(doctorChecks(env, resolve, nodeVersion), (line) => lines.push(line)).catch(
+    (error: unknown) => lines.push(String(error)),
   );
   return lines.filter((line) => !line.startsWith('ok')).join('\n');
 }

@@ -141,7 +141,12 @@ describe("a tenant's other resources", () => {
 
   test('an update of an imported webhook keeps the header that the state lacks', async () => {
     const url = 'https://alerts.quorate.test/hook';
-    await post(`${DEMO}/webhooks`, { name: 'alerts', url, events: ['cluster.down'], authHeader: 'X-Key: s3cret' });
+    await post(`${DEMO}/webhooks`, {
+      name: 'alerts',
+      url,
+      events: ['cluster.down'],
+      authHeader: 'X-Key: s3cret',
+    });
     const other = await configured(
       `resource "quorate_webhook" "a" {\n name = "alerts"\n url = "${url}"\n events = ["cluster.down"]\n}`,
     );

@@ -106,7 +106,9 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
   'A suspension stops commands and the growth of pools, and a run draws times without either.': [
     'ChangeTenant',
   ],
-  'It changes only the firewalls and disks of real providers, which a run does not model.': ['SetProviderIsolation'],
+  'It changes only the firewalls and disks of real providers, which a run does not model.': [
+    'SetProviderIsolation',
+  ],
   'To a cluster, a revoked agent is a provider that is offline, which a run has.': ['RevokeAgent'],
   'The same rule enforces it as the quota of machines, which a run has.': ['SetOfferedClassQuota'],
   'It only limits which clusters are admitted, and a run has its clusters from the start.': [

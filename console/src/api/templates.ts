@@ -30,7 +30,10 @@ export const previewQuery = (tenant: string, draft: Draft, generation: number) =
 export const consentTo = ({
   effects,
   token,
-}: Pick<Preview, 'effects'> & Partial<Pick<Preview, 'token'>>): { accept?: string; previewToken?: string } => ({
+}: Pick<Preview, 'effects'> & Partial<Pick<Preview, 'token'>>): {
+  accept?: string;
+  previewToken?: string;
+} => ({
   ...(effects.length > 0 && { accept: kindsOfEffects(effects).join() }),
   ...(typeof token === 'string' && { previewToken: token }),
 });

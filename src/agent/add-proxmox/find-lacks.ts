@@ -130,7 +130,12 @@ async function findLackOfRoom(api: ProxmoxApi, census: Census, options: ProxmoxO
   if (census.vms.some(({ identity, isInPool }) => identity !== undefined && isInPool)) {
     return [];
   }
-  const hosts = await findRoom(api, census, { shape: SMALLEST }, placementOf({ ...options, site: '' }, true, true));
+  const hosts = await findRoom(
+    api,
+    census,
+    { shape: SMALLEST },
+    placementOf({ ...options, site: '' }, true, true),
+  );
   const reasons = hosts.map(({ name, obstacle }) => `${name} ${obstacle?.reason ?? ''}`);
   return hosts.some(({ obstacle }) => obstacle === undefined)
     ? []

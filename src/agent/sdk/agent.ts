@@ -303,7 +303,10 @@ export class Agent {
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
     this.addresses?.heard(answer.serviceAddressesRevision);
     const { strictIsolation } = answer;
-    provider.useIsolation?.({ isStrict: strictIsolation !== undefined, endpoints: strictIsolation?.endpoints ?? [] });
+    provider.useIsolation?.({
+      isStrict: strictIsolation !== undefined,
+      endpoints: strictIsolation?.endpoints ?? [],
+    });
     this.awaitsIsolation = false;
     if (answer.capacityWarning !== undefined) {
       this.log.warn('the server ignored the capacity', { reason: answer.capacityWarning });

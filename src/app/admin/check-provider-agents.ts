@@ -73,14 +73,17 @@ export async function checkIsolation(values: ConfigValues): Promise<void> {
   const { rows } = await withClient(values.DATABASE_SYSTEM_URL, (client) =>
     client.query<AgentWithChoice>(WITH_CHOICE, [TYPES_WITH_CHOICE]),
   );
-  const undecided = new Set(rows.filter(({ isolation }) => isolation === null).map(({ provider }) => provider));
+  const undecided = new Set(
+    rows.filter(({ isolation }) => isolation === null).map(({ provider }) => provider),
+  );
   if (undecided.size > 0) {
     throw new ConfigError(
       `These providers do not keep tenants strictly apart: ${[...undecided].join(', ')}. On Proxmox, first list the private networks that machines need, such as your mirrors, in PROXMOX_EGRESS_CIDRS. Then run: quorate provider set-isolation NAME strict --tenant platform. To leave one as it is, choose permissive.`,
     );
   }
   const outdated = rows.filter(
-    ({ isolation, isRunning, version }) => isolation === 'strict' && isRunning === true && !semver.satisfies(version, STRICT_AGENTS),
+    ({ isolation, isRunning, version }) =>
+      isolation === 'strict' && isRunning === true && !semver.satisfies(version, STRICT_AGENTS),
   );
   if (outdated.length > 0) {
     throw new ConfigError(

@@ -64,7 +64,11 @@ const CONNECTION_FIX = 'Check the host, password and sslmode in the URL.';
 
 type Resolve = (host: string) => Promise<unknown>;
 
-export const doctorChecks = (env: NodeJS.ProcessEnv, resolve: Resolve = lookup, nodeVersion = process.versions.node): Check[] => [
+export const doctorChecks = (
+  env: NodeJS.ProcessEnv,
+  resolve: Resolve = lookup,
+  nodeVersion = process.versions.node,
+): Check[] => [
   { name: 'Node', fix: 'Install a current release.', warns: true, run: async () => warnOfNode(nodeVersion) },
   {
     name: 'settings',
@@ -152,7 +156,13 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     notInDrill: true,
     run: () => checkProviders(values),
   },
-  { name: 'isolation', needs: 'schema', fix: CONNECTION_FIX, notInDrill: true, run: () => checkIsolation(values) },
+  {
+    name: 'isolation',
+    needs: 'schema',
+    fix: CONNECTION_FIX,
+    notInDrill: true,
+    run: () => checkIsolation(values),
+  },
   { ...queueCheck(values), notInDrill: true },
   { name: 'jobs', needs: 'queue', fix: CONNECTION_FIX, notInDrill: true, run: () => checkJobs(values) },
   { name: 'probes', needs: 'schema', fix: CONNECTION_FIX, notInDrill: true, run: () => checkProbes(values) },

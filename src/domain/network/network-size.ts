@@ -28,6 +28,9 @@ export function covers(networks: readonly Prefix[], wanted: Prefix): boolean {
     .map(addressesOf)
     .sort((a, b) => Number(a.first - b.first));
   const all = addressesOf(wanted);
-  const firstGap = ranges.reduce((next, { first, end }) => (first <= next && end > next ? end : next), all.first);
+  const firstGap = ranges.reduce(
+    (next, { first, end }) => (first <= next && end > next ? end : next),
+    all.first,
+  );
   return firstGap >= all.end;
 }

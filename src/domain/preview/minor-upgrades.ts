@@ -7,8 +7,5 @@ export function minorUpgrades(before: ClusterSpec, after: ClusterSpec): string[]
     const what = `${product} ${minorOf(before[key])} to ${minorOf(after[key])} is a minor upgrade, which cannot be undone`;
     return isMinorUp(before[key], after[key]) ? [what] : [];
   };
-  return [
-    ...upgrade('Talos', 'talosVersion'),
-    ...upgrade('Kubernetes', 'kubernetesVersion'),
-  ];
+  return [...upgrade('Talos', 'talosVersion'), ...upgrade('Kubernetes', 'kubernetesVersion')];
 }

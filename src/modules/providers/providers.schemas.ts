@@ -25,7 +25,9 @@ export const ProviderView = z
     isolation: z
       .enum(ISOLATION_CHOICES)
       .nullable()
-      .describe('How strictly Proxmox and KubeVirt keep tenants apart. Null is permissive until its owner chooses.'),
+      .describe(
+        'How strictly Proxmox and KubeVirt keep tenants apart. Null is permissive until its owner chooses.',
+      ),
     machineClasses: z
       .array(z.string())
       .describe("The classes that it supplies. The platform's are offered to tenants."),

@@ -91,7 +91,9 @@ export class TenantProviderRepository {
 
   /** Throws PROVIDER_NAME_TAKEN. */
   async create(tx: TenantTx, provider: NewProvider): Promise<ProviderRow> {
-    const write = clientOf(tx).provider.create({ data: { id: newId(), tenantId: tx.tenantId, isolation: NEW_PROVIDER_ISOLATION, ...provider } });
+    const write = clientOf(tx).provider.create({
+      data: { id: newId(), tenantId: tx.tenantId, isolation: NEW_PROVIDER_ISOLATION, ...provider },
+    });
     const row = await translateUnique(write, {
       providers_tenant_id_name_key: () =>
         new DomainError('already-exists', 'PROVIDER_NAME_TAKEN', `provider ${provider.name} already exists`),

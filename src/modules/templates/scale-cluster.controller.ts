@@ -48,7 +48,9 @@ export class ScaleClusterController {
   private async change(call: Omit<Call<typeof scaleCluster>, 'body'>, revise: Revision): Promise<Scaled> {
     const { params, query } = call;
     if (query.dryRun === 'true') {
-      const preview = await this.queries.execute(new PreviewScale(call.tenant.id, params.cluster, revise, call.writer));
+      const preview = await this.queries.execute(
+        new PreviewScale(call.tenant.id, params.cluster, revise, call.writer),
+      );
       return new HttpResponse(presentPreview(unlessRefused(preview)), { status: 200 });
     }
     const { accept, previewToken } = query;

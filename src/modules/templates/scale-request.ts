@@ -29,5 +29,10 @@ export function withSizes(
       range,
     ]),
   ];
-  return Object.assign(revise, { inputs, isScaling: true, isResize: input.size !== undefined, removeFirst: input.remove });
+  return Object.assign(revise, {
+    inputs,
+    isScaling: true,
+    isResize: input.size !== undefined,
+    removeFirst: input.remove,
+  });
 }

@@ -85,11 +85,7 @@ export class StoredTemplate {
     return previewInRequestTerms(revise.inputs ?? [], this.queries.execute(query));
   }
 
-  private async revised(
-    tenantId: string,
-    name: string,
-    revise: Revision,
-  ): Promise<TemplateSource> {
+  private async revised(tenantId: string, name: string, revise: Revision): Promise<TemplateSource> {
     const cluster = await this.work.run(tenantId, async (tx) =>
       existing(await this.clusters.find(tx, name), name),
     );

@@ -20,7 +20,8 @@ export function socketDirectory(): string {
   return directory;
 }
 
-export const clientSocket = (clientPort: number): string => path.join(socketDirectory(), socketName(clientPort));
+export const clientSocket = (clientPort: number): string =>
+  path.join(socketDirectory(), socketName(clientPort));
 
 /** The value of `--etcd-servers`. */
 export const socketUrl = (clientPort: number): string => `unix://${clientSocket(clientPort)}`;

@@ -17,7 +17,12 @@ export function startEtcd(
   const log = openSync(path.join(path.dirname(seat.dataDir), 'etcd.log'), 'a', 0o600);
   try {
     const program = binary.includes(path.sep) ? path.resolve(binary) : binary;
-    return new SupervisedProcess([program, ...etcdArgs(seat, initialCluster, joins)], log, {}, socketDirectory());
+    return new SupervisedProcess(
+      [program, ...etcdArgs(seat, initialCluster, joins)],
+      log,
+      {},
+      socketDirectory(),
+    );
   } finally {
     closeSync(log);
   }

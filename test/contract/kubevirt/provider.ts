@@ -153,11 +153,14 @@ function describeObjects(fixture: ProviderFixture): void {
     [{ volumeMode: 'Block', hasZeroedBlocks: true }, true, true],
     [{ volumeMode: 'Block' }, false, true],
     [{}, true, true],
-  ])('with %j and strict isolation %s, it reports that it isolates clusters: %s', (options, isStrict, isolates) => {
-    const provider = fixture.provider(options);
-    provider.useIsolation({ isStrict, endpoints: [] });
-    expect([provider.isolatesClusters, provider.partlyIsolatesClusters]).toEqual([isolates, !isolates]);
-  });
+  ])(
+    'with %j and strict isolation %s, it reports that it isolates clusters: %s',
+    (options, isStrict, isolates) => {
+      const provider = fixture.provider(options);
+      provider.useIsolation({ isStrict, endpoints: [] });
+      expect([provider.isolatesClusters, provider.partlyIsolatesClusters]).toEqual([isolates, !isolates]);
+    },
+  );
 
   it('creates objects that match the published schema', async () => {
     const schema = await publishedSchemas();

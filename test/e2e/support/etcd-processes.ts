@@ -22,7 +22,12 @@ export async function etcdProcesses(dir: string): Promise<EtcdProcess[]> {
   });
 }
 
-export function callEtcd({ socket }: EtcdProcess, path: string, body: Json, timeoutMs: number): Promise<Json> {
+export function callEtcd(
+  { socket }: EtcdProcess,
+  path: string,
+  body: Json,
+  timeoutMs: number,
+): Promise<Json> {
   const client = new GatewayClient(socket);
   return client.call(path, body, timeoutMs).finally(() => client.close());
 }

@@ -25,9 +25,9 @@ export const IsolationButton = ({ provider: { name, isolation } }: { provider: P
       <>
         <NativeSelect label="Isolation" data={['strict', 'permissive']} {...field('isolation')} />
         <p>
-          On Proxmox, strict isolation cuts running machines off from private networks within a minute, so first
-          list your mirrors in <code>PROXMOX_EGRESS_CIDRS</code>. It also stops overcommitting the storage of
-          control planes. On KubeVirt, new machines get <code>Filesystem</code> volumes.
+          On Proxmox, strict isolation cuts running machines off from private networks within a minute, so
+          first list your mirrors in <code>PROXMOX_EGRESS_CIDRS</code>. It also stops overcommitting the
+          storage of control planes. On KubeVirt, new machines get <code>Filesystem</code> volumes.
         </p>
       </>
     )}

@@ -98,8 +98,7 @@ function PoolFields(props: PoolProps) {
         }
       : {
           value: size[key],
-          onChange: (value: Count) =>
-            setText(writePoolSize(text, index, { ...size, [key]: value })),
+          onChange: (value: Count) => setText(writePoolSize(text, index, { ...size, [key]: value })),
           error: error(key === 'size' ? key : `autoscale.${key}`),
         };
   return (

@@ -189,11 +189,10 @@ export class KubeVirtProvider implements InfraProvider {
   private create(request: WorkRequest, signal: AbortSignal, full?: string): Promise<void> {
     const volumeMode = this.options.volumeMode || (this.isStrict ? 'Filesystem' : '');
     return this.inTurn(async () => {
-      for (const manifest of machineManifests(
-        request,
-        await this.zoneFor(request, signal, full),
-        { ...this.options, volumeMode },
-      )) {
+      for (const manifest of machineManifests(request, await this.zoneFor(request, signal, full), {
+        ...this.options,
+        volumeMode,
+      })) {
         await this.client.create(manifest, signal);
       }
     });

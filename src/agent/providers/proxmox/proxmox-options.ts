@@ -78,7 +78,11 @@ export interface PlacementOptions extends SiteOptions {
 }
 
 /** Under strict isolation, tenants who fill their disks cannot fill the storage of the control planes. */
-export function placementOf(options: SiteOptions, isStrict: boolean, isControlPlane = false): PlacementOptions {
+export function placementOf(
+  options: SiteOptions,
+  isStrict: boolean,
+  isControlPlane = false,
+): PlacementOptions {
   const own = forRole(options, isControlPlane);
   const usual = isStrict && own.storage === options.storage ? 1 : 2;
   return { ...own, diskOvercommit: options.diskOvercommit ?? usual };

@@ -117,8 +117,9 @@ export class AgentRegistration {
         await this.outbox.append(tx, { kind: 'Provider', objectId: agent.providerId, change: 'updated' });
       }
       return {
- serviceAddressesRevision: report.supportsServiceAddresses ? (revision ?? 0n) : undefined,
- isStrict: isolation === 'strict' };
+        serviceAddressesRevision: report.supportsServiceAddresses ? (revision ?? 0n) : undefined,
+        isStrict: isolation === 'strict',
+      };
     });
   }
 }

@@ -103,7 +103,9 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       const plan = await this.planner.plan(tx, compiled, { lock: true, ...terms, writer });
       await this.restores.admit(tx, plan, terms.role);
       const effects =
-        terms.platform === undefined ? await this.facts.effectsOfSync(tx, plan, { source, writer }, storage) : [];
+        terms.platform === undefined
+          ? await this.facts.effectsOfSync(tx, plan, { source, writer }, storage)
+          : [];
       refuseStalePreview(plan, effects, terms.previewToken);
       if (terms.noRevert === true) {
         refuseReverts(effects);
@@ -145,7 +147,11 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     tx: TenantTx,
     invocation: Invocation,
     plan: SyncPlan,
-    { compiled, terms, effects }: { compiled: CompiledTemplate; terms: SyncTerms; effects: readonly Effect[] },
+    {
+      compiled,
+      terms,
+      effects,
+    }: { compiled: CompiledTemplate; terms: SyncTerms; effects: readonly Effect[] },
   ): Promise<OperationRow> {
     const { spec, existing, embeddedDiscovery, source } = plan;
     const write = {

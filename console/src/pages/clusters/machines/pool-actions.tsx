@@ -65,7 +65,12 @@ function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () =
       act={({ values: { isAutoscaled, size, min, max, ...pool } }) =>
         api.POST(`${PATH}:add-pool`, {
           params: { path: { tenant, cluster } },
-          body: { ...pool, ...(isAutoscaled ? { autoscale: { min: Number(min), max: Number(max) } } : { size: Number(size) }) },
+          body: {
+            ...pool,
+            ...(isAutoscaled
+              ? { autoscale: { min: Number(min), max: Number(max) } }
+              : { size: Number(size) }),
+          },
         })
       }
       close={close}

@@ -69,7 +69,10 @@ describe('under strict isolation', () => {
       mirror: reaches('10.5.0.200', 'tcp', 5000),
     };
     expect(Object.entries(needed).filter(([, isReached]) => !isReached)).toEqual([]);
-    expect([reaches('192.168.1.10', 'tcp', 22), reaches('192.168.1.202', 'tcp', 10250)]).toEqual([false, false]);
+    expect([reaches('192.168.1.10', 'tcp', 22), reaches('192.168.1.202', 'tcp', 10250)]).toEqual([
+      false,
+      false,
+    ]);
   });
 
   it("a listed network does not open Proxmox's API", () => {
@@ -115,7 +118,12 @@ it('a permissive provider keeps its rules until strict isolation is chosen, and 
 it.each([
   ['strict isolation', STRICT, {}, false],
   ['strict isolation with a ratio', STRICT, { PROXMOX_DISK_OVERCOMMIT: '2' }, true],
-  ['strict isolation with a storage for workers alone', STRICT, { PROXMOX_STORAGE: 'etcd', PROXMOX_WORKER_STORAGE: 'local-lvm' }, true],
+  [
+    'strict isolation with a storage for workers alone',
+    STRICT,
+    { PROXMOX_STORAGE: 'etcd', PROXMOX_WORKER_STORAGE: 'local-lvm' },
+    true,
+  ],
   ['permissive isolation', PERMISSIVE, {}, true],
 ])('%s decides whether workers overcommit their thin storage', async (_what, isolation, settings, may) => {
   bench.fake.hosts.forEach((host) =>

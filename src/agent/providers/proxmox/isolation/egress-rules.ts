@@ -39,7 +39,9 @@ const portsOf = ({ firstPort, lastPort }: PlatformEndpoint): string =>
 
 function egressOf(stored: readonly FirewallRule[]): FirewallRule[] {
   const outgoing = stored.filter(({ type }) => type === 'out');
-  const first = outgoing.findIndex(({ action, dest }) => action === FIRST_RULE.action && dest === FIRST_RULE.dest);
+  const first = outgoing.findIndex(
+    ({ action, dest }) => action === FIRST_RULE.action && dest === FIRST_RULE.dest,
+  );
   return first < 0 ? [] : outgoing.slice(first);
 }
 
@@ -63,7 +65,8 @@ export class SiteEgress {
     }
     const hosts = [...new Set(isolation.endpoints.map(({ host }) => host))];
     const answers = await Promise.all(hosts.map((host) => this.resolve(host).catch(() => undefined)));
-    const addressesOf = ({ host }: PlatformEndpoint): readonly string[] | undefined => answers[hosts.indexOf(host)];
+    const addressesOf = ({ host }: PlatformEndpoint): readonly string[] | undefined =>
+      answers[hosts.indexOf(host)];
     const unknown = isolation.endpoints.filter((endpoint) => addressesOf(endpoint) === undefined);
     const known = isolation.endpoints.flatMap((endpoint) =>
       (addressesOf(endpoint) ?? [])

@@ -78,7 +78,13 @@ export class ServiceFirewalls {
 
   /** @throws if a worker cannot be read, or the range has an address that is in use. */
   async list(api: ProxmoxApi): Promise<ServiceAddress[]> {
-    const fleet = await readFleet(api, this.finder, await this.finder.settledSurvey(api), this.options, this.egress);
+    const fleet = await readFleet(
+      api,
+      this.finder,
+      await this.finder.settledSurvey(api),
+      this.options,
+      this.egress,
+    );
     const unread = fleet.survey.unread.find(({ cause }) => cause !== 'creating');
     if (unread !== undefined) {
       throw new ProviderError('DEPENDENCY', `no release is confirmed while ${unread.reason}`);

@@ -36,7 +36,9 @@ function describeOldGuards(hosts: readonly Host[]): string[] {
 const describeUnresolved = (names: readonly string[]): string[] =>
   names.length === 0
     ? []
-    : [`the agent cannot resolve ${names.join(', ')}, so new machines cannot reach that at a private address`];
+    : [
+        `the agent cannot resolve ${names.join(', ')}, so new machines cannot reach that at a private address`,
+      ];
 
 export class SiteIsolation {
   /** The result of the last audit. */
