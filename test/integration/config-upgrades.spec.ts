@@ -7,7 +7,13 @@ import { StoredPlatformConfigs } from '../../src/infrastructure/secrets/stored-p
 import { ConfigUpgrades } from '../../src/modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
+import type { MoveView } from '../../src/domain/planner/model/move-view';
+import { configFeaturesOf } from '../../src/domain/templates/config-features';
+import type { ClusterRow } from '../../src/reconcile/cluster/cluster-rows';
+import { withPlatformConfig } from '../../src/reconcile/cluster/config/with-platform-config';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
+import { A_SPEC, T0 } from '../support/a-cluster';
+import { clusterRows } from '../support/cluster-rows';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { keepGoodPatches } from '../../src/database/statements/write-cluster-parts';
 
@@ -326,6 +332,54 @@ test("a new cluster gets the release's fixes at once if the patch is the same", 
   );
   const assigned = await configs.assignNewest(rows[0] as (typeof rows)[number], now);
   expect((await configs.read(assigned)).revision).toBe(NEWEST_PLATFORM_REVISION);
+});
+
+describe('a cluster of the first revision, before its conversion', () => {
+  const move: MoveView = {
+    providerId: 'site',
+    to: 'site',
+    state: 'waiting',
+    overridesWindow: false,
+    newMachinesAt: 'target',
+    clock: { state: 'running', since: T0 },
+    by: 'ann',
+    reason: 'hardening',
+    at: T0,
+  };
+
+  async function revisionWith(fields: Partial<ClusterRow>): Promise<number | undefined> {
+    const { rows } = await api.sql.query<Pick<ClusterRow, 'id' | 'tenantId'>>(
+      'SELECT id, tenant_id AS "tenantId" FROM clusters LIMIT 1',
+    );
+    const stored = clusterRows({
+      cluster: {
+        ...rows[0],
+        managed: true,
+        bootstrappedAt: T0,
+        move: { ...move, converts: true },
+        ...fields,
+      },
+    });
+    const loaded = await withPlatformConfig(configs, stored, now);
+    return loaded.cluster.platformConfig?.revision;
+  }
+
+  test("gets the release's fixes, so that its new machines start with the newest konnectivity", async () => {
+    expect(await revisionWith({})).toBe(NEWEST_PLATFORM_REVISION);
+  });
+
+  test.each<[string, Partial<ClusterRow>]>([
+    ['it is only being moved', { move }],
+    ['its conversion has begun', { conversion: { exposedRequestIds: [] } }],
+    ['it has konnectivity', { konnectivityDefault: true }],
+    [
+      'its machines still have konnectivity',
+      { goodFeatures: configFeaturesOf({ spec: A_SPEC, konnectivityDefault: true }) },
+    ],
+    ['its nodes are hidden', { hiddenNodes: true }],
+  ])('is left to the config rollout if %s', async (_, fields) => {
+    expect(await revisionWith(fields)).toBe(0);
+  });
 });
 
 const OBSTACLES: [string, string, string][] = [

@@ -15,7 +15,7 @@ export interface PlatformConfig {
 export const INITIAL_CONFIG_ID = 'initial';
 
 /** The traits of a cluster that decide which fixes apply to it. */
-interface ClusterKind {
+export interface ClusterKind {
   /** Its control-plane machines do not register as Nodes. */
   readonly hiddenNodes: boolean;
   readonly konnectivity: boolean;

@@ -3,8 +3,10 @@ import type { WeightedPatch } from '../../domain/machine-config/machine-config-i
 import { operatorPatch, readOperatorPatch } from '../../domain/platform-config/operator-patch';
 import {
   configForNewCluster,
+  differsFor,
   INITIAL_CONFIG_ID,
   NEWEST_PLATFORM_REVISION,
+  type ClusterKind,
   type ConfigCandidate,
   type PlatformConfig,
 } from '../../domain/platform-config/platform-config';
@@ -48,11 +50,26 @@ export class StoredPlatformConfigs extends PlatformConfigs {
     this.isDeclared = true;
   }
 
-  async assignNewest(
+  async assignNewest(cluster: ConfiguredCluster, now: Date): Promise<string | undefined> {
+    return this.assign(cluster, configForNewCluster(await this.listCandidates(now)));
+  }
+
+  async assignAlike(cluster: ConfiguredCluster, kind: ClusterKind, now: Date): Promise<string | undefined> {
+    const newestId = configForNewCluster(await this.listCandidates(now));
+    const configs = await this.prisma.platformConfig.findMany();
+    const current = configs.find(({ id }) => id === (cluster.platformConfigId ?? INITIAL_CONFIG_ID));
+    const newest = configs.find(({ id }) => id === newestId);
+    if (current === undefined || newest === undefined) {
+      return cluster.platformConfigId;
+    }
+    const isAlike = newest.revision > current.revision && !differsFor(kind, current, newest);
+    return isAlike ? this.assign(cluster, newest.id) : cluster.platformConfigId;
+  }
+
+  private async assign(
     { id, tenantId, platformConfigId: current }: ConfiguredCluster,
-    now: Date,
+    newest: string | undefined,
   ): Promise<string | undefined> {
-    const newest = configForNewCluster(await this.listCandidates(now));
     if (newest === undefined || newest === current) {
       return current;
     }

@@ -1,4 +1,4 @@
-import type { PlatformConfig } from '../../domain/platform-config/platform-config';
+import type { ClusterKind, PlatformConfig } from '../../domain/platform-config/platform-config';
 
 export interface ConfiguredCluster {
   readonly id: string;
@@ -12,6 +12,8 @@ export abstract class PlatformConfigs {
   abstract declare(): Promise<void>;
   /** Gives the cluster the config that `configForNewCluster` chooses, and returns the ID that it then has. */
   abstract assignNewest(cluster: ConfiguredCluster, now: Date): Promise<string | undefined>;
+  /** Like `assignNewest`, but only if that config is of a later revision and changes nothing for a cluster of this kind. */
+  abstract assignAlike(cluster: ConfiguredCluster, kind: ClusterKind, now: Date): Promise<string | undefined>;
   /** @param id absent for a cluster that is older than staged rollouts. */
   abstract read(id: string | undefined): Promise<PlatformConfig>;
   abstract readAll(): Promise<PlatformConfig[]>;

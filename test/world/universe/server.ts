@@ -47,6 +47,7 @@ export const SETTINGS = {
 export const platformConfigsOf = (world: Surroundings): StepTools['platformConfigs'] => ({
   declare: () => Promise.resolve(),
   assignNewest: () => Promise.resolve(undefined),
+  assignAlike: () => Promise.resolve(undefined),
   read: () => Promise.resolve({ revision: NEWEST_PLATFORM_REVISION, operatorPatch: world.operatorPatch }),
   readAll: () => Promise.resolve([]),
 });
