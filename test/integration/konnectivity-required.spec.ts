@@ -1,4 +1,5 @@
 /** Konnectivity cannot be turned off on hidden nodes, and a stored cluster without it still syncs. */
+import { SyncPlanner } from '../../src/modules/templates/plan-sync';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 
 let api: TestApi;
@@ -64,4 +65,26 @@ test('a cluster with registered nodes can turn konnectivity off', async () => {
   await sync('registered');
   await store('registered', 'hidden_nodes = false');
   expect(await sync('registered', false)).toBe('synced');
+});
+
+test('a sync that was checked just before a conversion ended does not turn konnectivity off again', async () => {
+  await sync('converted');
+  await store('converted', 'hidden_nodes = false');
+  await sync('converted', false);
+  const planner = api.app.get(SyncPlanner);
+  const review = planner.review.bind(planner);
+  jest.spyOn(planner, 'review').mockImplementationOnce(async (...request) => {
+    const reviewed = await review(...request);
+    await store(
+      'converted',
+      `hidden_nodes = true, converted_at = now(), spec = spec #- '{features,konnectivity}'`,
+    );
+    return reviewed;
+  });
+  expect(await sync('converted', false)).toBe('synced');
+  const { rows } = await api.sql.query(
+    `SELECT spec #> '{features,konnectivity}' AS konnectivity FROM clusters WHERE name = 'converted'`,
+  );
+  expect(rows).toEqual([{ konnectivity: null }]);
+  expect(await sync('converted', false)).toBe('synced');
 });

@@ -119,11 +119,13 @@ export class SyncPlanner {
       : templateInvalid(violations);
   }
 
-  /** Locks the cluster, and checks the template again if another sync has changed the cluster meanwhile. */
+  /** Locks the cluster, and checks the template again if another sync or a conversion has changed the cluster meanwhile. */
   private async locked(tx: TenantTx, reviewed: ReviewedTemplate): Promise<ReviewedTemplate> {
     const existing = await this.clusters.lock(tx, reviewed.spec.name);
     const isSame =
-      existing?.id === reviewed.existing?.id && existing?.generation === reviewed.existing?.generation;
+      existing?.id === reviewed.existing?.id &&
+      existing?.generation === reviewed.existing?.generation &&
+      existing?.convertedAt?.getTime() === reviewed.existing?.convertedAt?.getTime();
     if (isSame) {
       return { ...reviewed, existing };
     }
