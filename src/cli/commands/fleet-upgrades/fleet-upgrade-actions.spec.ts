@@ -43,13 +43,31 @@ describe('starting a fleet upgrade', () => {
     [[], true],
     [['--yes'], true],
     [['--patch-only'], true],
-    [['--include-minor'], false],
+    [['--include-minor', '--yes'], false],
   ])('the flags %j send patchOnly %s, and a terminal is asked nothing', async (flags, patchOnly) => {
     server.on('POST fleet/upgrades', { body: RUN });
     terminal.stdinIsTty = true;
     terminal.stderrIsTty = true;
     expect(await terminal.run(...START, ...flags)).toBe(0);
     expect(server.asked.map(({ body }) => body)).toMatchObject([{ patchOnly }]);
+  });
+
+  test.each([
+    { isTerminal: true, stage: 1, answers: ['no'], code: 1, starts: 0 },
+    { isTerminal: true, stage: 1, answers: ['yes'], code: 0, starts: 1 },
+    { isTerminal: true, stage: null, answers: [], code: 0, starts: 1 },
+    { isTerminal: false, stage: 1, answers: [], code: 0, starts: 1 },
+  ])('--include-minor asks only on a terminal, before a minor upgrade: %j', async (row) => {
+    const clusters = [{ name: 'acme/shop', stage: row.stage, minor: true }];
+    server.on('POST fleet/upgrades', ({ path }) => ({
+      body: path.includes('dryRun') ? { consequences: [], clusters } : RUN,
+    }));
+    terminal.stdinIsTty = row.isTerminal;
+    terminal.stderrIsTty = row.isTerminal;
+    terminal.answers = [...row.answers];
+    expect(await terminal.run(...START, '--include-minor')).toBe(row.code);
+    expect(terminal.answers).toEqual([]);
+    expect(server.asked.filter(({ path }) => !path.includes('dryRun'))).toHaveLength(row.starts);
   });
 
   test('--patch-only with --include-minor is a usage error', async () => {

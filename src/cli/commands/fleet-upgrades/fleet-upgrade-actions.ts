@@ -3,7 +3,8 @@ import { printList, printOne, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import type { Session } from '../session';
 import type { FleetUpgradeCluster } from '../../api/api-types';
-import { printPreview } from './fleet-upgrade-preview';
+import { shouldAsk } from '../../terminal/confirm';
+import { confirmMinorUpgrades, printPreview } from './fleet-upgrade-preview';
 import { tenantsOf, termsOf, type RolloutFlags } from './rollout-flags';
 import { rolloutShape } from './rollout-shape';
 
@@ -12,6 +13,7 @@ export interface StartFlags extends RolloutFlags {
   readonly kubernetes?: string;
   readonly only?: string;
   readonly includeMinor?: boolean;
+  readonly yes?: boolean;
 }
 
 export async function start(
@@ -31,6 +33,9 @@ export async function start(
   };
   if (dryRun === true) {
     return printPreview(session, await session.api.dryRun('/fleet/upgrades', { body }));
+  }
+  if (includeMinor === true && shouldAsk(session.terminal, flags)) {
+    await confirmMinorUpgrades(session, await session.api.dryRun('/fleet/upgrades', { body }));
   }
   await printOne(session, await session.api.post('/fleet/upgrades', { body }), rolloutShape(session.now));
 }

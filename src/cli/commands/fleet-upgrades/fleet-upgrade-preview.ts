@@ -1,7 +1,9 @@
-/** Shows what a fleet upgrade will do. */
+/** Shows what a fleet upgrade will do, and asks before its minor upgrades. */
 import type { Foreseen } from '../../api/api-types';
 import { printList, type ListShape } from '../../output/print-result';
+import { confirmYes } from '../../terminal/confirm';
 import type { Session } from '../session';
+import { dryRunText } from '../templates/preview-text';
 import { printForeseen } from '../templates/run-change';
 import { warn } from '../templates/template-views';
 
@@ -25,5 +27,13 @@ export async function printPreview(session: Session, preview: Foreseen): Promise
   if (session.format === 'wide') {
     session.terminal.out('\n');
     await printList(session, preview.clusters ?? [], CLUSTERS);
+  }
+}
+
+export async function confirmMinorUpgrades({ terminal }: Session, preview: Foreseen): Promise<void> {
+  if (preview.clusters?.some(({ minor, stage }) => minor && stage !== null) === true) {
+    terminal.err(dryRunText(preview, terminal));
+    warn(terminal, preview.warnings ?? []);
+    await confirmYes(terminal);
   }
 }
