@@ -127,8 +127,17 @@ test('one machine without backups is named in the preview, skipped, and counted'
   ]);
 });
 
-test('a second conversion is refused, and an upgrade is not', async () => {
+test('a conversion of tenants without an exposed cluster names them, because others may have one', async () => {
+  expect((await convert('', { tenants: ['globex'] })).body).toMatchObject({
+    code: 'FLEET_UPGRADE_EMPTY',
+    detail: 'no running cluster of globex is exposed',
+  });
+});
+
+test('a second conversion is refused, as its preview warns, and an upgrade is not', async () => {
+  expect((await convert('?dryRun=true')).body.warnings).toEqual([]);
   await convert();
+  expect((await convert('?dryRun=true')).body.warnings).toMatchObject([{ code: 'FLEET_UPGRADE_OPEN' }]);
   expect((await convert()).body).toMatchObject({ code: 'FLEET_UPGRADE_OPEN' });
   const upgrade = { talosVersion: '1.8.3', reason: 'a fix' };
   expect((await asOperator('POST', 'fleet/upgrades?dryRun=true', upgrade)).body).toMatchObject({

@@ -19,7 +19,8 @@ export function describeConversion(
       : [`${counted(some.length, 'cluster')} ${what}: ${firstFew(some.map(({ name }) => name))}`];
   const when = overridesWindow ? 'without waiting for maintenance windows' : 'in its maintenance window';
   return [
-    `each control plane is backed up, and hidden machines with konnectivity replace its machines one at a time, ${when}`,
+    `hidden machines with konnectivity replace the machines of each control plane one at a time, ${when}`,
+    'each control plane is backed up first, unless its backups are off',
     'the old Nodes are deleted, so pods that select control-plane Nodes no longer run',
     ...about(
       clusters.filter(({ optsOut }) => optsOut),

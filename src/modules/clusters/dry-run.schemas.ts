@@ -49,7 +49,7 @@ export const DryRunView = z
       .describe(
         'For a fleet upgrade: every cluster that is behind, with its current versions. They are in rollout order, and the skipped ones follow.',
       ),
-    warnings: z.array(ViolationView).optional().describe('For a fleet upgrade.'),
+    warnings: z.array(ViolationView).optional().describe('For a fleet upgrade or a conversion.'),
   })
   .meta({ id: 'Foreseen' });
 

@@ -10,6 +10,7 @@ import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/flee
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { describeSkipped, withoutSkipped } from '../../domain/fleet-upgrades/skipped-members';
 import { DomainError, type Violation } from '../../domain/shared/errors';
+import { firstFew } from '../../domain/shared/first-few';
 import { describeConversion, type ExposedCluster } from '../../domain/moves/preview-conversion';
 import { skipWithoutBackups } from '../../domain/moves/preview-move';
 import { whyDrainSkips } from '../../domain/moves/preview-provider-action';
@@ -25,6 +26,7 @@ export interface RolloutPreview {
   readonly consequences: Consequence[];
   /** Only an upgrade has these. */
   readonly clusters?: PreviewedCluster[];
+  /** A drain has none. */
   readonly warnings?: Violation[];
 }
 
@@ -105,7 +107,8 @@ export class ClusterChoice {
     }
     const exposed = await this.repository.exposed(tenants);
     if (exposed.length === 0) {
-      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', 'no running cluster is exposed', {
+      const scope = tenants.length === 0 ? '' : ` of ${firstFew(tenants)}`;
+      throw new DomainError('refused', 'FLEET_UPGRADE_EMPTY', `no running cluster${scope} is exposed`, {
         help: 'Only clusters with registered control-plane nodes or without konnectivity need a conversion.',
       });
     }

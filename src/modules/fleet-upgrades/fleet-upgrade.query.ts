@@ -32,10 +32,11 @@ export class PreviewFleetUpgradeHandler implements IQueryHandler<PreviewFleetUpg
 
   async execute({ tenantId, input }: PreviewFleetUpgrade): Promise<RolloutPreview> {
     const { preview } = await this.choice.choose(tenantId, input);
-    if (input.rollout.kind !== 'versions') {
+    const { kind } = input.rollout;
+    if (kind === 'drain') {
       return preview;
     }
-    const open = await this.work.run(tenantId, (tx) => this.upgrades.findOpenUpgrade(tx));
+    const open = await this.work.run(tenantId, (tx) => this.upgrades.findOpen(tx, kind));
     return { ...preview, warnings: open === undefined ? [] : [warnOfOpenUpgrade(open)] };
   }
 }

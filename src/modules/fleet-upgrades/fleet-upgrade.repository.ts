@@ -163,11 +163,12 @@ export class FleetUpgradeRepository {
     }
   }
 
-  /** Returns the ID of the open upgrade that an operator started, if there is one. */
-  async findOpenUpgrade(tx: TenantTx): Promise<string | undefined> {
+  /** Returns the ID of the open upgrade or conversion that an operator started, if there is one. */
+  async findOpen(tx: TenantTx, kind: 'versions' | 'conversion'): Promise<string | undefined> {
+    const converts = kind === 'conversion';
     const open = await clientOf(tx).fleetUpgrade.findFirst({
       select: { id: true },
-      where: { endedAt: null, automatic: false, converts: false, drain: { equals: Prisma.AnyNull } },
+      where: { endedAt: null, automatic: false, converts, drain: { equals: Prisma.AnyNull } },
     });
     return open?.id;
   }

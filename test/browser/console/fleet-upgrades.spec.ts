@@ -159,4 +159,39 @@ describe('the console', () => {
     await tenant.goto(`${url}/t/demo/clusters/rolled/timeline`);
     await tenant.getByText('a platform operator retried the halted rollout').waitFor();
   });
+
+  test('previews the conversion of exposed clusters, starts it, and warns that it is open', async () => {
+    // With two clusters, the conversion stays open after its first stage.
+    for (const name of ['exposed', 'second']) {
+      await order(name);
+    }
+    for (const name of ['exposed', 'second']) {
+      await until(`${name} is ready`, READY_MS, async () => {
+        const { body } = await installation.api(`/tenants/demo/clusters/${name}`);
+        return (body as { state: string }).state === 'Ready';
+      });
+    }
+    const page = await enter(installation.quickstart.operatorToken);
+    const dialog = page.getByRole('dialog');
+    const openDialog = async (): Promise<void> => {
+      await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Upgrades' }).click();
+      await page.getByRole('button', { name: 'Convert exposed clusters' }).click();
+    };
+    await openDialog();
+    await dialog.getByText('the old Nodes are deleted').waitFor();
+    await dialog.getByText(/clusters?: .*demo\/exposed/).waitFor();
+    expect([...(await barriers(page)), ...(await cutOff(page))]).toEqual([]);
+    await dialog.getByLabel('Reason').fill('hardening');
+    await dialog.getByRole('button', { name: 'Convert', exact: true }).click();
+    await page.getByRole('heading', { name: 'Conversion to hidden nodes' }).waitFor();
+    await page.getByText(/1 of \d clusters converted/).waitFor(LONG);
+    await page.getByRole('row', { name: /demo.*Converted/ }).waitFor();
+    expect(await faultsOf(page, new URL(page.url()).pathname)).toEqual([]);
+    await page.setViewportSize({ width: 1280, height: 800 });
+
+    await openDialog();
+    await dialog.getByText('has not ended, so this one cannot start').waitFor();
+    await page.keyboard.press('Escape');
+    expect(await faultsOf(page, '/platform/upgrades')).toEqual([]);
+  });
 });

@@ -39,7 +39,7 @@ export function FleetUpgradePreview({ typed }: { typed: string }) {
   return (
     data && (
       <>
-        <Violations violations={warnings.filter(({ code }) => code === 'FLEET_UPGRADE_OPEN')} />
+        <Violations violations={warnings} />
         <Consequences consequences={consequences} />
         <Fold title={`List ${counted(clusters.length, 'cluster')}`}>
           <PlainTable cells={CELLS} rows={clusters} idOf={({ name }) => name} />

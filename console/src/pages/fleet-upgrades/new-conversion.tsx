@@ -7,13 +7,14 @@ import { PLATFORM } from '../../api/platform';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Consequences } from '../../ui/forms/consequences';
 import { useBlocking } from '../../ui/forms/use-blocking';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { ProblemNotice, Violations } from '../../ui/problem-notice';
 
 export function NewConversion() {
   const navigate = useNavigate();
   return (
     <ConfirmButton
       text="Convert exposed clusters"
+      look="plain"
       refused={useRefusals(PLATFORM)('fleet-upgrade', 'start')}
       title="Convert exposed clusters"
       label="Convert"
@@ -33,9 +34,15 @@ export function NewConversion() {
 function ConversionPreview() {
   const { data, error } = useQuery(conversionPreviewQuery());
   useBlocking(data === undefined);
-  return error === null ? (
-    data && <Consequences consequences={data.consequences} />
-  ) : (
-    <ProblemNotice error={error} />
+  if (error !== null) {
+    return <ProblemNotice error={error} />;
+  }
+  return (
+    data && (
+      <>
+        <Violations violations={data.warnings ?? []} />
+        <Consequences consequences={data.consequences} />
+      </>
+    )
   );
 }

@@ -2,6 +2,7 @@
 import { printOne } from '../../output/print-result';
 import type { Session } from '../session';
 import { printForeseen } from '../templates/run-change';
+import { warn } from '../templates/template-views';
 import { tenantsOf, termsOf, type RolloutFlags } from './rollout-flags';
 import { rolloutShape } from './rollout-shape';
 
@@ -11,7 +12,9 @@ export async function convert(
 ): Promise<void> {
   const body = { ...tenantsOf(flags.only), ...termsOf(flags) };
   if (flags.dryRun === true) {
-    return printForeseen(session, await session.api.dryRun('/fleet/conversions', { body }));
+    const preview = await session.api.dryRun('/fleet/conversions', { body });
+    warn(session.terminal, preview.warnings ?? []);
+    return printForeseen(session, preview);
   }
   await printOne(session, await session.api.post('/fleet/conversions', { body }), rolloutShape(session.now));
 }
