@@ -259,7 +259,12 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   }
   expect(await heldRemovals()).toEqual(held);
   await kubectl('single', 'delete', 'pdb', 'guarded');
-  await sync('existing', 'm', 2);
+  await expect(sync('existing', 'm', 2)).rejects.toThrow('REVERTS_CHANGE');
+  await api('clusters/existing:scale', { machines: { workers: 2 } });
+  await sync('untouched', 'xs');
+  expect(await rows(`SELECT generation::int FROM clusters WHERE name = 'untouched'`)).toEqual([
+    { generation: 1 },
+  ]);
   await operationsFinish();
   await untilNoRows(
     'the new release has updated every cluster',
