@@ -22,7 +22,9 @@ const MOST_SOAK_SECONDS = 30 * 86_400;
 export const ROLLOUT_TERMS = {
   stages: z
     .array(
-      z.string().regex(/^([1-9]\d{0,5}|[1-9]\d?%)$/, 'must be a number of clusters, or a share such as 10%'),
+      z
+        .string()
+        .regex(/^([1-9]\d{0,5}|[1-9]\d?%)$/, 'must be a number of clusters, or a share from 1% to 99%'),
     )
     .max(10)
     .default(['1', '10%'])
