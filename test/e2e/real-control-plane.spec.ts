@@ -30,7 +30,9 @@ ${patches}
 ---
 kind: ControlPlane
 managed: { enabled: true, size: m }`;
-  return shell(installation, 'quorate template sync -f template --wait --timeout 12m', { template });
+  return shell(installation, 'quorate template sync -f template --accept minor --wait --timeout 12m', {
+    template,
+  });
 }
 
 /** Checks that two API servers stayed up and no write was lost. Returns the machines whose API server went down. */

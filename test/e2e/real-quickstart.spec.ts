@@ -103,7 +103,7 @@ patches:
         kubelet: { extraConfig: { registerWithTaints: [{ key: spot, effect: PreferNoSchedule }] } }
 `;
   await sh(
-    `quorate template sync -f template --wait
+    `quorate template sync -f template --accept destroy --wait
      helm install awaited ./hello --wait
      kubectl create job once --image busybox
      kubectl wait --for condition=Complete job/once --timeout 4m`,

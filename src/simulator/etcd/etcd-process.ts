@@ -1,7 +1,7 @@
-import { openSync, closeSync } from 'node:fs';
+import { openSync, closeSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { SupervisedProcess } from '../../platform/supervised-process';
-import { socketDirectory } from './client-socket';
+import { clientSocket, socketDirectory } from './client-socket';
 import type { EtcdSeat } from './etcd-engine';
 import { clientUrl, peerUrl } from './etcd-engine';
 
@@ -14,6 +14,8 @@ export function startEtcd(
   initialCluster: string | undefined,
   joins: boolean,
 ): SupervisedProcess {
+  // A killed etcd leaves its socket behind, and the next one would fail to listen on it.
+  rmSync(clientSocket(seat.clientPort), { force: true });
   const log = openSync(path.join(path.dirname(seat.dataDir), 'etcd.log'), 'a', 0o600);
   try {
     const program = binary.includes(path.sep) ? path.resolve(binary) : binary;

@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query';
+import { useIsMutating, useQuery } from '@tanstack/react-query';
 import { useId, useLayoutEffect } from 'react';
 import { unwrap } from '../../../api/client';
 import type { Preview } from '../../../api/templates';
@@ -25,9 +25,12 @@ interface PoolPreviewProps {
 /** Shows the server's preview of a change to a pool. Its dialog cannot be confirmed without one. */
 export function PoolPreview({ input, send, onShown }: PoolPreviewProps) {
   const { tenant, found } = useCluster();
+  // Once the change is sent, another preview would be of a pool that has already changed or is gone.
+  const isSending = useIsMutating() > 0;
   const { data, error, refetch } = useQuery({
     queryKey: [tenant, 'Preview', useId(), found.generation, input],
     queryFn: async () => (await unwrap(send({ dryRun: 'true' }))) as Preview,
+    enabled: !isSending,
     gcTime: 0,
     retry: false,
   });
