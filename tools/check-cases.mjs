@@ -25,6 +25,7 @@ const { parseTemplate } = require('../src/domain/templates/parse-template');
 const { printTemplate } = require('../src/domain/templates/print-template');
 const { refuseSlips } = require('../src/domain/templates/refuse-slips');
 const { diffClusterSpec } = require('../src/domain/clusters/diff-cluster-spec');
+const { managedDefaults } = require('../src/domain/clusters/installation-profile');
 const { SHIPPED_RELEASES } = require('../src/domain/versions/shipped-releases');
 const { TEMPLATE_TASKS } = require('../src/modules/templates/template-tasks');
 const { toldOf: saying } = require('../test/cases/ask-rules');
@@ -72,7 +73,9 @@ const notRun = [];
 async function judge({ text, fileName = 'template.yaml', files }) {
   const source = { template: text, fileName, files };
   const { spec, violations, warnings } = TEMPLATE_TASKS.compile(source);
-  const review = spec && (await TEMPLATE_TASKS.review({ source, spec, catalogue: SHIPPED_RELEASES }));
+  const defaults = managedDefaults({ profile: 'production', controlPlaneNodes: undefined, hasLink: false });
+  const review =
+    spec && (await TEMPLATE_TASKS.review({ source, spec, catalogue: SHIPPED_RELEASES, defaults }));
   const found = review
     ? [...refuseSlips(warnings, spec).violations, ...review.contents, ...review.images, ...review.configs]
     : violations;

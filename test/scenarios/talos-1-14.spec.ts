@@ -16,7 +16,10 @@ test('only a cluster created with 1.14 gets its default documents, and later syn
     ];
     for (const [name, talos, size] of syncs) {
       const template = `kind: Cluster\nname: ${name}\nkubernetes: {version: v1.36.3}\ntalos: {version: v${talos}}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: ${size}}\n`;
-      const response = await api.send('POST', 'tenants/acme/templates:sync', { token, body: { template } });
+      const response = await api.send('POST', 'tenants/acme/templates:sync?accept=minor', {
+        token,
+        body: { template },
+      });
       expect(response).toMatchObject({ status: 202 });
     }
     const { rows } = await api.sql.query(
