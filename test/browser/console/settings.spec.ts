@@ -87,7 +87,7 @@ describe('cluster settings in the console', () => {
     await page.getByRole('button', { name: 'Edit backups' }).click();
     await page.getByLabel('Back up etcd').selectOption('Never');
     const template = (await exported()).replace('team: "007"', 'team: other');
-    await installation.api('/tenants/demo/templates:sync', {
+    await installation.api('/tenants/demo/templates:sync?accept=revert', {
       method: 'POST',
       body: JSON.stringify({ template }),
     });
