@@ -27,9 +27,10 @@ let installation: ReplicatedInstallation;
 const rows = async (text: string): Promise<object[]> => (await sql.query<object>(text)).rows;
 const retryOnce = <T>(call: () => Promise<T>): Promise<T> => call().catch(call);
 
-function api(path: string, body?: object): Promise<Record<string, unknown>> {
+function api(path: string, body?: object, writer?: 'command'): Promise<Record<string, unknown>> {
   const headers = {
     authorization: `Bearer ${installation.seed.demoToken}`,
+    ...(writer && { 'x-quorate-writer': writer }),
     ...(body && { 'content-type': 'application/json', 'idempotency-key': randomUUID() }),
   };
   return retryOnce(async () => {
@@ -245,7 +246,8 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   await installation.stop('worker/2');
   expect(await rows(PROXIED_MACHINES)).toHaveLength(2);
   await sql.query('DROP FUNCTION keep_member CASCADE');
-  await api('clusters/existing:scale', { machines: { workers: 1 } });
+  // Either release may answer, and the last one records an edit only if its writer is named, as the CLI does.
+  await api('clusters/existing:scale', { machines: { workers: 1 } }, 'command');
   await operationsFinish('single');
 
   await sync('last-replicas');
