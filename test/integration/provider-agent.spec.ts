@@ -109,6 +109,25 @@ it.each([
   expect(calls[0]).toEqual({ ...expected, made: 0 });
 });
 
+it('corrects its claim of isolation as soon as it has learned the choice', async () => {
+  await world.sql(`UPDATE providers SET isolation = 'permissive' WHERE id = $1`, [provider.id]);
+  let hasLearned = false;
+  const useIsolation = ({ isStrict }: { isStrict: boolean }): void => {
+    Object.assign(fleet, { isolatesClusters: !isStrict, partlyIsolatesClusters: isStrict });
+    hasLearned = true;
+  };
+  Object.assign(fleet, { isolatesClusters: false, partlyIsolatesClusters: true, useIsolation });
+  const stored = (): Promise<object[]> =>
+    world.sql('SELECT isolates_clusters FROM provider_agents WHERE provider_id = $1 AND isolates_clusters', [
+      provider.id,
+    ]);
+  startAgent();
+  await eventually('the agent has learned the choice', async () => hasLearned, 30_000);
+  // The next regular heartbeat is due after 10 seconds.
+  await eventually('the claim is corrected', async () => (await stored()).length > 0, 8_000);
+  expect(await stored()).toEqual([{ isolates_clusters: true }]);
+});
+
 it('provisions several requests, and destroys their machines once deprovisioning is allowed', async () => {
   const ids = [await world.request(provider), await world.request(provider), await world.request(provider)];
   startAgent();

@@ -311,6 +311,10 @@ export class Agent {
     if (answer.capacityWarning !== undefined) {
       this.log.warn('the server ignored the capacity', { reason: answer.capacityWarning });
     }
+    // The owner's choice can change what the provider claims. Offered classes must not wait for the correction.
+    if (provider.isolatesClusters !== request.isolatesClusters) {
+      return 0;
+    }
     const seconds = answer.nextHeartbeatSeconds > 0 ? answer.nextHeartbeatSeconds : HEARTBEAT_SECONDS;
     return seconds * 1000;
   }
