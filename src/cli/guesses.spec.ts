@@ -20,7 +20,7 @@ test.each([
   ['cluster ls', 'GET tenants/acme/clusters'],
   ['cluster status shop', `GET ${SHOP}`],
   ['cluster logs shop', `GET ${SHOP}/logs`],
-  ['cluster upgrade shop --kubernetes 1.36.8', `POST ${SHOP}/upgrade:start`],
+  ['cluster upgrade shop --kubernetes 1.36.8', `POST ${SHOP}/upgrade:plan`],
   ['cluster pool list shop', `GET ${SHOP}`],
   ['cluster pool add shop batch --class small --min 1 --max 5', `POST ${SHOP}:add-pool`],
   ['backup create shop', `POST ${SHOP}:back-up`],

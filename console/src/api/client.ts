@@ -4,7 +4,7 @@ import { version } from '../../../package.json';
 import type { components, paths } from '../generated/api';
 import { SUPPORT_HEADER, supportSession } from './support-context';
 import { problemOf, unreachable } from './problem';
-import { isFromOlderServer, olderServer } from './server-version';
+import { changesNothing, isFromOlderServer, olderServer } from './server-version';
 
 export type Schemas = components['schemas'];
 
@@ -32,7 +32,7 @@ const conventions: Middleware = {
   },
   async onResponse({ request, response, schemaPath }) {
     // A write has taken effect, and the sign-in page cannot retry its list of issuers, which every release has.
-    const canDiscard = request.method === 'GET' && schemaPath !== '/api/v1/auth/issuers';
+    const canDiscard = changesNothing(request) && schemaPath !== '/api/v1/auth/issuers';
     if (canDiscard && isFromOlderServer(response, version)) {
       throw olderServer();
     }

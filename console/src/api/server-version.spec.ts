@@ -1,4 +1,4 @@
-import { isFromOlderServer } from './server-version';
+import { changesNothing, isFromOlderServer } from './server-version';
 
 const ID = { 'x-request-id': 'request-1' };
 
@@ -23,3 +23,16 @@ test.each([
     expect(isFromOlderServer(new Response(null, { status, headers }), '0.7.0')).toBe(isOlder);
   },
 );
+
+test.each([
+  ['GET', 'clusters', true],
+  ['POST', 'templates:preview', true],
+  ['POST', 'clusters/shop/upgrade:plan', true],
+  ['POST', 'clusters/shop:scale?dryRun=true', true],
+  ['POST', 'clusters/shop:scale?dryRun=false', false],
+  ['POST', 'templates:sync?previewToken=token', false],
+  ['DELETE', 'clusters/shop', false],
+])("an older server's response to %s %s can be discarded: %s", (method, path, expected) => {
+  const request = new Request(`https://quorate.example/api/v1/tenants/acme/${path}`, { method });
+  expect(changesNothing(request)).toBe(expected);
+});

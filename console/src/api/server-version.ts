@@ -12,6 +12,12 @@ export function isFromOlderServer({ headers, status }: Response, consoleVersion:
   return releaseOf(version).localeCompare(releaseOf(consoleVersion), 'en', { numeric: true }) < 0;
 }
 
+/** Whether the request is a read or a preview, so that its response can be discarded. */
+export function changesNothing({ method, url }: Request): boolean {
+  const { pathname, searchParams } = new URL(url);
+  return method === 'GET' || /:(preview|plan)$/.test(pathname) || searchParams.get('dryRun') === 'true';
+}
+
 export const olderServer = (): ApiProblem =>
   new ApiProblem({
     title: 'Quorate is being upgraded',

@@ -210,6 +210,7 @@ describe('an unchanged upgrade with --wait after a failed one', () => {
       { type: 'TalosUpToDate', reason, message: halt.message },
     ];
     server.on('GET tenants/acme/clusters/shop', { body: { name: 'shop', state: 'Ready', conditions } });
+    server.on('POST tenants/acme/clusters/shop/upgrade:plan', { body: { warnings: [], effects: [] } });
     server.on('POST tenants/acme/clusters/shop/upgrade:start', {
       body: { ...failed, unchanged: true, warnings: [], ...more },
     });

@@ -16,6 +16,7 @@ import { relativeAge } from '../../output/relative-age';
 import { readTemplate } from '../../template/read-template';
 import type { Terminal } from '../../terminal/terminal';
 import { previewText } from './preview-text';
+import { requireEffects } from './require-effects';
 import type { Session } from '../session';
 import { printable } from '../../output/plain-text';
 import { requoteYaml, yamlOf } from '../../output/yaml-text';
@@ -47,11 +48,9 @@ export async function diff(
   flags: FileFlags & TermFlags & { readonly exitCode?: boolean },
 ): Promise<void> {
   const body = await readTemplate(session.terminal, flags.file);
-  const preview = await session.api.post('templates:preview', {
-    body,
-    query: termsQuery(flags),
-    writer: 'file',
-  });
+  const preview = await requireEffects(
+    session.api.post('templates:preview', { body, query: termsQuery(flags), writer: 'file' }),
+  );
   warn(session.terminal, preview.warnings);
   await printOne(session, preview, PREVIEW, (p) => previewText(p, session.terminal));
   if (preview.action === 'refused') {

@@ -53,6 +53,7 @@ test('upgrading to the current versions changes nothing', async () => {
     allowed: true,
     operations: [],
     warnings: [],
+    effects: [],
     machines: [{ name: 'shop-cp-1' }],
   };
   server

@@ -7,9 +7,9 @@ import { finishOperation, finishUnchanged } from '../operations/finish-operation
 import { durationFlag, type Session } from '../session';
 import { warn } from '../templates/template-views';
 import type { Input } from '../../api/routes';
-import { shouldAsk } from '../../terminal/confirm';
 import { askConsent, needsAnswer, type ConsentFlags } from '../templates/ask-consent';
 import { consentLines } from '../templates/preview-text';
+import { requireEffects } from '../templates/require-effects';
 import type { ChangeFlags } from '../templates/run-change';
 import { formatViolation, UPGRADE_ACTION_LABELS } from '../../../domain/shared/display-labels';
 import { inFlagTerms, versionInputs } from '../templates/in-flag-terms';
@@ -33,7 +33,7 @@ const toRequest = ({
 const readPlan = (api: Session['api'], cluster: string, flags: VersionFlags): Promise<UpgradePlan> =>
   inFlagTerms(
     versionInputs(flags),
-    api.post('clusters/{cluster}/upgrade:plan', { cluster, body: toRequest(flags) }),
+    requireEffects(api.post('clusters/{cluster}/upgrade:plan', { cluster, body: toRequest(flags) })),
   );
 
 export async function planUpgrade(session: Session, name: string, flags: VersionFlags): Promise<void> {
@@ -44,9 +44,7 @@ export async function planUpgrade(session: Session, name: string, flags: Version
   }
   await printOne(session, plan, shape, planText);
   if (!plan.allowed) {
-    // A server of an older release does not send it.
-    const { refusal } = plan as Partial<UpgradePlan>;
-    throw new CliError(refusal?.message ?? `the upgrade of ${name} would be refused`, {
+    throw new CliError(plan.refusal?.message ?? `the upgrade of ${name} would be refused`, {
       exitCode: EXIT.conflict,
       next: `quorate cluster upgrades ${name}`,
     });
@@ -59,9 +57,6 @@ async function confirmUpgrade(
   cluster: string,
   flags: VersionFlags & ConsentFlags,
 ): Promise<string | undefined> {
-  if (!shouldAsk(terminal, flags) && flags.yes !== true) {
-    return flags.accept?.join();
-  }
   const plan = await readPlan(api, cluster, flags);
   const isAsked = plan.allowed && needsAnswer(terminal, plan.effects, flags);
   if (isAsked) {
@@ -97,18 +92,12 @@ const SIGNS = { passed: 'ok     ', waits: 'waiting', warning: 'warning' } as con
 const findingLine = (violation: Violation): string =>
   `${violation.field === undefined ? '' : `${violation.field}: `}${formatViolation(violation)}`;
 
-function machineLine(machine: UpgradePlan['machines'][number]): string {
-  // A server of an older release does not send it.
-  const { action = machine.reboots ? 'reboot' : 'restart-components' } = machine as Partial<typeof machine>;
-  return `${machine.name}, ${UPGRADE_ACTION_LABELS[action]}`;
-}
-
 function planText(plan: UpgradePlan): string {
   const { cluster, allowed, operations, violations, warnings, checks, consequences, machines } = plan;
   if (allowed && operations.length === 0) {
     return `${plain(cluster)}: already on these versions\n`;
   }
-  const order = machines.map(machineLine);
+  const order = machines.map(({ name, action }) => `${name}, ${UPGRADE_ACTION_LABELS[action]}`);
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   const lines = [
