@@ -110,22 +110,20 @@ test('a move that halts fails the cluster, and the next conversion tries it agai
   expect(await move()).toMatchObject({ state: 'waiting' });
 });
 
-test('one machine without backups is named in the preview, skipped, and counted', async () => {
-  await store(`spec = jsonb_set(spec, '{features,backupIntervalSeconds}', '0')`);
-  expect((await convert('?dryRun=true')).body.consequences).toContainEqual({
-    what: expect.stringMatching(/^skips 1 cluster \(acme\/shop\): .* backups off$/),
-    destructive: false,
-  });
-  const { id } = (await convert()).body;
-  expect(await advance(id)).toMatch(/^Skipped: .* backups off$/);
-  await advance(id);
-  expect((await asOperator('GET', `fleet/upgrades/${id}`)).body.message).toBe(
-    '0 of 1 cluster converted, 1 skipped (no backup: 1)',
-  );
-  expect(await rowsOf(`SELECT reason FROM events WHERE reason LIKE 'Upgrade%'`)).toEqual([
-    { reason: 'UpgradeSkipped' },
-  ]);
-});
+const WITHOUT_BACKUPS = `spec = jsonb_set(spec, '{features,backupIntervalSeconds}', '0')`;
+
+test.each(['', '?dryRun=true'])(
+  'a conversion%s that would skip every cluster is refused with the reason',
+  async (query) => {
+    await store(WITHOUT_BACKUPS);
+    expect((await convert(query)).body).toMatchObject({
+      code: 'FLEET_UPGRADE_REFUSED',
+      detail: expect.stringMatching(/skips 1 cluster \(acme\/shop\): .* backups off$/),
+      help: expect.stringContaining('turn backups on'),
+    });
+    expect(await rowsOf('SELECT id FROM fleet_upgrades')).toEqual([]);
+  },
+);
 
 test('a conversion of tenants without an exposed cluster names them, because others may have one', async () => {
   expect((await convert('', { tenants: ['globex'] })).body).toMatchObject({
@@ -160,4 +158,30 @@ test("a drain takes the place of a conversion's move, and a conversion waits for
     'Waiting: its move to another provider has not finished',
   );
   expect(await move()).toMatchObject({ to: 'rack-two' });
+});
+
+// This test comes last, because it adds a second cluster.
+test('beside another cluster, one machine without backups is named in the preview, skipped, and counted', async () => {
+  await store(WITHOUT_BACKUPS);
+  await api.send('POST', 'tenants/acme/templates:sync', {
+    token: admin,
+    body: { template: managedTemplate('blog') },
+  });
+  await store('bootstrapped_at = now()');
+  expect((await convert('?dryRun=true')).body.consequences).toContainEqual({
+    what: expect.stringMatching(/^skips 1 cluster \(acme\/shop\): .* backups off$/),
+    destructive: false,
+  });
+  const { id } = (await convert()).body;
+  await store(`hidden_nodes = name = 'blog', konnectivity_default = name = 'blog'`);
+  await advance(id);
+  expect((await asOperator('GET', `fleet/upgrades/${id}`)).body).toMatchObject({
+    state: 'Succeeded',
+    message: '1 of 2 clusters converted, 1 skipped (no backup: 1)',
+  });
+  expect(
+    await rowsOf(
+      `SELECT c.name, e.reason FROM events e JOIN clusters c ON c.id = e.cluster_id WHERE e.reason LIKE 'Upgrade%'`,
+    ),
+  ).toEqual([{ name: 'shop', reason: 'UpgradeSkipped' }]);
 });

@@ -17,7 +17,8 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
     'The Fleet page shows the running versions. Clusters upgrade one minor version at a time.',
   FLEET_UPGRADE_OPEN: 'Wait for it to finish, or abort it on the Upgrades page.',
   FLEET_UPGRADE_OVER: 'Start a new upgrade for the clusters that are left.',
-  FLEET_UPGRADE_REFUSED: 'The Versions page lists the compatible versions.',
+  FLEET_UPGRADE_REFUSED:
+    'Remove the cause, and try again. For an upgrade, the Versions page lists the compatible versions.',
   INVITATION_ACCEPTED: 'To remove the access that it gave, revoke the token or remove the member.',
   NOTHING_PLANNED: 'The Upgrades tab shows what is planned.',
   NOTHING_TO_ABORT: 'The Upgrades tab shows the state of the upgrade.',

@@ -74,15 +74,22 @@ export const withoutSkipped = <T extends ChosenCluster>(clusters: readonly T[]):
 
 /** The preview's count of the skipped clusters, and their names for each reason. Empty if none is skipped. */
 export function describeSkipped(doneWord: string, clusters: readonly ChosenCluster[]): Consequence[] {
-  const skipped = clusters.flatMap(({ name, skip }) => (skip === undefined ? [] : [{ name, ...skip }]));
+  const skipped = onlySkipped(clusters);
   const included = `${clusters.length - skipped.length} of ${counted(clusters.length, 'cluster')}`;
   return [
     ...countSkipped(skipped).map((counts) => `${included} will be ${doneWord}, ${counts}`),
-    ...groupBy(skipped, ({ message }) => message).map(
-      ([message, some]) => `skips ${listClusterNames(some)}: ${message}`,
-    ),
+    ...listSkipReasons(clusters),
   ].map((what) => ({ what, destructive: false }));
 }
+
+/** One line for each reason, as in `skips 1 cluster (acme/shop): it has no backup`. */
+export const listSkipReasons = (clusters: readonly ChosenCluster[]): string[] =>
+  groupBy(onlySkipped(clusters), ({ message }) => message).map(
+    ([message, some]) => `skips ${listClusterNames(some)}: ${message}`,
+  );
+
+const onlySkipped = (clusters: readonly ChosenCluster[]): (Skip & ChosenCluster)[] =>
+  clusters.flatMap(({ name, skip }) => (skip === undefined ? [] : [{ name, ...skip }]));
 
 export const listClusterNames = (clusters: readonly ChosenCluster[]): string =>
   `${counted(clusters.length, 'cluster')} (${firstFew(clusters.map(({ name }) => name))})`;

@@ -2,11 +2,23 @@
 import type { MovedSpec } from './preview-move';
 import type { Consequence } from '../shared/consequence';
 import { counted } from '../shared/counted';
+import { DomainError } from '../shared/errors';
 import { firstFew } from '../shared/first-few';
+import { listSkipReasons, withoutSkipped } from '../fleet-upgrades/skipped-members';
 import type { NewMember } from '../fleet-upgrades/version-changes';
 
 export interface ExposedCluster extends NewMember, MovedSpec {
   readonly optsOut: boolean;
+}
+
+/** Throws FLEET_UPGRADE_REFUSED if the conversion would skip every cluster. */
+export function admitConversion(clusters: readonly ExposedCluster[]): void {
+  if (withoutSkipped(clusters).length === 0) {
+    const message = `the conversion would convert no cluster, because it ${listSkipReasons(clusters).join('; it ')}`;
+    throw new DomainError('refused', 'FLEET_UPGRADE_REFUSED', message, {
+      help: 'Ask the tenants to turn backups on, and then start the conversion again.',
+    });
+  }
 }
 
 export function describeConversion(

@@ -11,7 +11,11 @@ import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { describeSkipped, withoutSkipped } from '../../domain/fleet-upgrades/skipped-members';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { firstFew } from '../../domain/shared/first-few';
-import { describeConversion, type ExposedCluster } from '../../domain/moves/preview-conversion';
+import {
+  admitConversion,
+  describeConversion,
+  type ExposedCluster,
+} from '../../domain/moves/preview-conversion';
 import { skipWithoutBackups } from '../../domain/moves/preview-move';
 import { whyDrainSkips } from '../../domain/moves/preview-provider-action';
 import { ClusterRepository } from '../clusters/cluster.repository';
@@ -47,7 +51,7 @@ export class ClusterChoice {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY if there are none. */
+  /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY or FLEET_UPGRADE_REFUSED if the rollout cannot start. */
   async choose(platformId: string, { rollout, tenants, stages }: FleetUpgradeRequest): Promise<Choice> {
     const describe = (members: readonly NewMember[], effects: readonly Consequence[]): Consequence[] => [
       ...effects,
@@ -112,6 +116,8 @@ export class ClusterChoice {
         help: 'Only clusters with registered control-plane nodes or without konnectivity need a conversion.',
       });
     }
-    return exposed.map((one) => ({ ...one, skip: skipWithoutBackups(one) }));
+    const members = exposed.map((one) => ({ ...one, skip: skipWithoutBackups(one) }));
+    admitConversion(members);
+    return members;
   }
 }
