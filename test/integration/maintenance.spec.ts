@@ -1,6 +1,8 @@
 /** Tests followed minor versions, automatic patch upgrades and maintenance windows through the API. */
+import { CommandBus } from '@nestjs/cqrs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { DomainError } from '../../src/domain/shared/errors';
 import { HttpKubernetesFeed } from '../../src/infrastructure/image-factory/http-kubernetes-feed';
 import { NotificationRepository } from '../../src/modules/notifications/notification.repository';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
@@ -235,21 +237,79 @@ describe('an automatic patch upgrade', () => {
     expect((await maintenanceOf('pinned')).planned).toHaveLength(1);
   });
 
-  test('that cannot start is announced once, however often it is tried', async () => {
+  async function oneMachineFollower(name: string): Promise<void> {
     for (const talos of ['v1.13.7', 'v1.13']) {
-      const text = template('lonely', 'v1.35.1', 'features: {backupConfiguration: {interval: 0s}}', talos);
+      const text = template(name, 'v1.35.1', 'features: {backupConfiguration: {interval: 0s}}', talos);
       await call('POST', 'templates:sync', { template: text.replace('size: m', 'size: xs') });
     }
     await settle();
-    for (const hours of [0, 25, 25.1, 50, 75, 75.1]) {
+  }
+  const setBackup = (name: string, backup: object | null): Promise<unknown> =>
+    api.sql.query('UPDATE clusters SET backup = $2 WHERE name = $1', [name, backup]);
+  const BACKED_UP = {
+    failures: 0,
+    newest: { id: '01930b6e-7c00-7000-8000-000000000001', takenAt: '2026-01-01T00:00:00.000Z' },
+  };
+
+  test('is not announced to one machine without a backup, whose tenant is told the remedy once', async () => {
+    await oneMachineFollower('lonely');
+    await api.sql.query('DELETE FROM events');
+    for (const hours of [0, 25, 25.1, 50]) {
       await tick(hours);
     }
-    expect(await eventsOf('lonely', 'UpgradeSkipped')).toEqual([expect.stringMatching(/\(2\)$/)]);
-    expect(await eventsOf('lonely', 'UpgradePlanned')).toEqual([expect.stringMatching(/\(1\)$/)]);
-    const { rows } = await api.sql.query(
-      "SELECT message FROM events WHERE reason = 'FleetUpgradeSucceeded' AND message LIKE '% Talos 1.13.9:%'",
-    );
+    expect(await eventsOf('lonely', 'UpgradeSkipped')).toEqual([
+      expect.stringMatching(/Talos 1\.13\.\d+ skips this cluster: .*Turn backups on.*\(1\)$/),
+    ]);
+    expect([await eventsOf('lonely', 'UpgradePlanned'), (await maintenanceOf('lonely')).planned]).toEqual([
+      [],
+      [],
+    ]);
+    expect((await api.send('GET', 'fleet/upgrades', { token: staff })).body.items).toMatchObject([
+      { message: '0 of 1 cluster upgraded, 1 skipped (no backup: 1)' },
+    ]);
+    const { rows } = await api.sql.query("SELECT message FROM events WHERE reason = 'FleetUpgradeSucceeded'");
     expect(rows).toEqual([]);
+  });
+
+  test('is announced and installed once the skipped cluster has a backup', async () => {
+    await oneMachineFollower('saved');
+    await tick();
+    await setBackup('saved', BACKED_UP);
+    await tick(25);
+    expect(await eventsOf('saved', 'UpgradePlanned')).toEqual([expect.stringMatching(/\(1\)$/)]);
+    expect((await call('GET', 'clusters/saved')).body.talosVersion).toBe('1.13.7');
+    const [{ talosVersion }] = (await maintenanceOf('saved')).planned;
+    await tick(50);
+    expect((await call('GET', 'clusters/saved')).body.talosVersion).toBe(talosVersion);
+  });
+
+  test('is announced and skipped once if the backup is lost after the announcement', async () => {
+    await oneMachineFollower('lost');
+    await setBackup('lost', BACKED_UP);
+    await tick();
+    await setBackup('lost', null);
+    for (const hours of [25, 25.1, 50, 75, 75.1]) {
+      await tick(hours);
+    }
+    expect(await eventsOf('lost', 'UpgradePlanned')).toEqual([expect.stringMatching(/\(1\)$/)]);
+    expect(await eventsOf('lost', 'UpgradeSkipped')).toEqual([
+      expect.stringMatching(/did not start.*\(1\)$/),
+    ]);
+  });
+
+  test('that cannot start is announced once, however often it is tried', async () => {
+    await follower('rejected', '');
+    const refusal = new DomainError('refused', 'CHANGE_REFUSED', 'a patch does not suit the release');
+    const commands = jest.spyOn(api.app.get(CommandBus), 'execute').mockRejectedValue(refusal);
+    try {
+      for (const hours of [0, 25, 25.1, 50, 75, 75.1]) {
+        await tick(hours);
+      }
+    } finally {
+      commands.mockRestore();
+    }
+    expect(await eventsOf('rejected', 'UpgradeSkipped')).toEqual([expect.stringMatching(/\(2\)$/)]);
+    expect(await eventsOf('rejected', 'UpgradePlanned')).toEqual([expect.stringMatching(/\(1\)$/)]);
   });
 
   test('can be postponed although one that never ran was postponed long ago', async () => {

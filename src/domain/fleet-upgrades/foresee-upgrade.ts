@@ -41,10 +41,19 @@ export function whyUpgradeSkips(
   if (patchOnly && isMinorUpgrade(versions, spec)) {
     return { cause: 'MinorUpgrade', message: `${describeChange(versions, spec)} would be a minor upgrade` };
   }
+  const change = { ...machines, from: spec, to: { ...spec, ...versions } };
+  const [refusal] = checkClusterVersionChange(change, context).violations;
+  return refusal === undefined
+    ? skipIfUnprotected(versions, { spec, expectsBackup })
+    : skipForRefusal(refusal.code, refusal.reason);
+}
+
+/** The platform does not upgrade Talos on the only etcd member without a backup. */
+export function skipIfUnprotected(
+  versions: AskedVersions,
+  { spec, expectsBackup }: Pick<UpgradedCluster, 'spec' | 'expectsBackup'>,
+): Skip | undefined {
   const after = { ...spec, ...versions };
-  const [refusal] = [
-    ...checkClusterVersionChange({ ...machines, from: spec, to: after }, context).violations,
-    ...refuseUnavailableChange({ before: spec, after, allowUnprotected: expectsBackup }),
-  ];
+  const [refusal] = refuseUnavailableChange({ before: spec, after, allowUnprotected: expectsBackup });
   return refusal && skipForRefusal(refusal.code, refusal.reason);
 }

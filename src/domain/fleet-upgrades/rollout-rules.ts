@@ -108,6 +108,13 @@ const upgradeNotices = (versions: AskedVersions): TenantNotices => ({
     `the fleet upgrade to ${describeTargets(versions)} skips this cluster: ${message}`,
 });
 
+/** An automatic patch is skipped from the start only for lack of a backup. */
+const patchNotices = (versions: AskedVersions): TenantNotices => ({
+  ...upgradeNotices(versions),
+  leftOut: ({ message }) =>
+    `the automatic upgrade to ${describeTargets(versions)} skips this cluster: ${message}. Turn backups on or take a backup, and the upgrade is planned within a day`,
+});
+
 const MAINTENANCE_SKIPS = "the platform's maintenance of control planes skips this cluster";
 
 /** Starts an upgrade. If the cluster's spec already has the versions, it overrides the maintenance window instead. */
@@ -166,7 +173,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     restsWhenIdle: true,
     doneWord: 'upgraded',
     labelOf: labelled({}),
-    notices: upgradeNotices(versions),
+    notices: patchNotices(versions),
   }),
 
   config: () => ({

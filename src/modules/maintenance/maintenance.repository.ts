@@ -9,6 +9,8 @@ import { rolloutColumns, rolloutFrom } from '../../database/statements/rollout-r
 import { newId } from '../../platform/ids';
 import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
 import type { AskedVersions } from '../../domain/versions/version-verdict';
+import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
+import type { ClusterOverview } from '../clusters/cluster-rows';
 
 export interface RunningCluster extends NewMember, Versions {
   readonly tenantId: string;
@@ -17,6 +19,10 @@ export interface RunningCluster extends NewMember, Versions {
   /** The size of a managed control plane. */
   readonly size: string | null;
   readonly warnedOf: readonly string[];
+}
+
+export interface ClusterWithoutBackup extends Pick<ClusterOverview, 'id' | 'backup' | 'conditions'> {
+  readonly spec: ClusterSpec;
 }
 
 export interface QueuedUpgrade {
@@ -65,6 +71,13 @@ export class MaintenanceRepository {
       ORDER BY c.managed DESC, md5(c.id::text)`;
   }
 
+  /** Those of the given clusters that have no backup. */
+  withoutBackup(clusterIds: readonly string[]): Promise<ClusterWithoutBackup[]> {
+    return this.prisma.$queryRaw<ClusterWithoutBackup[]>`
+      SELECT id::text, spec, backup, conditions FROM clusters
+      WHERE id = ANY (${[...clusterIds]}::uuid[]) AND backup -> 'newest' IS NULL`;
+  }
+
   /** The open rollouts of versions and patches in which one cluster is still waiting. */
   async queued(clusterId: string): Promise<QueuedUpgrade[]> {
     const rows = await this.prisma.$queryRaw<QueuedRow[]>`
@@ -84,7 +97,8 @@ export class MaintenanceRepository {
 
   /**
    * Adds clusters to the open automatic upgrade to a release, which it starts if there is none. A cluster that was
-   * refused is added again after a day. Nothing is added once an operator has aborted the upgrade to that release.
+   * refused is added again after a day, unless it still lacks a backup. Nothing is added once an operator has aborted the
+   * upgrade to that release.
    */
   enrol({ target, members, noticeUntil, soakMs, stages, ...terms }: Enrolment, now: Date): Promise<void> {
     const versions = {
@@ -108,7 +122,12 @@ export class MaintenanceRepository {
           )
           .map(({ clusterId }) => clusterId),
       );
-      const fresh = members.filter(({ clusterId }) => !served.has(clusterId));
+      const lackedBackup = new Set(
+        known.filter(({ cause }) => cause === 'NoBackup').map(({ clusterId }) => clusterId),
+      );
+      const fresh = members
+        .filter(({ clusterId }) => !served.has(clusterId))
+        .filter(({ clusterId, skip }) => skip === undefined || !lackedBackup.has(clusterId));
       if (fresh.length === 0 || runs.some(({ state }) => state === 'Aborted')) {
         return;
       }
@@ -133,16 +152,17 @@ export class MaintenanceRepository {
         -1,
       );
       // A cluster that was skipped is tried again every day, but its tenant is told of the release once.
+      // The tenant of one that lacked a backup expects no upgrade, and is told when it is planned.
       const told = new Set(
         known
-          .filter(({ announced, cause }) => announced && cause !== 'NotDue')
+          .filter(({ announced, cause }) => announced && cause !== 'NotDue' && cause !== 'NoBackup')
           .map(({ clusterId }) => clusterId),
       );
       await tx.fleetUpgradeCluster.deleteMany({
         where: { fleetUpgradeId: id, clusterId: { in: fresh.map(({ clusterId }) => clusterId) } },
       });
       await tx.fleetUpgradeCluster.createMany({
-        data: fresh.map(({ clusterId, name, earlierVersions }, index) => ({
+        data: fresh.map(({ clusterId, name, earlierVersions, skip }, index) => ({
           tenantId,
           fleetUpgradeId: id,
           position: last + 1 + index,
@@ -150,7 +170,8 @@ export class MaintenanceRepository {
           name,
           ...(earlierVersions && { earlierVersions }),
           noticeUntil,
-          announced: told.has(clusterId),
+          announced: skip === undefined && told.has(clusterId),
+          ...(skip && { ...skip, state: 'Skipped', endedAt: now }),
         })),
       });
     });

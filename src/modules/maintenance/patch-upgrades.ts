@@ -1,9 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import type { FleetMember } from '../../domain/fleet-upgrades/fleet-member';
+import { skipIfUnprotected } from '../../domain/fleet-upgrades/foresee-upgrade';
+import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
 import { warnOfSupport } from '../../domain/maintenance/support-ends';
 import { duePatch, VERSION_PARTS } from '../../domain/versions/resolve-versions';
 import type { AskedVersions, VersionContext } from '../../domain/versions/version-verdict';
 import { Config } from '../../platform/config/config';
+import { BackupAvailability } from '../clusters/backup-availability';
+import { expectsBackup } from '../clusters/upgrade-backup';
 import { VersionRules } from '../releases/version-rules';
 import { MaintenanceNotices } from './maintenance-notices';
 import { MaintenanceRepository, type RunningCluster } from './maintenance.repository';
@@ -21,6 +25,7 @@ export class PatchUpgrades {
     private readonly repository: MaintenanceRepository,
     private readonly rules: VersionRules,
     private readonly notices: MaintenanceNotices,
+    private readonly backups: BackupAvailability,
   ) {}
 
   async plan(now: Date): Promise<void> {
@@ -37,16 +42,32 @@ export class PatchUpgrades {
         version: duePatch(cluster, part, context),
       }));
       for (const version of new Set(due.flatMap((one) => one.version ?? []))) {
-        const members = due
-          .filter((one) => one.version === version)
-          .map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({
-            clusterId,
-            name,
-            earlierVersions: { talosVersion, kubernetesVersion },
-          }));
-        await this.repository.enrol({ ...terms, target: { [part]: version }, members }, now);
+        const target = { [part]: version };
+        const members = await this.toMembers(
+          target,
+          due.filter((one) => one.version === version),
+        );
+        await this.repository.enrol({ ...terms, target, members }, now);
       }
     }
+  }
+
+  /** Marks the clusters that lack a backup as skipped, so that no upgrade is announced to their tenants. */
+  private async toMembers(target: AskedVersions, clusters: readonly RunningCluster[]): Promise<NewMember[]> {
+    const hasStore = await this.backups.hasStore();
+    const unsaved = await this.repository.withoutBackup(clusters.map(({ clusterId }) => clusterId));
+    const skips = new Map(
+      unsaved.map(({ id, spec, ...standing }) => [
+        id,
+        skipIfUnprotected(target, { spec, expectsBackup: expectsBackup(standing, spec, hasStore) }),
+      ]),
+    );
+    return clusters.map(({ clusterId, name, talosVersion, kubernetesVersion }) => ({
+      clusterId,
+      name,
+      earlierVersions: { talosVersion, kubernetesVersion },
+      skip: skips.get(clusterId),
+    }));
   }
 
   /** Marks the clusters of an automatic upgrade that are no longer due its release. */
