@@ -20,6 +20,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'backup.unreadable',
   'backup.readable',
   'upgrade.planned',
+  'upgrade.skipped',
   'upgrade.finished',
   'upgrade.halted',
   'drain.blocked',

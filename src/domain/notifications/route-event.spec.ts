@@ -191,3 +191,22 @@ test.each([
     summary,
   );
 });
+
+test.each([
+  ['versions', 'an upgrade'],
+  ['patch', 'an upgrade'],
+  ['drain', 'planned maintenance'],
+  ['conversion', 'planned maintenance'],
+])(
+  'a cluster that a %s rollout skips was skipped by %s, and only its tenant gets the reason',
+  (topic, work) => {
+    const summary = `Cluster acme/shop was skipped by ${work}`;
+    expect(route({ reason: 'UpgradeSkipped', topic, message: 'no backup' })).toMatchObject([
+      {
+        webhookId: 'acme',
+        notification: { type: 'upgrade.skipped', data: { summary, detail: 'no backup' } },
+      },
+      { webhookId: 'platform', notification: { type: 'upgrade.skipped', data: { summary, detail: null } } },
+    ]);
+  },
+);

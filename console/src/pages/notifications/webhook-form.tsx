@@ -33,6 +33,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'backup.unreadable': 'A backup cannot be restored',
   'backup.readable': 'A backup can be read again',
   'upgrade.planned': 'Upgrade is planned',
+  'upgrade.skipped': 'Upgrade skipped the cluster',
   'upgrade.finished': 'Upgrade finished',
   'upgrade.halted': 'Upgrade halted',
   'drain.blocked': 'Disruption budget blocks maintenance',
