@@ -81,6 +81,8 @@ describe('with a backup store', () => {
       await succeeds(await sync('own', OWN));
       const { id, backup } = await read('own');
       expect(backup.intervalSeconds).toBe(3600);
+      // If the scheduled backup began just after the upgrade's request, it would serve as the upgrade's.
+      await eventually('the scheduled backup', async () => (await world.backups(id)).length > 0, LIMIT_MS);
       await succeeds(await sync('own', OWN, { kubernetes: '1.35.2', query: '?accept=minor' }));
       await succeeds(await call('DELETE', 'clusters/own'));
       const reasons = (await world.backups(id)).map(({ reason }) => reason);

@@ -39,7 +39,7 @@ test.each(['lab', 'another'])("shop's Config tab refuses a template that names %
   ]);
 });
 
-test('an emptied count stays empty, creates nothing, and becomes what is typed', async () => {
+test('an emptied count stays empty, and becomes what is typed', async () => {
   const page = await enter(undefined, /status of 422/);
   await page.getByRole('link', { name: 'Clusters', exact: true }).first().click();
   await page.getByRole('link', { name: 'New cluster' }).click();
