@@ -42,7 +42,12 @@ export async function visit(browser: Browser, url: string, expected = /^$/): Pro
     }
   });
   await page.goto(url);
-  return { page, context, complaints, close: () => context.close() };
+  const close = async (): Promise<void> => {
+    // A route handler that is still waiting for the server would throw once its context is closed.
+    await Promise.all(context.pages().map((one) => one.unrouteAll({ behavior: 'ignoreErrors' })));
+    await context.close();
+  };
+  return { page, context, complaints, close };
 }
 
 interface Finding {
