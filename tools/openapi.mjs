@@ -11,7 +11,7 @@ const built = createRequire(path.join(root, 'dist', 'main.js'));
 built('reflect-metadata');
 const { ApiModule } = built('./app/api.module.js');
 const { describeApi } = built('./platform/http/openapi.js');
-const { API_VERSION } = built('./platform/http/openapi.controller.js');
+const { RELEASE } = built('./platform/release.js');
 const { routesOf } = built('./platform/http/route-registry.js');
 
 /** Read from the decorators: no server, and no database, has to run. */
@@ -23,7 +23,7 @@ function controllersOf(given, seen = new Set()) {
   return [...declared('controllers'), ...declared('imports').flatMap((one) => controllersOf(one, seen))];
 }
 
-const document = describeApi(routesOf(controllersOf(ApiModule)), API_VERSION);
+const document = describeApi(routesOf(controllersOf(ApiModule)), RELEASE);
 const style = await prettier.resolveConfig(target);
 const text = await prettier.format(JSON.stringify(document), { ...style, parser: 'json' });
 

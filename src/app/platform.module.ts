@@ -26,6 +26,7 @@ import { ProviderCa } from '../modules/providers/agents/provider-ca';
 import { TalosProxyCa } from '../modules/talos-access/talos-proxy-ca';
 import { AuditLog } from '../database/audit-log';
 import { InstallationRepository } from '../modules/tenancy/installation.repository';
+import { OtherReleases } from '../database/other-releases';
 import { Outbox } from '../database/outbox';
 import { TenantUnitOfWork } from '../database/tenant-unit-of-work';
 import { Config } from '../platform/config/config';
@@ -48,6 +49,7 @@ const hasPooler = (values: Config['values']): boolean =>
 const providers: Provider[] = [
   Lifecycle,
   HealthRegistry,
+  OtherReleases,
   {
     provide: AppPrisma,
     inject: [Config],

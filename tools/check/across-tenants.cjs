@@ -27,6 +27,7 @@ module.exports = [
   'app/rotate-secrets.ts',
   'app/seed-installation.ts',
   'app/worker.module.ts',
+  'database/other-releases.ts',
   'database/prisma/detect-drill.ts',
   'database/prisma/end-silent-connections.ts',
   'database/prisma/pipelined-read.ts',

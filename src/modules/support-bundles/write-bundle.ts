@@ -6,7 +6,7 @@ import type { Principal } from '../../domain/access/principal';
 import { applyAllowList, type AllowList } from '../../domain/support-bundles/allow-list';
 import { withPlaceholders } from '../../domain/support-bundles/placeholders';
 import { timeOf } from '../../platform/http/names';
-import { API_VERSION } from '../../platform/http/openapi.controller';
+import { RELEASE } from '../../platform/release';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { RequestContext } from '../../platform/http/request-context';
 import { callerOf } from '../clusters/machines/admit-to-machine';
@@ -79,7 +79,7 @@ export async function writeBundle(
   return {
     kind,
     requester: requesterOf(context.principal),
-    quorateVersion: API_VERSION,
+    quorateVersion: RELEASE,
     createdAt: timeOf(new Date()),
     sections: Object.fromEntries(written),
     truncated: contents.filter(({ isTruncated }) => isTruncated === true).map(({ name }) => name),

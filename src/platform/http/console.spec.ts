@@ -4,7 +4,7 @@ import path from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import { serveConsole } from './console';
 import { createFastifyAdapter } from './fastify-adapter';
-import { API_VERSION } from './openapi.controller';
+import { RELEASE } from '../release';
 
 describe('the pages of the console', () => {
   const dir = mkdtempSync(path.join(tmpdir(), 'quorate-console-'));
@@ -54,7 +54,7 @@ describe('the pages of the console', () => {
   });
 
   test.each(['/api/v1/whoami', '/api/v1/nothing'])('tells the console its release at %s', async (url) => {
-    expect((await get(url)).headers['x-quorate-version']).toBe(API_VERSION);
+    expect((await get(url)).headers['x-quorate-version']).toBe(RELEASE);
   });
 
   test.each([

@@ -6,7 +6,7 @@ import { newId } from '../ids';
 import { closeAbandonedResponses } from './client-gone';
 import { compressAnswers } from './compress';
 import { fromFramework } from './framework-error';
-import { API_VERSION } from './openapi.controller';
+import { RELEASE } from '../release';
 import { toProblem } from './problem';
 import {
   ANONYMOUS_BODY_LIMIT_BYTES,
@@ -71,7 +71,7 @@ export function createFastifyAdapter({
   adapter.getInstance().addHook('onRequest', (request, reply, done) => {
     void reply
       .header('x-request-id', request.id)
-      .header('x-quorate-version', API_VERSION)
+      .header('x-quorate-version', RELEASE)
       .header('cache-control', 'no-store')
       .header('x-content-type-options', 'nosniff')
       .header('content-security-policy', "default-src 'none'; frame-ancestors 'none'")

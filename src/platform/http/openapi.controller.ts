@@ -1,12 +1,11 @@
 import { Controller, Res } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
+import { RELEASE } from '../release';
 import { describeApi } from './openapi';
 import { Route, declareRoute } from './route';
 import { RouteRegistry } from './route-registry';
 import { SharedBody } from './shared-body';
-
-export const API_VERSION = '0.9.0';
 
 const getOpenApi = declareRoute({
   id: 'getOpenApi',
@@ -28,7 +27,7 @@ export class OpenApiController {
   @Route(getOpenApi)
   get(@Res() reply: FastifyReply): Promise<void> {
     this.document ??= new SharedBody(
-      Buffer.from(JSON.stringify(describeApi(this.registry.routes, API_VERSION))),
+      Buffer.from(JSON.stringify(describeApi(this.registry.routes, RELEASE))),
       'application/json; charset=utf-8',
     );
     return this.document.sendTo(reply);
