@@ -1,13 +1,10 @@
 /** Tests a support session from start to end, as the operator, the tenant and both audit logs see it. */
 import type { AddressInfo } from 'node:net';
-import { ReplySink } from '../../src/modules/watch/reply-sink';
 import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
 import { EventStream, type ReceivedFrame } from '../support/event-stream';
 import { eventually } from '../support/reconcile-fixture';
 
 const REASON = 'etcd of demo answers slowly';
-/** The longest that an idle stream may go without checking its access. */
-const AT_ONCE_MS = 1000;
 
 describe('a support session', () => {
   let api: TestApi;
@@ -236,18 +233,6 @@ describe('a support session', () => {
     expect(await stream.next()).toBeUndefined();
     return last?.data.object.code;
   }
-
-  test('an idle stream checks its access every second', async () => {
-    const pause = jest.spyOn(ReplySink.prototype, 'pause');
-    try {
-      const stream = await watching((await open(['demo'])).body.token);
-      await eventually('the stream is idle', () => pause.mock.calls.length > 0);
-      stream.close();
-      expect(pause).toHaveBeenCalledWith(AT_ONCE_MS);
-    } finally {
-      pause.mockRestore();
-    }
-  });
 
   test.each([
     { name: 'its tenant', by: () => admin },

@@ -6,6 +6,7 @@ import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { DomainError, type ErrorKind } from '../../domain/shared/errors';
+import { CONFIRM_MS } from '../../modules/access/lost-access';
 import type { ControlPlane } from '../../modules/monitoring/control-planes';
 import type { KubernetesAdmission } from '../../modules/talos-access/kubernetes-admission';
 import type { TalosCredential } from '../../modules/talos-access/talos-callers';
@@ -31,8 +32,6 @@ export interface KubernetesReadsOptions {
   readonly onFault: (what: string, error: unknown) => void;
 }
 
-/** How often an open watch is checked against its session. */
-const CONFIRM_MS = 2_000;
 const STATUSES: Partial<Record<ErrorKind, readonly [code: number, reason: string]>> = {
   unauthenticated: [401, 'Unauthorized'],
   forbidden: [403, 'Forbidden'],
@@ -52,7 +51,7 @@ export class KubernetesReads {
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
     credential: TalosCredential | undefined,
-    onAdmitted: (tenantId: string) => void,
+    onAdmitted: (tenantId: string, confirm: () => Promise<void>) => void,
   ): Promise<void> {
     const { admission, read } = this.options;
     const { ':method': method = '', ':path': path = '', accept = 'application/json' } = headers;
@@ -65,13 +64,11 @@ export class KubernetesReads {
       this.refuse(stream, new DomainError('unauthenticated', 'SUPPORT_SESSION_ENDED', ''));
       return;
     }
-    const timer = setInterval(
-      () => void admission.confirm(credential).catch(() => stream.destroy()),
-      CONFIRM_MS,
-    );
+    const confirm = (): Promise<void> => admission.confirm(credential);
+    const timer = setInterval(() => void confirm().catch(() => stream.destroy()), CONFIRM_MS);
     try {
       const { principal, plane } = await admission.admit(credential, method, path);
-      onAdmitted(principal.tenantId);
+      onAdmitted(principal.tenantId, confirm);
       const response = await read(plane, { path, accept, user: actorOf(principal), signal: ended.signal });
       stream.respond({ ':status': response.status, 'content-type': response.contentType });
       await pipeline(response.body, stream);

@@ -7,7 +7,7 @@ function call(): OpenCall & { readonly end: () => void } {
   const over = new AbortController();
   const answer = { over: over.signal } as unknown as GrpcResponse;
   const credential = { kind: 'token', token: 't', cluster: 'c' } as const;
-  return { credential, tokenId: 'id', answer, expiresAt: Infinity, end: () => over.abort() };
+  return { credential, tokenId: 'id', answer, end: () => over.abort() };
 }
 
 test('the call limit applies per tenant, and a finished call frees a slot', () => {

@@ -2,19 +2,16 @@
 import { status } from '@grpc/grpc-js';
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
+import { isRefusal } from '../../modules/access/lost-access';
 import type { TalosCredential } from '../../modules/talos-access/talos-callers';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { GrpcResponse } from './grpc-response';
-
-/** Streams stay open for hours, so their callers are authenticated again this often. */
-const CONFIRM_MS = 2_000;
 
 export interface OpenCall {
   readonly credential: TalosCredential;
   /** The token that the credential stood for when the call was admitted. */
   readonly tokenId: string;
   readonly answer: GrpcResponse;
-  readonly expiresAt: number;
 }
 
 export interface OpenCallsOptions {
@@ -27,18 +24,9 @@ export interface OpenCallsOptions {
 export class OpenCalls {
   private readonly open = new Set<OpenCall>();
   private readonly places: KeyedSemaphore;
-  private timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: OpenCallsOptions) {
     this.places = new KeyedSemaphore(options.perTenant);
-  }
-
-  start(): void {
-    this.timer = setInterval(() => this.confirmAll(), CONFIRM_MS).unref();
-  }
-
-  stop(): void {
-    clearInterval(this.timer);
   }
 
   areOn(session: Http2Session): boolean {
@@ -68,18 +56,12 @@ export class OpenCalls {
     }
   }
 
-  private confirmAll(): void {
-    for (const { credential, tokenId, answer, expiresAt } of this.open) {
-      if (expiresAt <= Date.now()) {
-        answer.fail(status.UNAUTHENTICATED, 'the talosconfig has expired');
-      } else {
-        this.options.confirm(credential, tokenId).catch((error: unknown) => {
-          // A database outage does not revoke access.
-          if (error instanceof DomainError && error.kind !== 'unavailable') {
-            this.options.refuse(answer, error);
-          }
-        });
-      }
+  /** Ends the calls of those who have lost access. A certificate's own expiry ends none. */
+  confirmAll(): void {
+    for (const { credential, tokenId, answer } of this.open) {
+      this.options
+        .confirm(credential, tokenId)
+        .catch((error: unknown) => isRefusal(error) && this.options.refuse(answer, error));
     }
   }
 }

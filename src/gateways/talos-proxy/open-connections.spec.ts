@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import type { Http2Session } from 'node:http2';
+import { DomainError } from '../../domain/shared/errors';
 import { OpenConnections } from './open-connections';
 
 class Connection extends EventEmitter {
@@ -7,8 +8,12 @@ class Connection extends EventEmitter {
   destroy(): void {
     this.emit('close');
   }
+  close(): void {
+    this.destroy();
+  }
 }
 const connection = (): Connection & Http2Session => new Connection() as Connection & Http2Session;
+const hasAccess = (): Promise<void> => Promise.resolve();
 
 describe(OpenConnections.name, () => {
   it('closes an unauthenticated connection at the timeout, and keeps authenticated ones', async () => {
@@ -19,7 +24,7 @@ describe(OpenConnections.name, () => {
     caller.on('close', isCut);
     connections.greet(caller);
     connections.greet(anonymous);
-    connections.enter(caller, 'acme');
+    connections.enter(caller, 'acme', hasAccess);
     await anonymous.cut;
     expect(isCut).not.toHaveBeenCalled();
   });
@@ -30,12 +35,27 @@ describe(OpenConnections.name, () => {
     const second = connection();
     const other = connection();
     [first, second, other].forEach((one) => connections.greet(one));
-    connections.enter(first, 'acme');
-    connections.enter(first, 'acme');
-    expect(() => connections.enter(second, 'acme')).toThrow('limit of 1 open connections');
-    connections.enter(other, 'globex');
+    connections.enter(first, 'acme', hasAccess);
+    connections.enter(first, 'acme', hasAccess);
+    expect(() => connections.enter(second, 'acme', hasAccess)).toThrow('limit of 1 open connections');
+    connections.enter(other, 'globex', hasAccess);
     first.destroy();
-    connections.enter(second, 'acme');
+    connections.enter(second, 'acme', hasAccess);
     [second, other].forEach((one) => one.destroy());
+  });
+
+  it("a revoked caller's idle connection is closed, and frees its slot", async () => {
+    const connections = new OpenConnections({ perTenant: 2 });
+    const [revoked, valid, next, surplus] = [connection(), connection(), connection(), connection()];
+    [revoked, valid, next, surplus].forEach((one) => connections.greet(one));
+    connections.enter(valid, 'acme', hasAccess);
+    connections.enter(revoked, 'acme', () =>
+      Promise.reject(new DomainError('unauthenticated', 'TOKEN_INVALID', '')),
+    );
+    connections.confirmAll();
+    await revoked.cut;
+    connections.enter(next, 'acme', hasAccess);
+    expect(() => connections.enter(surplus, 'acme', hasAccess)).toThrow('limit of 2 open connections');
+    [valid, next, surplus].forEach((one) => one.destroy());
   });
 });

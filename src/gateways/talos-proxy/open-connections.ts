@@ -1,6 +1,7 @@
 /** Limits connections: by time for unauthenticated clients, by count for tenants. `open-calls.ts` limits calls. */
 import type { Http2Session } from 'node:http2';
 import { DomainError } from '../../domain/shared/errors';
+import { isRefusal } from '../../modules/access/lost-access';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 
 /** Time allowed until the first authenticated call. */
@@ -14,6 +15,8 @@ export interface OpenConnectionsOptions {
 export class OpenConnections {
   /** Sessions without an authenticated call yet. */
   private readonly unauthenticated = new Map<Http2Session, NodeJS.Timeout>();
+  /** For each other session, a check that rejects once its first caller has lost access. */
+  private readonly admitted = new Map<Http2Session, () => Promise<void>>();
   private readonly places: KeyedSemaphore;
 
   constructor(private readonly options: OpenConnectionsOptions) {
@@ -28,7 +31,7 @@ export class OpenConnections {
   }
 
   /** Counts a connection against its tenant's limit. Throws TALOS_CALL_LIMIT. */
-  enter(session: Http2Session, tenantId: string): void {
+  enter(session: Http2Session, tenantId: string, confirm: () => Promise<void>): void {
     if (!this.unauthenticated.has(session)) {
       return;
     }
@@ -38,7 +41,18 @@ export class OpenConnections {
       throw new DomainError('limited', 'TALOS_CALL_LIMIT', message, { help: 'Close some of them first.' });
     }
     this.forget(session);
-    session.once('close', leave);
+    this.admitted.set(session, confirm);
+    session.once('close', () => {
+      this.admitted.delete(session);
+      leave();
+    });
+  }
+
+  /** Closes the connections of those who have lost access, so that they cannot use up their tenant's limit. */
+  confirmAll(): void {
+    for (const [session, confirm] of this.admitted) {
+      confirm().catch((error: unknown) => isRefusal(error) && session.close());
+    }
   }
 
   private forget(session: Http2Session): void {

@@ -15,6 +15,7 @@ import { ServerCertificate, type ServerIdentity } from '../server-certificate';
 import { DomainError } from '../../domain/shared/errors';
 import type { TalosRole } from '../../domain/talos-access/check-talos-call';
 import { PROBLEM_CODES } from '../../platform/http/problem-codes';
+import { CONFIRM_MS } from '../../modules/access/lost-access';
 import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
 import type { TalosAdmission } from '../../modules/talos-access/talos-admission';
 import type { TalosMachine } from '../../modules/talos-access/talos-cluster.repository';
@@ -70,6 +71,7 @@ const contextOf = ({
 
 export class TalosProxy {
   private server: Http2SecureServer | undefined;
+  private confirming: NodeJS.Timeout | undefined;
   private readonly certificate: ServerCertificate;
   private readonly sessions = new Map<ServerHttp2Session, Visitor | undefined>();
   private readonly sockets = new Set<TLSSocket>();
@@ -111,7 +113,10 @@ export class TalosProxy {
     server.on('sessionError', () => undefined);
     this.server = server;
     this.certificate.keepRenewed((identity) => server.setSecureContext(contextOf(identity)));
-    this.calls.start();
+    this.confirming = setInterval(() => {
+      this.calls.confirmAll();
+      this.connections.confirmAll();
+    }, CONFIRM_MS).unref();
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
       server.listen(port, host, resolve);
@@ -127,7 +132,7 @@ export class TalosProxy {
       return;
     }
     this.certificate.stop();
-    this.calls.stop();
+    clearInterval(this.confirming);
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     this.sessions.forEach((_, session) => session.close());
     // Destroy the sockets too: a closing HTTP/2 session waits for the client, even when destroyed.
@@ -155,8 +160,8 @@ export class TalosProxy {
     }
     const session = stream.session as ServerHttp2Session;
     const credential = readCredential(this.sessions.get(session), headers, Date.now());
-    return kubernetes.serve(stream, headers, credential, (tenantId) =>
-      this.connections.enter(session, tenantId),
+    return kubernetes.serve(stream, headers, credential, (tenantId, confirm) =>
+      this.connections.enter(session, tenantId, confirm),
     );
   }
 
@@ -175,8 +180,7 @@ export class TalosProxy {
           },
         );
       }
-      const expiresAt = credential.kind === 'certificate' && visitor ? visitor.expiresAt : Infinity;
-      await this.admit({ credential, answer, expiresAt }, headers);
+      await this.admit({ credential, answer }, headers);
     } catch (error) {
       this.refuse(answer, error);
     }
@@ -194,7 +198,9 @@ export class TalosProxy {
     });
     const { tenantId, tokenId } = caller.principal;
     if (answer.stream.session) {
-      this.connections.enter(answer.stream.session, tenantId);
+      this.connections.enter(answer.stream.session, tenantId, () =>
+        admission.confirm(call.credential, tokenId),
+      );
     }
     this.calls.enter({ ...call, tokenId }, tenantId, timeoutOf(firstOf(headers['grpc-timeout'])));
     const closed = caller.cluster.nodes.filter(({ managed }) => managed).map(({ hostname }) => hostname);

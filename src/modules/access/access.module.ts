@@ -16,6 +16,7 @@ import { DenialLog } from './denial-log';
 import { DenialInterceptor } from './denial.interceptor';
 import { DrillGuard } from './drill.guard';
 import { LargeUploads } from './large-uploads';
+import { OpenResponses } from './open-responses';
 import { RequestRates } from './request-rates';
 import { SessionCookie } from './session-cookie';
 import { SupportTrail } from './support-trail';
@@ -34,6 +35,7 @@ import { TokenLookupRepository } from './token-lookup.repository';
     RequestRates,
     AnonymousRates,
     LargeUploads,
+    OpenResponses,
     { provide: APP_GUARD, useClass: AccessGuard },
     { provide: APP_GUARD, useClass: TenantStateGuard },
     { provide: APP_GUARD, useClass: DrillGuard },
@@ -42,7 +44,7 @@ import { TokenLookupRepository } from './token-lookup.repository';
     { provide: APP_INTERCEPTOR, useClass: CallerInterceptor },
     { provide: APP_INTERCEPTOR, useClass: ClusterReachInterceptor },
   ],
-  exports: [AnonymousRates, Authenticator, RequestCredentials, SessionCookie],
+  exports: [AnonymousRates, Authenticator, OpenResponses, RequestCredentials, SessionCookie],
 })
 export class AccessModule implements OnModuleInit {
   constructor(

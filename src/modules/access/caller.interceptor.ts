@@ -1,32 +1,34 @@
 import { Injectable, type CallHandler, type ExecutionContext, type NestInterceptor } from '@nestjs/common';
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
 import { withCaller } from '../../database/access-lock';
-import { requireSameToken } from '../../domain/access/change-role';
 import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { Authenticator } from './authenticator';
 import { RequestCredentials } from './credential';
+import { OpenResponses } from './open-responses';
 
-/** Lets a command that changes access check its caller's credential again. */
+/** Checks a caller's credential again while a response streams, and when a command changes access. */
 @Injectable()
 export class CallerInterceptor implements NestInterceptor {
   constructor(
     private readonly credentials: RequestCredentials,
-    private readonly authenticator: Authenticator,
+    private readonly responses: OpenResponses,
   ) {}
 
   intercept(context: ExecutionContext, next: CallHandler): Observable<unknown> {
     const route = routeOf(context.getHandler());
-    if (route === undefined || route.access === 'public' || route.method === 'GET') {
+    if (route === undefined || route.access === 'public') {
       return next.handle();
     }
     const request = context.switchToHttp().getRequest<FastifyRequest>();
     const { tenantId, tokenId } = requestContext(request).principal;
-    const confirm = async (): Promise<void> => {
-      requireSameToken(tokenId, await this.authenticator.authenticate(this.credentials.read(request)));
-    };
+    const caller = { tokenId, credential: this.credentials.read(request) };
+    if (route.method === 'GET') {
+      this.responses.track(context.switchToHttp().getResponse<FastifyReply>().raw, caller);
+      return next.handle();
+    }
+    const confirm = (): Promise<void> => this.responses.confirm(caller);
     return handleWithin(next, (handle) => withCaller({ tenantId, confirm }, handle));
   }
 }

@@ -18,6 +18,7 @@ import {
   summarizeBackups,
 } from './backups.schemas';
 import { CreateBackupDownload } from './create-backup-download.command';
+import { OpenResponses } from '../access/open-responses';
 import { FollowBackupDownload } from './follow-backup-download.command';
 import { ListBackups, SummarizeBackups } from './list-backups.query';
 
@@ -28,6 +29,7 @@ export class BackupsController {
     private readonly queries: QueryBus,
     private readonly pages: PageTokens,
     private readonly config: Config,
+    private readonly responses: OpenResponses,
   ) {}
 
   @Route(listBackups)
@@ -64,7 +66,10 @@ export class BackupsController {
       return;
     }
     const { code } = parsePart('params', followBackupDownload.params, request.params) as { code: string };
-    const { backup, content } = await this.commands.execute(new FollowBackupDownload(code, request.id));
+    const { backup, content, tokenId } = await this.commands.execute(
+      new FollowBackupDownload(code, request.id),
+    );
+    this.responses.track(reply.raw, { tokenId });
     await reply
       .header('content-type', followBackupDownload.contentType)
       .header('content-length', String(backup.snapshotBytes))

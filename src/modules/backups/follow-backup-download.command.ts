@@ -12,6 +12,8 @@ import { BackupRepository, type BackupRow } from './backup.repository';
 export interface OpenedBackup {
   readonly backup: BackupRow;
   readonly content: AsyncIterable<Uint8Array>;
+  /** The token of the link's creator. */
+  readonly tokenId: string;
 }
 
 export class FollowBackupDownload extends Command<OpenedBackup> {
@@ -38,7 +40,7 @@ export class FollowBackupDownloadHandler implements ICommandHandler<FollowBackup
   async execute({ code, requestId }: FollowBackupDownload): Promise<OpenedBackup> {
     const hash = hashToken(code);
     const principal = await this.authenticator.followDownload(hash);
-    const { tenantId } = principal;
+    const { tenantId, tokenId } = principal;
     const backup = await this.work.run(tenantId, async (tx) => {
       const found = await this.backups.followDownload(tx, hash, new Date());
       if (found === undefined) {
@@ -57,6 +59,6 @@ export class FollowBackupDownloadHandler implements ICommandHandler<FollowBackup
       );
       return found;
     });
-    return { backup, content: await this.contents.open(backup) };
+    return { backup, content: await this.contents.open(backup), tokenId };
   }
 }

@@ -8,6 +8,7 @@ import type { RequestContext } from '../../platform/http/request-context';
 import { Lifecycle } from '../../platform/lifecycle/lifecycle';
 import { Authenticator } from '../access/authenticator';
 import type { Credential } from '../access/credential';
+import { ACCESS_ENDED } from '../access/open-responses';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { ChangeFeed, ChangeSignal } from './change-feed';
 import { ReplySink } from './reply-sink';
@@ -22,9 +23,6 @@ const MAX_PER_TOKEN = 20;
 const MAX_PER_TENANT = 2_000;
 const MIN_LIFE_MS = 5 * 60_000;
 const JITTER_MS = 5 * 60_000;
-const HEARTBEAT_MS = 15_000;
-/** Support sessions reauthenticate this often, so that ending one closes its watches promptly. */
-const SUPPORT_TRUST_MS = 1000;
 
 export interface WatchAsked extends RequestContext {
   readonly kinds: readonly WatchedKind[] | undefined;
@@ -61,8 +59,7 @@ export class WatchHub implements OnModuleInit {
     const kinds = kindsOf(asked);
     const resume = await this.resumeFrom(asked);
     this.requireRoom(principal);
-    const trustMs = principal.support === undefined ? HEARTBEAT_MS : SUPPORT_TRUST_MS;
-    const request = { principal, tenant, credential, kinds, begin, sinceSeconds, resume, requestId, trustMs };
+    const request = { principal, tenant, credential, kinds, begin, sinceSeconds, resume, requestId };
     return (response) => this.serve(response, request);
   }
 
@@ -90,6 +87,7 @@ export class WatchHub implements OnModuleInit {
     const sink = new ReplySink(response);
     this.open.set(sink, request.principal);
     const unsubscribe = this.signal.subscribe(request.tenant.id, () => sink.signal());
+    response.once(ACCESS_ENDED, () => sink.signal());
     const { work, feed, objects, staleVerdicts, authenticator, keys, batches } = this;
     const parts = { work, feed, objects, staleVerdicts, authenticator, keys, batches };
     try {

@@ -40,8 +40,6 @@ export interface WatchRequest {
   readonly sinceSeconds: number;
   readonly resume: bigint | undefined;
   readonly requestId: string;
-  /** How often an idle watch reauthenticates. */
-  readonly trustMs: number;
 }
 
 /** The destination of watch frames. `write` resolves when the buffer has room. */
@@ -53,6 +51,7 @@ export interface FrameSink {
 }
 
 const BATCH = 100;
+const HEARTBEAT_MS = 15_000;
 const TYPES = { created: 'ADDED', updated: 'MODIFIED', deleted: 'DELETED' } as const;
 
 export interface Batch {
@@ -100,7 +99,7 @@ export class WatchSession {
         seq = batch.reached;
         silent = batch.isFull
           ? false
-          : await this.sink.pause(Math.min(this.request.trustMs, Math.max(1, endAt - Date.now())));
+          : await this.sink.pause(Math.min(HEARTBEAT_MS, Math.max(1, endAt - Date.now())));
       }
     } catch (error) {
       await this.send({ type: 'ERROR', object: toProblem(error, this.request.requestId) });
