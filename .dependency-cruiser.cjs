@@ -158,7 +158,7 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 /** The CLI and the console share the labels of the API's names. */
 const LABELS = '^src/domain/shared/(display-labels|effect|isolation-choice)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
-const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs)\\.ts$';
+const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs|kubeconfig-user)\\.ts$';
 
 /** Facts about Node and its gRPC library, and the proxy client, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';

@@ -99,6 +99,7 @@ async function gateways({ bundle, proxyTls, machine: ports, principal, tenantId,
         ]),
       resolve: async () => [`127.0.0.1:${ports.kubernetes}`],
     },
+    { splice: () => Promise.reject(new Error('this benchmark uses no access name')) },
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
   );
   return { talos: await proxy.start(), kubernetes: await gateway.start() };

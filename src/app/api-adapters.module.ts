@@ -11,6 +11,7 @@ import { ControlPlaneCredentials } from '../infrastructure/monitoring/control-pl
 import { MachineScraper } from '../infrastructure/monitoring/machine-scraper';
 import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
 import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-webhook-secrets';
+import { StoredAccessCa } from '../infrastructure/pki/stored-access-ca';
 import { PrismaAuditTrail } from '../infrastructure/prisma/audit/prisma-audit-trail';
 import { PrismaClusterInspector } from '../infrastructure/prisma/clusters/prisma-cluster-inspector';
 import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal';
@@ -105,10 +106,11 @@ const providers: Provider[] = [
   ),
   provide(
     KubeconfigIssuer,
-    [ClusterSecrets, Config],
-    (secrets, { values }) =>
+    [ClusterSecrets, SecretRepository, Config],
+    (secrets, store, { values }) =>
       new BundleKubeconfigIssuer({
         secrets,
+        accessCa: new StoredAccessCa(store, () => new Date()),
         gatewayAddress: values.KUBE_GATEWAY_ADDRESS,
         now: () => new Date(),
       }),

@@ -24,3 +24,9 @@ export function hashToken(token: string): Uint8Array<ArrayBuffer> {
 export function bearerToken(header: string | undefined): string | undefined {
   return header === undefined ? undefined : /^bearer +(\S+) *$/i.exec(header)?.[1];
 }
+
+export const SECRET_ID_BYTES = 8;
+
+/** Tells one of a token's secrets from its others. */
+export const secretIdOf = (hash: Uint8Array): string =>
+  Buffer.from(hash.subarray(0, SECRET_ID_BYTES)).toString('hex');

@@ -33,7 +33,7 @@ describe('a kubeconfig', () => {
     expect(audit.rows).toEqual([
       {
         actor: expect.stringMatching(/^token:operator-/),
-        detail: { ttlSeconds: 3600, groups: ['system:masters'], bypass: 'bindings-missing' },
+        detail: { ttlSeconds: 3600, groups: ['system:masters'], bypass: 'bindings-missing', revocable: true },
       },
     ]);
   });
@@ -57,7 +57,12 @@ describe('a kubeconfig', () => {
       const audit = await api.sql.query(
         `SELECT detail FROM audit_events WHERE action = 'kubeconfig.create' ORDER BY seq DESC`,
       );
-      expect(audit.rows[0].detail).toEqual({ ttlSeconds: 3600, groups: [group], bypass });
+      expect(audit.rows[0].detail).toEqual({
+        ttlSeconds: 3600,
+        groups: [group],
+        bypass,
+        revocable: !breakGlass,
+      });
     },
   );
 

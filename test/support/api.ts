@@ -76,12 +76,13 @@ export interface TestApi {
 export async function createTestApi(
   environment: Readonly<Record<string, string>> = {},
   template?: string,
+  options: { readonly signsKubeconfigs?: boolean } = {},
 ): Promise<TestApi> {
   const database = await createTestDatabase(template);
   const sql = await connectAdmin(database);
   sql.on('error', () => undefined);
   const tenantIds = await seed(sql);
-  const app = await startApi(database, environment);
+  const app = await startApi(database, environment, options);
   return {
     app,
     database,

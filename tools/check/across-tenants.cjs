@@ -50,6 +50,7 @@ module.exports = [
   'infrastructure/prisma/clock/future-records.ts',
   'infrastructure/prisma/clock/future-schedules.ts',
   'infrastructure/prisma/clusters/fenced-statements.ts',
+  'infrastructure/prisma/clusters/prisma-access.repository.ts',
   'infrastructure/prisma/clusters/prisma-cluster-inspector.ts',
   'infrastructure/prisma/clusters/fenced-cluster-writes.ts',
   'infrastructure/prisma/clusters/prisma-endpoint.repository.ts',

@@ -1,4 +1,5 @@
 /** The CAs of the installation's own listeners, by their names in admin commands. */
+import { accessAuthority } from '../../infrastructure/pki/stored-access-ca';
 import { providerAuthority } from '../../infrastructure/pki/stored-provider-ca';
 import { talosProxyAuthority } from '../../infrastructure/pki/stored-talos-proxy-ca';
 
@@ -12,5 +13,10 @@ export const INSTALLATION_CAS = {
     name: "The Talos proxy's CA",
     authority: talosProxyAuthority,
     next: 'Then users need new talosconfigs, and support sessions new kubeconfigs.',
+  },
+  access: {
+    name: 'The access CA',
+    authority: accessAuthority,
+    next: 'Then users need new kubeconfigs, also those with the credential plugin, and GitOps tools need the new CA.',
   },
 } as const;

@@ -17,6 +17,10 @@ export interface Principal {
   readonly suspension?: Suspension;
   /** When the token expires; absent if it never does. */
   readonly expiresAt?: Date;
+  /** Which of the token's secrets the caller has. A browser session has the current one. Absent for support sessions. */
+  readonly secretId?: string;
+  /** Set if the caller uses the console. */
+  readonly browserSession?: { readonly id: string; readonly expiresAt: Date };
   /** The support session, if the caller is an operator using one. */
   readonly support?: SupportGrant;
   /** Limits the token to these clusters; absent for the whole tenant. */
@@ -30,7 +34,11 @@ export interface NamedCluster {
 }
 
 /** Shortens a credential's lifetime so that it does not outlive the caller's token. */
-export const lifetimeFor = ({ expiresAt }: Principal, seconds: number, now: Date): number =>
+export const lifetimeFor = (
+  { expiresAt }: Pick<Principal, 'expiresAt'>,
+  seconds: number,
+  now: Date,
+): number =>
   Math.min(seconds, Math.max(1, Math.floor(((expiresAt?.getTime() ?? Infinity) - now.getTime()) / 1000)));
 
 /** The caller's role on one cluster. A support session may be elevated on some clusters only. */

@@ -51,7 +51,8 @@ async function start(
     resolve: async (host: string) =>
       host === UNKNOWN_HOST ? [] : [`127.0.0.1:${(machine.address() as AddressInfo).port}`],
   };
-  gateway = new KubeGateway(directory, {
+  const splicer = { splice: () => Promise.reject(new Error('no test here uses an access name')) };
+  gateway = new KubeGateway(directory, splicer, {
     host: '127.0.0.1',
     port: 0,
     trustedProxies: ['127.0.0.1'],

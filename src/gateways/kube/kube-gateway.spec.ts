@@ -16,6 +16,8 @@ const noPorts = {
   ports: () => Promise.resolve(new Map<number, string>()),
 };
 
+const noSplicer = { splice: () => Promise.reject(new Error('no test here uses an access name')) };
+
 /** Creates a certificate that is never verified: tests identify a backend by its response. */
 async function certificateOf(commonName: string): Promise<{ key: string; cert: string }> {
   const now = new Date();
@@ -63,6 +65,7 @@ test('routes each server name to its cluster, skips machines that are down, and 
   };
   const gateway = new KubeGateway(
     { ...noPorts, resolve: (host) => Promise.resolve(routes[host] ?? []) },
+    noSplicer,
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
   );
   const port = await gateway.start();
@@ -97,6 +100,7 @@ test('a machine that does not accept starts a probe; a refused client, an agent 
       resolve: (host) => Promise.resolve(routes[host] ?? []),
       requestProbe: (host) => Promise.resolve(void probed.push(host)),
     },
+    noSplicer,
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
   );
   const port = await gateway.start();
@@ -117,6 +121,7 @@ test('the connection limit applies per cluster, and a closed connection frees a 
   await once(quiet, 'listening');
   const gateway = new KubeGateway(
     { ...noPorts, resolve: () => Promise.resolve([`127.0.0.1:${(quiet.address() as AddressInfo).port}`]) },
+    noSplicer,
     { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 2 },
   );
   const port = await gateway.start();
@@ -141,10 +146,12 @@ test('the connection limit applies per cluster, and a closed connection frees a 
 });
 
 test('a non-TLS connection is closed at once', async () => {
-  const gateway = new KubeGateway(
-    { ...noPorts, resolve: () => Promise.resolve([]) },
-    { host: '127.0.0.1', port: 0, maxConnections: 100, connectionsPerCluster: 100 },
-  );
+  const gateway = new KubeGateway({ ...noPorts, resolve: () => Promise.resolve([]) }, noSplicer, {
+    host: '127.0.0.1',
+    port: 0,
+    maxConnections: 100,
+    connectionsPerCluster: 100,
+  });
   const port = await gateway.start();
   const socket = connect({ host: '127.0.0.1', port });
   socket.write('GET / HTTP/1.1\r\n\r\n');
@@ -185,7 +192,7 @@ describe('an unauthenticated client', () => {
       connectionsPerCluster: 1,
       unauthenticatedMs,
     };
-    const gateway = new KubeGateway({ ...noPorts, resolve }, options);
+    const gateway = new KubeGateway({ ...noPorts, resolve }, noSplicer, options);
     return { port: await gateway.start(), stop: () => gateway.stop() };
   }
 

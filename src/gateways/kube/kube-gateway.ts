@@ -1,12 +1,14 @@
 /**
  * Passes TLS connections through to a control-plane machine. The shared port finds the cluster by SNI; a cluster's own port
- * needs none. The gateway holds no key and sees no plaintext.
+ * needs none. Only for a cluster's access name, which kubeconfigs use, does the gateway end TLS.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { accessNameOf, endpointHostOf } from '../../domain/access/access-name';
 import { isInNetworks, parseNetworks } from '../../domain/network/authorized-networks';
 import type { Prefix } from '../../domain/shared/ip-address';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import { within } from '../../platform/within';
+import type { AccessConnection, AccessSplicer } from './access-splicer';
 import { ClientFilter } from './client-filter';
 import { ClusterListeners } from './cluster-listeners';
 import { EndpointRepository } from './endpoint.repository';
@@ -19,7 +21,7 @@ import { AgentSlots } from './agent-slots';
 import { FairSlots } from './fair-slots';
 import { sourceOf } from '../../domain/quota/source-of';
 
-/** Timeout for the whole ClientHello, and for closing after a refusal. */
+/** Timeout for the whole ClientHello, for the rest of a handshake with the gateway, and for closing after a refusal. */
 const UNAUTHENTICATED_MS = 5_000;
 const PRELOAD_PERIOD_MS = 30_000;
 /** Kubernetes watches can be idle for minutes, so only TCP keep-alive detects dead peers. */
@@ -61,6 +63,7 @@ export class KubeGateway {
 
   constructor(
     private readonly directory: EndpointRepository,
+    private readonly splicer: Pick<AccessSplicer, 'splice'>,
     private readonly options: GatewayOptions,
   ) {
     this.proxies = parseNetworks(options.trustedProxies ?? []);
@@ -156,7 +159,7 @@ export class KubeGateway {
 
   private async admit(client: Socket, hello: Buffer, source: string, endpointHost?: string): Promise<void> {
     const name = readServerName(hello);
-    const host = endpointHost ?? (name.kind === 'name' ? name.host : undefined);
+    const host = endpointHost ?? (name.kind === 'name' ? endpointHostOf(name.host) : undefined);
     if (host === undefined) {
       this.refuse(client, UNRECOGNIZED_NAME); // kubectl --server drops the cluster's TLS server name
     } else if (isAgent(hello) || this.filter.admit(client, host, source)) {
@@ -186,11 +189,22 @@ export class KubeGateway {
     this.unrouted.release(client);
     // Anyone can claim to be an agent, and a cluster may have no konnectivity server, so an agent starts no probe.
     const onFailure = isAgent(hello) ? undefined : (): void => void this.directory.requestProbe(host);
-    const upstream = await dialFirst(upstreamsFor(hello, candidates ?? []), onFailure);
-    if (upstream === undefined) {
+    const dial = (): Promise<Socket | undefined> =>
+      dialFirst(upstreamsFor(hello, candidates ?? []), onFailure);
+    const machine = await dial();
+    if (machine === undefined) {
       this.refuse(client, INTERNAL_ERROR);
+    } else if (client.destroyed) {
+      machine.destroy();
     } else {
-      this.join(client, upstream, hello);
+      await this.join({
+        client,
+        hello,
+        endpointHost: host,
+        machine,
+        dialAnother: dial,
+        handshakeMs: this.unauthenticatedMs,
+      });
     }
   }
 
@@ -212,18 +226,21 @@ export class KubeGateway {
     client.once('close', () => clearTimeout(timer));
   }
 
-  private join(client: Socket, upstream: Socket, hello: Buffer): void {
-    this.open.add(upstream);
-    upstream.once('close', () => this.open.delete(upstream));
-    if (client.destroyed) {
-      upstream.destroy();
-      return;
-    }
-    for (const socket of [client, upstream]) {
+  private async join(connection: AccessConnection): Promise<void> {
+    const { client, hello, endpointHost, machine } = connection;
+    this.open.add(machine);
+    machine.once('close', () => this.open.delete(machine));
+    for (const socket of [client, machine]) {
       socket.setNoDelay(true);
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
     }
-    upstream.write(hello);
-    joinSockets(client, upstream);
+    const name = readServerName(hello);
+    // An agent is exempt from authorized networks, so it must reach nothing but the konnectivity server.
+    if (!isAgent(hello) && name.kind === 'name' && name.host === accessNameOf(endpointHost)) {
+      await this.splicer.splice(connection);
+    } else {
+      machine.write(hello);
+      joinSockets(client, machine);
+    }
   }
 }

@@ -2,8 +2,10 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { parse } from 'yaml';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
+import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { generateSecretsBundle } from '../pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../pki/rsa-key-pool';
+import { StoredAccessCa } from '../pki/stored-access-ca';
 import { BundleKubeconfigIssuer } from './bundle-kubeconfig-issuer';
 
 class OneBundle extends ClusterSecrets {
@@ -20,6 +22,11 @@ class OneBundle extends ClusterSecrets {
   load = (): Promise<SecretsBundle> => Promise.resolve(this.bundle);
   destroy = (): Promise<void> => Promise.resolve();
 }
+
+const emptyStore = {
+  get: () => Promise.resolve(undefined),
+  putIfAbsent: (_: string, value: Uint8Array) => Promise.resolve(value),
+} as unknown as SecretRepository;
 
 describe('BundleKubeconfigIssuer', () => {
   const now = new Date();
@@ -40,6 +47,7 @@ describe('BundleKubeconfigIssuer', () => {
     pool.close();
     issuer = new BundleKubeconfigIssuer({
       secrets: new OneBundle(bundle),
+      accessCa: new StoredAccessCa(emptyStore, () => now),
       now: () => now,
       gatewayAddress: '127.0.0.1:8443',
     });
@@ -58,6 +66,22 @@ describe('BundleKubeconfigIssuer', () => {
       'tls-server-name': 'orders.clusters.example',
       'certificate-authority-data': Buffer.from(bundle.certs.k8s.crt).toString('base64'),
     });
+  });
+
+  it('gives a revocable kubeconfig the same context, with another server name, CA and user entry', async () => {
+    const grant = { clusterId: 'c1', tokenId: 't1', secretId: 's1' };
+    const config = parse((await issuer.issue({ ...request, grant })).kubeconfig);
+    expect(config).toMatchObject({
+      'current-context': 'eve@orders',
+      contexts: [{ name: 'eve@orders', context: { cluster: 'orders', user: 'eve@orders/revocable' } }],
+      clusters: [{ name: 'orders', cluster: { 'tls-server-name': 'access-orders.clusters.example' } }],
+      users: [{ name: 'eve@orders/revocable' }],
+    });
+    const certificate = new X509Certificate(atob(config.users[0].user['client-certificate-data']));
+    const ca = new X509Certificate(atob(config.clusters[0].cluster['certificate-authority-data']));
+    expect(certificate.verify(ca.publicKey)).toBe(true);
+    expect(certificate.verify(new X509Certificate(bundle.certs.k8s.crt).publicKey)).toBe(false);
+    expect(certificate.raw.includes('PRIVATE KEY')).toBe(false);
   });
 
   it.each(['no', 'on', 'y', '1_000', '0b11'])(

@@ -1,19 +1,31 @@
 import { stringify } from 'yaml';
+import { accessNameOf } from '../../domain/access/access-name';
 import { trustedBundle } from '../../domain/machine-config/secrets/rotate-cas';
 import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
+import { revocableEntryOf } from '../../domain/shared/kubeconfig-user';
 import {
   KubeconfigIssuer,
   type IssuedKubeconfig,
   type KubeconfigRequest,
 } from '../../modules/clusters/ports/kubeconfig-issuer';
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
-import { CertificateAuthority } from '../pki/certificate-authority';
+import { CertificateAuthority, type LeafRequest } from '../pki/certificate-authority';
+import type { StoredAccessCa } from '../pki/stored-access-ca';
 
 export interface BundleKubeconfigIssuerOptions {
   readonly secrets: ClusterSecrets;
+  readonly accessCa: StoredAccessCa;
   readonly now: () => Date;
   readonly gatewayAddress: string;
+}
+
+interface Credential {
+  /** The name of the user entry. */
+  readonly user: string;
+  readonly serverName: string;
+  readonly ca: string;
+  readonly client: CertificateAndKey;
 }
 
 /** Signs with the CA from the secrets bundle, so the cluster need not be reachable. */
@@ -23,7 +35,7 @@ export class BundleKubeconfigIssuer extends KubeconfigIssuer {
   }
 
   async issue(request: KubeconfigRequest): Promise<IssuedKubeconfig> {
-    const { secrets, now, gatewayAddress } = this.options;
+    const { secrets, accessCa, now, gatewayAddress } = this.options;
     if (!(await secrets.has(request.clusterId))) {
       throw new DomainError('refused', 'CLUSTER_NOT_READY', 'the cluster has no certificates yet');
     }
@@ -31,15 +43,27 @@ export class BundleKubeconfigIssuer extends KubeconfigIssuer {
     const at = now();
     const ttlMs = request.ttlSeconds * 1000;
     const ca = await CertificateAuthority.load(bundle.certs.k8s);
-    const client = await ca.issue({
+    const { endpointHost, grant } = request;
+    const leaf: LeafRequest = {
       commonName: request.userName,
       organizations: request.groups,
       usage: 'client',
       now: at,
       ttlMs,
-    });
+    };
+    const upstream = await ca.issue(leaf);
+    const context = `${request.userName}@${request.clusterName}`;
+    const credential: Credential =
+      grant === undefined
+        ? { user: context, serverName: endpointHost, ca: trustedBundle(bundle, 'k8s'), client: upstream }
+        : {
+            user: revocableEntryOf(context),
+            serverName: accessNameOf(endpointHost),
+            ca: await accessCa.caPem(),
+            client: await accessCa.issueClientCertificate(leaf, { grant, issuedAt: at.getTime(), upstream }),
+          };
     return {
-      kubeconfig: kubeconfigText(request, `https://${gatewayAddress}`, trustedBundle(bundle, 'k8s'), client),
+      kubeconfig: kubeconfigText(request.clusterName, context, `https://${gatewayAddress}`, credential),
       expiresAt: new Date(at.getTime() + ttlMs),
     };
   }
@@ -47,12 +71,11 @@ export class BundleKubeconfigIssuer extends KubeconfigIssuer {
 
 /** Sets tls-server-name, because clients dial the gateway's address and it routes by the cluster's name. */
 function kubeconfigText(
-  { clusterName, endpointHost, userName }: KubeconfigRequest,
+  clusterName: string,
+  context: string,
   server: string,
-  ca: string,
-  client: CertificateAndKey,
+  { user, serverName, ca, client }: Credential,
 ): string {
-  const user = `${userName}@${clusterName}`;
   return stringify(
     {
       apiVersion: 'v1',
@@ -62,7 +85,7 @@ function kubeconfigText(
           name: clusterName,
           cluster: {
             server,
-            'tls-server-name': endpointHost,
+            'tls-server-name': serverName,
             'certificate-authority-data': base64(ca),
           },
         },
@@ -73,8 +96,8 @@ function kubeconfigText(
           user: { 'client-certificate-data': base64(client.crt), 'client-key-data': base64(client.key) },
         },
       ],
-      contexts: [{ name: user, context: { cluster: clusterName, namespace: 'default', user } }],
-      'current-context': user,
+      contexts: [{ name: context, context: { cluster: clusterName, namespace: 'default', user } }],
+      'current-context': context,
     },
     { compat: 'yaml-1.1', lineWidth: 0 },
   );

@@ -31,6 +31,8 @@ export interface LeafRequest {
   readonly ttlMs: number;
   /** The key type; defaults to the CA's. */
   readonly kind?: KeyKind;
+  /** Makes one more extension, which may depend on the certificate's key. */
+  readonly extensionFor?: (publicKey: CryptoKey) => InstanceType<typeof x509.Extension>;
 }
 
 /** One issuing CA. Certificates are issued as Talos would: random serial, critical key usage, no basic constraints. */
@@ -131,6 +133,7 @@ export class CertificateAuthority {
         new x509.KeyUsagesExtension(keyUsage(publicKey), true),
         new x509.ExtendedKeyUsageExtension(extendedUsage(request.usage)),
         ...alternativeNames(request),
+        ...(request.extensionFor === undefined ? [] : [request.extensionFor(publicKey)]),
         await this.authorityKeyIdentifier(),
       ],
     });

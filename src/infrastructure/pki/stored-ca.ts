@@ -1,3 +1,4 @@
+import { hkdfSync } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { CertificateAndKey } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
@@ -15,18 +16,28 @@ export interface StoredCaOptions {
   readonly name: string;
 }
 
+interface Loaded {
+  readonly pair: CertificateAndKey;
+  readonly authority: CertificateAuthority;
+}
+
 /** A listener's CA: created on first use, stored as a secret, and shared by all replicas. */
 export class StoredCa {
-  private loaded: Promise<{ pem: string; authority: CertificateAuthority }> | undefined;
+  private loaded: Promise<Loaded> | undefined;
 
   constructor(private readonly options: StoredCaOptions) {}
 
   async pem(): Promise<string> {
-    return (await this.load()).pem;
+    return (await this.load()).pair.crt;
   }
 
   async authority(): Promise<CertificateAuthority> {
     return (await this.load()).authority;
+  }
+
+  /** A 256-bit key for one purpose, which is replaced together with the CA. */
+  async derivedKey(purpose: string): Promise<Buffer> {
+    return Buffer.from(hkdfSync('sha256', (await this.load()).pair.key, '', purpose, 32));
   }
 
   /** Issues a server certificate for these DNS names and IP addresses. */
@@ -64,7 +75,7 @@ export class StoredCa {
     );
   }
 
-  private load(): Promise<{ pem: string; authority: CertificateAuthority }> {
+  private load(): Promise<Loaded> {
     this.loaded ??= this.make().catch((error: unknown) => {
       this.loaded = undefined;
       throw error;
@@ -73,10 +84,10 @@ export class StoredCa {
   }
 
   /** If replicas race, the first stored CA wins. */
-  private async make(): Promise<{ pem: string; authority: CertificateAuthority }> {
+  private async make(): Promise<Loaded> {
     const { store, secret } = this.options;
     const stored = (await store.get(secret)) ?? (await store.putIfAbsent(secret, await this.create()));
     const pair = JSON.parse(Buffer.from(stored).toString('utf8')) as CertificateAndKey;
-    return { pem: pair.crt, authority: await CertificateAuthority.load(pair) };
+    return { pair, authority: await CertificateAuthority.load(pair) };
   }
 }

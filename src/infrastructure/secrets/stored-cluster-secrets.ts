@@ -36,6 +36,15 @@ const revisionOf = ({ revision }: SecretsBundle): number => revision ?? 0;
 const bytesOf = (bundle: SecretsBundle): Buffer => Buffer.from(JSON.stringify(bundle));
 const nameOf = (clusterId: string): string => `cluster:${clusterId}`;
 
+/** Reads a cluster's secrets without keeping them in memory. */
+export async function readClusterSecrets(store: SecretRepository, clusterId: string): Promise<SecretsBundle> {
+  const stored = await store.get(nameOf(clusterId));
+  if (stored === undefined) {
+    throw new DomainError('not-found', 'CLUSTER_SECRETS_MISSING', "the cluster's secrets do not exist");
+  }
+  return JSON.parse(Buffer.from(stored).toString('utf8')) as SecretsBundle;
+}
+
 export class StoredClusterSecrets extends ClusterSecrets {
   private readonly cache: LRUCache<string, SecretsBundle>;
   /** One generation at a time per cluster, because a bundle costs seconds of CPU. */
@@ -67,7 +76,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
     if (cached !== undefined && revisionOf(cached) === wanted) {
       return cached;
     }
-    const bundle = await this.read(clusterId);
+    const bundle = await readClusterSecrets(this.options.store, clusterId);
     if (revision !== undefined && revisionOf(bundle) !== revision) {
       const message = "the cluster's CAs have changed";
       throw new DomainError('stale', 'CLUSTER_SECRETS_REPLACED', message);
@@ -82,7 +91,7 @@ export class StoredClusterSecrets extends ClusterSecrets {
     scope: RotationScope | undefined,
     isUnderstood: (next: SecretsBundle) => Promise<boolean>,
   ): Promise<void> {
-    const bundle = await this.read(clusterId);
+    const bundle = await readClusterSecrets(this.options.store, clusterId);
     if (revisionOf(bundle) !== revision) {
       return;
     }
@@ -109,14 +118,6 @@ export class StoredClusterSecrets extends ClusterSecrets {
   async destroy(clusterId: string): Promise<void> {
     this.cache.delete(clusterId);
     await this.options.store.delete(nameOf(clusterId));
-  }
-
-  private async read(clusterId: string): Promise<SecretsBundle> {
-    const stored = await this.options.store.get(nameOf(clusterId));
-    if (stored === undefined) {
-      throw new DomainError('not-found', 'CLUSTER_SECRETS_MISSING', "the cluster's secrets do not exist");
-    }
-    return JSON.parse(Buffer.from(stored).toString('utf8')) as SecretsBundle;
   }
 
   private async make(clusterId: string, talosVersion: string, heritage?: InheritedSecrets): Promise<void> {

@@ -3,7 +3,7 @@ import { Injectable } from '@nestjs/common';
 import type { Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { isUuid } from '../../platform/http/names';
-import { hashToken, isSupportToken } from '../../platform/api-token';
+import { hashToken, isSupportToken, secretIdOf } from '../../platform/api-token';
 import type { BrowserCredential, Credential } from './credential';
 import { TokenLookupRepository, type StoredToken } from './token-lookup.repository';
 
@@ -47,7 +47,11 @@ export class Authenticator {
       await this.tokens.touchBrowser(sessionId, new Date(now));
     }
     if (support === undefined) {
-      return { sessionId, principal, expiresAt };
+      return {
+        sessionId,
+        principal: { ...principal, browserSession: { id: sessionId, expiresAt } },
+        expiresAt,
+      };
     }
     const visited = isUuid(support) ? await this.tokens.findSupportOf(principal.tokenId, support) : undefined;
     if (visited === undefined) {
@@ -92,7 +96,11 @@ export class Authenticator {
     if (stored.lastUsedAt === null || now - stored.lastUsedAt.getTime() > TOUCH_EVERY_MS) {
       await this.tokens.touch(stored.principal.tokenId, new Date(now));
     }
-    return { ...stored.principal, ...(stored.expiresAt !== null && { expiresAt: stored.expiresAt }) };
+    return {
+      ...stored.principal,
+      secretId: secretIdOf(stored.hash),
+      ...(stored.expiresAt !== null && { expiresAt: stored.expiresAt }),
+    };
   }
 }
 

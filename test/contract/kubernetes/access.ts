@@ -6,6 +6,7 @@ import { accessManifest } from '../../../src/domain/access/access-manifest';
 import { kubernetesGroups, loginGroups } from '../../../src/domain/access/kubernetes-identity';
 import type { AccessRole } from '../../../src/domain/access/roles';
 import { DEPRECATED_APIS, findRemovedApis } from '../../../src/domain/kubernetes/removed-apis';
+import type { StoredAccessCa } from '../../../src/infrastructure/pki/stored-access-ca';
 import { BundleKubeconfigIssuer } from '../../../src/infrastructure/kubernetes/bundle-kubeconfig-issuer';
 import { isKubernetesReady } from '../../../src/infrastructure/kubernetes/kubernetes-readiness';
 import { ClientIdentities } from '../../../src/infrastructure/talos/connection/client-identities';
@@ -13,7 +14,7 @@ import type { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secret
 import { newSecrets, temporaryDirectory, until } from '../../support/simulated-cloud';
 import type { TestCluster } from './test-cluster';
 
-/** Runs kubectl with a newly issued kubeconfig. */
+/** Runs kubectl with a new certificate of the kind that the gateway presents to the API server. */
 async function kubectl(
   { server }: TestCluster,
   groups: readonly string[],
@@ -23,6 +24,7 @@ async function kubectl(
   const secrets = { has: async () => true, load: async () => server.secrets } as unknown as ClusterSecrets;
   const issuer = new BundleKubeconfigIssuer({
     secrets,
+    accessCa: {} as StoredAccessCa,
     now: () => issuedAt,
     gatewayAddress: server.endpoint,
   });

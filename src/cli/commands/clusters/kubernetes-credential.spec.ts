@@ -94,6 +94,29 @@ test('replaces an unexpired certificate when the same process asks again', async
   expect(await fetched()).toBe('after the authorities were replaced');
 });
 
+test('replaces a refused certificate although another process has received it since', async () => {
+  await fetched();
+  const refused = terminal.callerId;
+  await fetched();
+  issue('with the new role');
+  terminal.callerId = refused;
+  expect(await fetchedAgain()).toBe('with the new role');
+  // Without --user, the plugin cannot tell which kind of certificate the kubeconfig needs.
+  expect(terminal.stderr).toContain('quorate cluster kubeconfig shop --merge');
+  terminal.callerId += 2;
+  expect(await fetched()).toBe('with the new role');
+});
+
+test.each([
+  ['me@shop', 'me@shop/revocable'],
+  ['me@shop/revocable', 'me@shop'],
+])('a kubeconfig of %s says how to merge again when the server issues %s', async (user, issued) => {
+  issue('first', issued);
+  expect(await terminal.run('credential', 'kubernetes', '--cluster', 'shop', '--user', user)).toBe(3);
+  expect(terminal.stderr).toContain('a server name and CA that no longer fit');
+  expect(terminal.stderr).toContain('replace it: quorate cluster kubeconfig shop --merge');
+});
+
 test('a token never gets the certificate cached for another token', async () => {
   await fetched();
   issue('other');

@@ -1,11 +1,13 @@
 /**
  * The kubectl credential plugin. A certificate is cached for half its lifetime, or until it expires if the API is
- * unavailable. If the same process asks again early, the cluster rejected the certificate, so a new one is fetched.
+ * unavailable. If the same process asks again early, its certificate was refused, so a new one is fetched:
+ * client-go runs the plugin again after a 401, although it does not repeat the request.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { userOfEntry } from '../../../domain/shared/kubeconfig-user';
 import { isTransient } from '../../api/read-problem';
 import type { Target } from '../../config/resolve-target';
 import { writePrivateFile } from '../../config/config-file';
@@ -15,14 +17,15 @@ import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 
 const TTL_SECONDS = 3600;
+const REMEMBERED_CALLERS = 100;
 
 interface Credential {
   readonly issuedAt: number;
   readonly expiresAt: number;
   readonly certificate: string;
   readonly key: string;
-  /** The ID of the process that last received the cached client certificate. */
-  readonly callerId: number;
+  /** The IDs of the last processes that received this certificate. Several may run at the same time. */
+  readonly callerIds?: readonly number[];
 }
 
 interface Wanted {
@@ -36,12 +39,18 @@ export async function kubernetes(session: Session, wanted: Wanted): Promise<void
   const kept = read(file);
   const left = (kept?.expiresAt ?? 0) - session.now;
   const { callerId } = session.terminal;
-  const isFresh =
-    kept !== undefined && left > (kept.expiresAt - kept.issuedAt) / 2 && kept.callerId !== callerId;
+  const callerIds = kept?.callerIds ?? [];
+  const wasRefused = left > 0 && callerIds.includes(callerId);
+  if (wasRefused && wanted.user === undefined) {
+    session.terminal.err(
+      `If kubectl is still refused, replace this kubeconfig: ${mergeCommand(wanted.cluster)}\n`,
+    );
+  }
+  const isFresh = kept !== undefined && left > (kept.expiresAt - kept.issuedAt) / 2 && !wasRefused;
   const credential = isFresh
-    ? keep(file, { ...kept, callerId })
+    ? keep(file, { ...kept, callerIds: [...callerIds, callerId].slice(-REMEMBERED_CALLERS) })
     : await issue(session, wanted, left > 0).then(
-        (issued) => keep(file, { ...issued, callerId }),
+        (issued) => keep(file, { ...issued, callerIds: [callerId] }),
         (error: unknown) => {
           if (kept !== undefined && left > 0 && isTransient(error)) {
             return kept;
@@ -86,11 +95,25 @@ function keep(file: string, credential: Credential): Credential {
   return credential;
 }
 
-async function issue(
-  session: Session,
-  { cluster, user }: Wanted,
-  hasValidOne: boolean,
-): Promise<Omit<Credential, 'callerId'>> {
+const mergeCommand = (cluster: string): string => `quorate cluster kubeconfig ${cluster} --merge`;
+
+/** The kubeconfig is for another user, or for the other kind of certificate. */
+function mismatch(cluster: string, wanted: string, found: string, { source }: Target): CliError {
+  if (wanted === found) {
+    return new CliError('this kubeconfig has a server name and CA that no longer fit its certificates', {
+      exitCode: EXIT.denied,
+      why: ['Quorate was upgraded or rolled back after the kubeconfig was created'],
+      next: `replace it: ${mergeCommand(cluster)}`,
+    });
+  }
+  return new CliError(`this kubeconfig is for ${wanted}, but the token in use gives ${found}`, {
+    exitCode: EXIT.denied,
+    why: [`the token comes from ${source}`],
+    next: `use the token that created this kubeconfig, or replace it: ${mergeCommand(cluster)}`,
+  });
+}
+
+async function issue(session: Session, { cluster, user }: Wanted, hasValidOne: boolean): Promise<Credential> {
   const { parse } = await import('yaml');
   const issued = await session.api.post('clusters/{cluster}/kubeconfig', {
     cluster,
@@ -103,11 +126,7 @@ async function issue(
   const { users } = parse(issued.kubeconfig) as { users: { name: string; user: Record<string, string> }[] };
   const found = users[0]?.name ?? '';
   if (user !== undefined && found !== user) {
-    throw new CliError(`this kubeconfig is for ${user}, but the token in use gives ${found}`, {
-      exitCode: EXIT.denied,
-      why: [`the token comes from ${(await session.api.target()).source}`],
-      next: `use the token that created this kubeconfig, or replace it: quorate cluster kubeconfig ${cluster} --merge`,
-    });
+    throw mismatch(cluster, userOfEntry(user), userOfEntry(found), await session.api.target());
   }
   const pem = (name: string): string => Buffer.from(users[0]?.user[name] ?? '', 'base64').toString('utf8');
   return {

@@ -44,9 +44,9 @@ beforeEach(async () => {
   issue('me@shop', 'https://gateway.test');
 });
 
-function issue(user: string, address: string): void {
+function issue(user: string, address: string, trust: object = {}): void {
   const kubeconfig = JSON.stringify({
-    clusters: [{ name: 'shop', cluster: { server: address } }],
+    clusters: [{ name: 'shop', cluster: { server: address, ...trust } }],
     users: [{ name: user, user: { 'client-key-data': 'a2V5' } }],
   });
   server.on('POST tenants/acme/clusters/shop/kubeconfig', { status: 201, body: { kubeconfig } });
@@ -118,6 +118,23 @@ test("a second merge updates the server, and keeps the user's own fields and com
   await merge();
   expect(read()).toBe(edited.replace('gateway.test', 'new.test'));
   expect(terminal.stderr).toContain(`Updated the context ${NAME}`);
+});
+
+test('a merge of a revocable kubeconfig replaces the server name and the CA, and adds no entry', async () => {
+  issue('me@shop', 'https://gateway.test', {
+    'tls-server-name': 'a.test',
+    'certificate-authority': 'ca.pem',
+  });
+  await merge();
+  const trust = { 'tls-server-name': 'access-a.test', 'certificate-authority-data': 'Y2E=' };
+  issue('me@shop/revocable', 'https://gateway.test', trust);
+  await merge();
+  expect(terminal.stderr).toContain(`Updated the context ${NAME}`);
+  expect(parse(read())).toMatchObject({
+    clusters: [{ cluster: { ...trust, 'certificate-authority': '' } }],
+    users: [{ user: { exec: { args: expect.arrayContaining(['me@shop/revocable']) } } }],
+    contexts: [{ name: NAME }],
+  });
 });
 
 test('a merge for another user says whose context it replaces', async () => {

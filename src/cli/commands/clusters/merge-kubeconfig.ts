@@ -1,5 +1,6 @@
 /** Adds one cluster's context to the user's kubeconfig. Only Quorate's own fields change, in the files that hold them. */
 import { existsSync } from 'node:fs';
+import { userOfEntry } from '../../../domain/shared/kubeconfig-user';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import type { Terminal } from '../../terminal/terminal';
@@ -102,16 +103,7 @@ function merge(
       );
     }
   };
-  // kubectl refuses embedded CA data beside either of these.
-  const hasOwnTrust = ['certificate-authority', 'insecure-skip-tls-verify'].some((key) =>
-    Boolean(old.cluster?.fields[key]),
-  );
-  put(
-    'cluster',
-    Object.fromEntries(
-      Object.entries(cluster).filter(([key]) => !hasOwnTrust || key !== 'certificate-authority-data'),
-    ),
-  );
+  put('cluster', clusterFields(cluster, old.cluster?.fields ?? {}));
   const env = [
     ...new Map([...(oldExec?.env ?? []), ...(exec.env ?? [])].map((one) => [one.name, one])).values(),
   ];
@@ -129,8 +121,23 @@ function merge(
     : `Updated the context ${name} in ${home}`;
 }
 
-const userOf = (exec: Exec | null | undefined): string | undefined =>
-  exec?.args?.find((_, at, args) => args[at - 1] === '--user');
+/** kubectl refuses embedded CA data beside a CA file or `insecure-skip-tls-verify`, so the user's own choice stays. */
+function clusterFields(issued: Fields, old: Fields): Fields {
+  const hasCaFile = Boolean(old['certificate-authority']);
+  // Another server name has another CA.
+  if (hasCaFile && old['tls-server-name'] !== issued['tls-server-name']) {
+    return { ...issued, 'certificate-authority': '' };
+  }
+  const hasOwnTrust = hasCaFile || Boolean(old['insecure-skip-tls-verify']);
+  return Object.fromEntries(
+    Object.entries(issued).filter(([key]) => !hasOwnTrust || key !== 'certificate-authority-data'),
+  );
+}
+
+function userOf(exec: Exec | null | undefined): string | undefined {
+  const entry = exec?.args?.find((_, at, args) => args[at - 1] === '--user');
+  return entry === undefined ? undefined : userOfEntry(entry);
+}
 
 /** The texts of the user's files. Nothing is written until every edit has succeeded. */
 class Kubeconfigs {

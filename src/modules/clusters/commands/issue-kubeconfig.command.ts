@@ -1,10 +1,12 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { ACCESS_MANIFEST } from '../../../domain/access/access-manifest';
+import { kubeconfigGrant } from '../../../domain/access/kubeconfig-grant';
 import { kubernetesGroups } from '../../../domain/access/kubernetes-identity';
 import { lifetimeFor, type Principal } from '../../../domain/access/principal';
 import { DomainError } from '../../../domain/shared/errors';
 import { Config } from '../../../platform/config/config';
 import { AuditLog } from '../../../database/audit-log';
+import { OtherReleases } from '../../../database/other-releases';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterRepository } from '../cluster.repository';
@@ -31,32 +33,34 @@ export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> 
     private readonly clusters: ClusterRepository,
     private readonly issuer: KubeconfigIssuer,
     private readonly audit: AuditLog,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute(command: IssueKubeconfig): Promise<IssuedKubeconfig> {
     if (command.terms.breakGlass && command.principal.role !== 'admin') {
       throw new DomainError('forbidden', 'FORBIDDEN', 'only an admin may get a break-glass kubeconfig');
     }
-    return this.issuer.issue(await this.admit(command));
+    // A gateway of 0.8.0 does not know the access name. Only an upgrade from that release needs this check.
+    const isRevocable = !command.terms.breakGlass && !(await this.otherReleases.areRunning());
+    return this.issuer.issue(await this.admit(command, isRevocable));
   }
 
   /** Writes the audit row before the credential is created, so that every kubeconfig is audited. */
-  private admit({
-    invocation,
-    principal,
-    cluster: name,
-    terms,
-  }: IssueKubeconfig): Promise<KubeconfigRequest> {
+  private admit(
+    { invocation, principal, cluster: name, terms }: IssueKubeconfig,
+    isRevocable: boolean,
+  ): Promise<KubeconfigRequest> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.find(tx, name), name);
       refuse(refuseKubeconfig(cluster));
       const allowed = Math.min(terms.ttlSeconds, this.config.values.KUBECONFIG_MAX_SECONDS);
-      const ttlSeconds = lifetimeFor(principal, allowed, new Date());
+      const ttlSeconds = lifetimeFor(principal.browserSession ?? principal, allowed, new Date());
       const hasBindings = cluster.manifests[ACCESS_MANIFEST]?.hash !== undefined;
       const identity = kubernetesGroups(principal, { breakGlass: terms.breakGlass, hasBindings });
       await this.audit.allowed(tx, invocation, 'kubeconfig.create', `cluster/${name}`, {
         ttlSeconds,
         ...identity,
+        revocable: isRevocable,
       });
       return {
         clusterId: cluster.id,
@@ -65,6 +69,7 @@ export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> 
         userName: invocation.actor,
         groups: identity.groups,
         ttlSeconds,
+        ...(isRevocable && { grant: kubeconfigGrant(principal, cluster.id) }),
       };
     });
   }
