@@ -46,7 +46,6 @@ describe('other commands', () => {
       'POST tenants/acme/machine-classes',
       { name: 'big', provider: 'rack', cpus: 8, memoryBytes: 4 * 1024 ** 3, diskBytes: 20 * 1024 ** 3 },
     ],
-    [['provider', 'revoke-agent', 'rack', 'a-1'], 'DELETE tenants/acme/providers/rack/agents/a-1', undefined],
     [['token', 'revoke', 'ci'], 'DELETE tenants/acme/tokens/ci', undefined],
     [['support', 'end', 's-1'], 'DELETE tenants/acme/support-sessions/s-1', undefined],
     [['support', 'allow'], 'PUT tenants/acme/support-consent', {}],

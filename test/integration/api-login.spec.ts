@@ -365,6 +365,7 @@ describe('login by OpenID Connect', () => {
       const trail = await api.send('GET', 'tenants/acme/audit?action=login', { token: admin });
       expect(trail.body.items[0].detail).toEqual({
         role: 'operator',
+        address: 'dave@example.com',
         groups: ['corp:shop'],
         clusters: ['shop'],
       });
@@ -402,7 +403,7 @@ describe('login by OpenID Connect', () => {
       await api.sql
         .query(`UPDATE role_bindings SET clusters = jsonb_set(clusters, '{0,id}', to_jsonb(gen_random_uuid()))
         WHERE "group" = 'shop'`);
-      expect((await logIn('dave')).error).toBe('LOGIN_NOT_ALLOWED');
+      expect((await logIn('dave')).error).toBe('GRANT_CLUSTER_DELETED');
     });
 
     test.each([

@@ -47,6 +47,7 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'DeleteRoleBinding',
     'ElevateSupportSession',
     'EndBrowserSession',
+    'EndLogin',
     'EndSupportSession',
     'IssueKubeconfig',
     'IssueSupportAccess',

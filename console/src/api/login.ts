@@ -73,10 +73,9 @@ export function finishLogin(): FinishedLogin | undefined {
       title: 'Sign-in failed',
       detail: back.get('error_description') ?? back.get('error') ?? 'the identity provider gave no reason',
       code: 'LOGIN_REFUSED',
-      help:
-        back.get('error') === 'LOGIN_NOT_ALLOWED'
-          ? 'Ask a tenant admin which groups have access.'
-          : "Try again, or ask Quorate's operator to look for this login in the server's log.",
+      help: ['LOGIN_NOT_ALLOWED', 'GRANT_CLUSTER_DELETED'].includes(back.get('error') ?? '')
+        ? 'Ask a tenant admin for a role.'
+        : "Try again, or ask Quorate's operator to look for this login in the server's log.",
     });
   }
   return { code, verifier: begun.verifier };

@@ -219,7 +219,7 @@ test('logins with other tokens keep each replaced token as a context', async () 
   ]);
 });
 
-test('a login replaces a token from an identity provider without keeping it', async () => {
+test('a login replaces a token from an identity provider, and ends it', async () => {
   const context = {
     name: 'acme',
     endpoint: server.url,
@@ -228,7 +228,9 @@ test('a login replaces a token from an identity provider without keeping it', as
     renewable: true,
   } as const;
   await writeConfigFile(terminal, { currentContext: 'acme', contexts: [context] });
+  server.on('DELETE auth/token', { body: { ended: true } });
   await logIn();
+  expect(lastAsked()).toMatchObject({ path: 'auth/token', token: 'old' });
   expect((await readConfigFile(terminal)).contexts.map(({ token }) => token)).toEqual(['s3cret']);
 });
 

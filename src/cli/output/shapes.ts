@@ -259,14 +259,22 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
   ],
 });
 
+const grantedClusters = ({
+  clusters,
+  deletedClusters,
+}: Pick<api.RoleBinding, 'clusters' | 'deletedClusters'>): string =>
+  clusters?.map((name) => (deletedClusters?.includes(name) ? `${name} (deleted)` : name)).join(', ') ?? 'all';
+
 export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
   noun: 'member',
   name: (b) => `${b.issuer}:${b.group}`,
   none: 'No members. Invite a colleague: quorate invitation create NAME --role ROLE',
   columns: [
-    { title: 'GROUP', cell: (b) => `${b.issuer}:${b.group}` },
+    { title: 'MEMBER', cell: (b) => `${b.issuer}:${b.group}` },
+    { title: 'KIND', cell: (b) => (b.unbound ? 'person (unbound)' : b.personal ? 'person' : 'group') },
+    { title: 'ADDRESS', cell: (b) => b.address ?? '' },
     { title: 'ROLE', cell: (b) => b.role },
-    { title: 'CLUSTERS', cell: (b) => b.clusters?.join(', ') ?? 'all' },
+    { title: 'CLUSTERS', cell: grantedClusters },
     { title: 'BY', cell: (b) => b.createdBy },
     { title: 'AGE', cell: (b) => relativeAge(b.createdAt, now) },
   ],
@@ -307,6 +315,7 @@ export const providerAgentShape = (now: number): ListShape<api.ProviderAgent> =>
   columns: [
     { title: 'NAME', cell: (a) => a.name },
     { title: 'STATE', cell: (a) => (a.revokedAt === null ? 'active' : 'revoked') },
+    { title: 'JOIN TOKEN', cell: (a) => (a.joinTokenRevoked ? 'revoked' : '') },
     { title: 'VERSION', cell: (a) => a.softwareVersion },
     { title: 'LAST SEEN', cell: (a) => relativeAge(a.lastHeartbeatAt, now) },
     { title: 'AGE', cell: (a) => relativeAge(a.registeredAt, now) },

@@ -1,10 +1,12 @@
-import { Argument, type Command } from 'commander';
+import { Argument, type Command, type Option } from 'commander';
 import type * as actions from '../commands/identity/context-actions';
 import type * as asked from '../completion/complete';
 import type * as scripts from '../completion/completion-script';
 import { group, leaf, option, SERVER, contextOf } from './declare-leaf';
 
 const load = (): typeof actions => require('../commands/identity/context-actions') as typeof actions;
+
+const LOCAL = (): Option => option('--local', 'do not ask the server; a login stays valid until it expires');
 
 function declareContexts(program: Command): void {
   const context = group(program, 'context', 'Manage saved server logins').alias('config');
@@ -24,9 +26,10 @@ function declareContexts(program: Command): void {
   }).alias('use');
   leaf(context, {
     usage: 'delete-context <name>',
-    about: 'Remove a context and its token',
+    about: 'Remove a context, and end its login on the server',
     examples: ['quorate context delete-context old'],
     local: 'no-output',
+    options: [LOCAL()],
     run: () => load().deleteContext,
   }).alias('delete');
 }
@@ -55,10 +58,11 @@ export function declareContextCommands(program: Command): void {
   });
   leaf(program, {
     usage: 'logout',
-    about: 'Remove the current context and its token',
+    about: 'End the login on the server, and remove the current context. An API token stays valid',
+    summary: 'End the login, and remove the current context',
     examples: ['quorate logout', 'quorate logout --context old'],
     local: 'no-output',
-    options: [option('--context <name>', 'remove this context instead')],
+    options: [option('--context <name>', 'remove this context instead'), LOCAL()],
     run: () => load().logout,
   });
   leaf(program, {

@@ -123,7 +123,7 @@ function declareProviders(program: Command): void {
   });
   leaf(provider, {
     usage: 'revoke-agent <name> <agent>',
-    about: "Revoke an agent's access immediately",
+    about: 'Revoke an agent and the join token that it used',
     examples: ['quorate provider revoke-agent rack-1 rack-1-a'],
     run: () => load().revokeAgent,
   });

@@ -9,18 +9,20 @@ export const SCOPE = (): Option[] => [
 
 export function declareMemberCommands(program: Command): void {
   const load = (): typeof actions => require('../commands/identity/member-actions') as typeof actions;
-  const member = group(program, 'member', 'Manage access for identity provider groups');
+  const member = group(program, 'member', "Manage access for an identity provider's groups and users");
   leaf(member, {
     usage: 'list',
-    about: 'List the groups and their roles',
+    about: 'List the groups and people with their roles',
     examples: ['quorate member list'],
     run: () => load().list,
   }).alias('ls');
   leaf(member, {
     usage: 'add <issuer:group>',
-    about: 'Grant a role to a group',
+    summary: 'Grant a role to a group or to one person',
+    about: 'Grant a role to a group, or to one person as ISSUER:user:ADDRESS',
     examples: [
       'quorate member add corp:developers --role operator',
+      'quorate member add corp:user:bob@example.com --role viewer',
       'quorate member add corp:shop-team --role operator --cluster shop,blog',
     ],
     options: [
@@ -42,7 +44,7 @@ export function declareMemberCommands(program: Command): void {
   });
   leaf(member, {
     usage: 'remove <issuer:group>',
-    about: "Revoke a group's role and end the logins that depend on it",
+    about: "Revoke a user's or group's role and end the logins that depend on it",
     examples: ['quorate member remove corp:developers'],
     run: () => load().remove,
   });

@@ -6,6 +6,7 @@ export interface Identity {
   /** The configured issuer name. Groups of different issuers are distinct. */
   readonly issuer: string;
   readonly groups: readonly string[];
+  /** The person's key. */
   readonly subject?: string;
 }
 
@@ -14,6 +15,10 @@ export interface Binding {
   readonly group: string;
   /** The binding is for one user, whom `group` names. No group of the issuer matches it. */
   readonly personal?: boolean;
+  /** The key of the person to whom it is bound. It then applies to nobody else. */
+  readonly subject?: string | null;
+  /** That person's address, or the address that an unbound role was granted to. */
+  readonly address?: string | null;
   readonly role: TokenRole;
   /** The clusters in scope; null means the whole tenant. */
   readonly clusters: readonly NamedCluster[] | null;
@@ -34,16 +39,15 @@ const RANK: Readonly<Record<TokenRole, number>> = {
   'platform-admin': 3,
 };
 
-/** The group name of a binding for one user. */
-export const personalGroup = (subject: string): string => `user:${subject}`;
-
+/** The bindings that apply to a user. A personal role applies only once it is bound. */
 export function bindingsOf<B extends Binding>(
   bindings: readonly B[],
   { issuer, groups, subject }: Identity,
 ): readonly B[] {
-  const own = subject === undefined ? [] : [personalGroup(subject)];
-  return bindings.filter(
-    (one) => one.issuer === issuer && (one.personal === true ? own : groups).includes(one.group),
+  return bindings.filter((one) =>
+    typeof one.subject === 'string'
+      ? one.subject === subject
+      : one.issuer === issuer && one.personal !== true && groups.includes(one.group),
   );
 }
 

@@ -50,6 +50,8 @@ export interface ClusterScope {
   readonly of: 'support' | 'token';
   readonly clusterIds: readonly string[];
   readonly readOnly: boolean;
+  /** A token's clusters with their names, to explain a refusal. */
+  readonly granted?: readonly NamedCluster[];
 }
 
 export function scopeOf(
@@ -60,7 +62,9 @@ export function scopeOf(
     return { of: 'support', ...supportReach(support, { reading }) };
   }
   // Not read-only even for reads, because those that may expose secrets write an audit entry.
-  return clusters && { of: 'token', clusterIds: clusters.map(({ id }) => id), readOnly: false };
+  return (
+    clusters && { of: 'token', clusterIds: clusters.map(({ id }) => id), readOnly: false, granted: clusters }
+  );
 }
 
 export interface Suspension {

@@ -7,6 +7,7 @@ import {
   type Incident,
   type NotificationType,
 } from './notification';
+import { ROLE_BOUND } from './role-bound';
 import { TOKEN_EXPIRING } from './token-warning';
 import type { RolloutKind } from '../fleet-upgrades/rollout';
 import { SIZE_ADVISED } from '../monitoring/advise-size';
@@ -131,6 +132,8 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
   { reason: TOKEN_EXPIRING, subject: 'tenant', type: 'token.expiring', summary: 'has an API token that expires soon', only: 'tenant' },
   { reason: TOKEN_EXPIRING, subject: 'platform', type: 'token.expiring', summary: 'An API token of the platform expires soon' },
+  { reason: ROLE_BOUND, subject: 'tenant', type: 'member.bound', summary: 'has a role that a first login has bound to a person', only: 'tenant' },
+  { reason: ROLE_BOUND, subject: 'platform', type: 'member.bound', summary: 'A first login has bound a platform role to a person' },
   ...ofRollouts('FleetUpgradeSucceeded', 'fleet_upgrade.finished', 'finished'),
   ...ofRollouts('FleetUpgradeHalted', 'fleet_upgrade.halted', 'halted'),
   ...ofRollouts('FleetUpgradeStalled', 'fleet_upgrade.stalled', 'makes no progress'),

@@ -30,6 +30,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'maintenance_window.overridden',
   'support_session.opened',
   'token.expiring',
+  'member.bound',
 ] as const;
 
 /** Only a webhook that lists these receives them, so that one for alerts gets no routine events. */

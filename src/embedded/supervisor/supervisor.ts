@@ -139,6 +139,9 @@ export class Supervisor {
     fs.closeSync(fd);
     const code = await new Promise((resolve) => child.once('exit', resolve));
     if (code === 0) {
+      // Such as a revoked join token, without which an agent cannot register.
+      const warnings = fs.readFileSync(file, 'utf8').match(/(?<=^seed: ).+/gm) ?? [];
+      warnings.forEach((warning) => log(warning));
       return;
     }
     this.throwIfStopping();

@@ -63,17 +63,22 @@ it('reads verification_url', async () => {
 });
 
 it.each([
-  [{}, { email }, 'opaque', []],
+  [{}, { email }, null, []],
   [{}, { email, xms_edov: true }, email, []],
+  [{}, { email, xms_edov: '1' }, email, []],
+  [{}, { email, xms_edov: 'true' }, email, []],
+  [{ trustEmail: true }, { email, xms_edov: '0' }, null, []],
+  [{}, { email: 'no-address', email_verified: true }, null, []],
   [{ trustEmail: true, groupsClaim: 'email' }, { email }, email, [email]],
-  [{ trustEmail: true, groupsClaim: 'email' }, { email, email_verified: false }, 'opaque', []],
+  [{ trustEmail: true, groupsClaim: 'email' }, { email, email_verified: false }, null, []],
   [{ userinfo: true }, {}, 'other@example.com', ['dev']],
-  [{ userinfo: true }, { email }, 'opaque', ['dev']],
-])('with %j, the claims %j name %s', async (options, sent, subject, groups) => {
+  [{ userinfo: true }, { email }, null, ['dev']],
+])('with %j, the claims %j give the address %s', async (options, sent, address, groups) => {
   claims = sent;
   expect(await providers(options).finishDevice(ISSUER, 'd')).toMatchObject({
     issuer: 'corp',
-    subject,
+    sub: 'opaque',
+    address,
     groups,
   });
 });

@@ -39,7 +39,11 @@ export class OidcIdentityProviders extends IdentityProviders {
     private readonly proxy?: HttpProxy,
   ) {
     super();
-    this.issuers = configured.map(({ name, realm }) => ({ name, realm }));
+    this.issuers = configured.map(({ name, realm, groupsClaim }) => ({
+      name,
+      realm,
+      groupsAreAddresses: groupsClaim === 'email',
+    }));
   }
 
   async begin({ name }: Issuer, { state, nonce, verifier }: LoginChecks): Promise<URL> {

@@ -1,17 +1,23 @@
+import { isAddress } from '../../domain/access/person';
 import { DomainError } from '../../domain/shared/errors';
 import type { Person } from '../../modules/identity/identity-providers';
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';
 
-/** A name for audit logs: one word, with no look-alike characters. */
-const READABLE = /^[\x21-\x7e]{1,200}$/;
+/** `xms_edov` is Entra ID's optional claim that the owner of the address's domain is verified. It can be a string. */
+function verificationOf({ email_verified: standard, xms_edov: entra }: Record<string, unknown>): unknown {
+  return standard ?? (entra === '1' || entra === 'true' ? true : entra);
+}
 
 export function personOf(
   { name: issuer, groupsClaim, trustEmail }: OidcIssuer,
   claims: Record<string, unknown>,
 ): Person {
-  // `xms_edov` is Entra ID's optional claim that the owner of the address's domain is verified.
-  const isVerified = (claims['email_verified'] ?? claims['xms_edov'] ?? trustEmail) === true;
-  const email = isVerified ? claims['email'] : undefined;
+  const { sub } = claims;
+  if (typeof sub !== 'string' || !/^[^\0\p{Cs}]{1,255}$/u.test(sub)) {
+    throw new DomainError('unauthenticated', 'LOGIN_FAILED', `${issuer} sent no valid "sub" claim`);
+  }
+  const verification = verificationOf(claims) ?? trustEmail;
+  const email = verification === true ? claims['email'] : undefined;
   const claimed = groupsClaim === 'email' ? email : claims[groupsClaim];
   if (claimed === undefined && Object.keys(claims['_claim_names'] ?? {}).includes(groupsClaim)) {
     throw new DomainError(
@@ -21,11 +27,12 @@ export function personOf(
     );
   }
   const groups = [claimed].flat().filter((group): group is string => typeof group === 'string');
-  const subject = [email, claims['sub']].find((text) => typeof text === 'string' && READABLE.test(text));
   return {
     issuer,
     groups,
-    subject: typeof subject === 'string' ? subject : 'unreadable',
+    sub,
+    address: typeof email === 'string' && isAddress(email) ? email : null,
+    subIsAddress: (verificationOf(claims) ?? null) === null && claims['email'] === sub,
     ...(claimed === undefined && { missingClaim: groupsClaim }),
   };
 }

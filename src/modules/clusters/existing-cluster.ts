@@ -1,3 +1,5 @@
+import { currentReach } from '../../database/cluster-reach';
+import { clusterNotFound } from '../../domain/access/cluster-not-found';
 import type { NamedCluster } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -6,7 +8,7 @@ import type { ClusterRepository } from './cluster.repository';
 
 export function existing<T>(cluster: T | undefined, name: string): T {
   if (cluster === undefined) {
-    throw new DomainError('not-found', 'CLUSTER_NOT_FOUND', `there is no cluster ${name}`);
+    throw clusterNotFound(name, currentReach()?.granted);
   }
   return cluster;
 }

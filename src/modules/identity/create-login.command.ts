@@ -65,6 +65,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         hash: hashToken(token),
         expiresAt,
         subject,
+        address: granted.address ?? null,
         bindingIds,
         groups: [...(granted.groups ?? [])],
         ...(clusters && { clusters }),
@@ -73,6 +74,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
       const object = `token/${created.name}`;
       const detail = {
         role,
+        ...(typeof granted.address === 'string' && { address: granted.address }),
         groups: bindings.map(({ issuer, group }) => `${issuer}:${group}`),
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
       };

@@ -1,9 +1,10 @@
-import type { Identity } from '../../domain/access/choose-binding';
+import type { PersonClaims } from '../../domain/access/person';
+import type { IssuerRules } from '../../domain/access/personal-role';
 
 /** Operators and tenant users have separate issuers. A group of one realm has no role in the other. */
 export type Realm = 'platform' | 'tenants';
 
-export interface Issuer {
+export interface Issuer extends IssuerRules {
   readonly name: string;
   readonly realm: Realm;
 }
@@ -15,9 +16,8 @@ export interface LoginChecks {
   readonly verifier: string;
 }
 
-export interface Person extends Identity {
-  /** A verified email address, or the issuer's user ID. */
-  readonly subject: string;
+export interface Person extends PersonClaims {
+  readonly groups: readonly string[];
   /** The name of the groups claim, if the issuer did not send it. */
   readonly missingClaim?: string;
 }

@@ -7,13 +7,17 @@ import { HttpResponse } from '../../platform/http/http-response';
 import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../../platform/http/invocation-of';
+import { bearerToken } from '../../platform/api-token';
+import { Authenticator } from '../access/authenticator';
 import { CreateLogin } from './create-login.command';
+import { EndLogin } from './end-login.command';
 import { IdentityProviders } from './identity-providers';
 import {
   beginDeviceLogin,
   beginLogin,
   createRoleBinding,
   deleteRoleBinding,
+  endLogin,
   finishDeviceLogin,
   finishLogin,
   getRoleBinding,
@@ -23,6 +27,7 @@ import {
   redeemLogin,
   updateRoleBinding,
 } from './identity.schemas';
+import type { Member } from './member';
 import { CreateRoleBinding, DeleteRoleBinding, UpdateRoleBinding } from './role-bindings.command';
 import { GetRoleBinding, ListRoleBindings } from './role-bindings.query';
 import { SignIn, type Granted } from './sign-in';
@@ -37,6 +42,7 @@ export class IdentityController {
     private readonly queries: QueryBus,
     private readonly signIn: SignIn,
     private readonly providers: IdentityProviders,
+    private readonly authenticator: Authenticator,
   ) {}
 
   @Route(listIssuers)
@@ -63,6 +69,13 @@ export class IdentityController {
     return this.logIn(granted, request.id);
   }
 
+  /** It authenticates by itself, so that neither a role nor the tenant's state can prevent a logout. */
+  @Route(endLogin)
+  async logOut(@Req() request: FastifyRequest): Promise<ResponseOf<typeof endLogin>> {
+    const principal = await this.authenticator.authenticate(bearerToken(request.headers.authorization));
+    return { ended: await this.commands.execute(new EndLogin(principal, request.id)) };
+  }
+
   @Route(beginDeviceLogin)
   async beginDevice(@Req() request: FastifyRequest): Promise<ResponseOf<typeof beginDeviceLogin>> {
     const input = parsePart('body', beginDeviceLogin.body, request.body ?? {});
@@ -81,14 +94,12 @@ export class IdentityController {
   @Route(listRoleBindings)
   async list(@Checked() call: Call<typeof listRoleBindings>): Promise<ResponseOf<typeof listRoleBindings>> {
     const rows = await this.queries.execute(new ListRoleBindings(call.tenant.id));
-    return { items: rows.map(presentBinding) };
+    return { items: rows.map((row) => this.present(row)) };
   }
 
   @Route(getRoleBinding)
   async get(@Checked() call: Call<typeof getRoleBinding>): Promise<ResponseOf<typeof getRoleBinding>> {
-    return presentBinding(
-      await this.queries.execute(new GetRoleBinding(call.tenant.id, call.params.binding)),
-    );
+    return this.present(await this.queries.execute(new GetRoleBinding(call.tenant.id, call.params.binding)));
   }
 
   @Route(createRoleBinding)
@@ -96,7 +107,7 @@ export class IdentityController {
     @Checked() call: Call<typeof createRoleBinding>,
   ): Promise<ResponseOf<typeof createRoleBinding>> {
     const command = new CreateRoleBinding(invocationOf(call), call.principal.isPlatform, call.body);
-    return presentBinding(await this.commands.execute(command));
+    return this.present(await this.commands.execute(command));
   }
 
   @Route(updateRoleBinding)
@@ -105,12 +116,16 @@ export class IdentityController {
   ): Promise<ResponseOf<typeof updateRoleBinding>> {
     const maker = makerOf(call.principal, call.tenant);
     const command = new UpdateRoleBinding(invocationOf(call), maker, call.params.binding, call.body);
-    return presentBinding(await this.commands.execute(command));
+    return this.present(await this.commands.execute(command));
   }
 
   @Route(deleteRoleBinding)
   async delete(@Checked() call: Call<typeof deleteRoleBinding>): Promise<void> {
     await this.commands.execute(new DeleteRoleBinding(invocationOf(call), call.params.binding));
+  }
+
+  private present(member: Member): ResponseOf<typeof getRoleBinding> {
+    return presentBinding(member, this.providers.issuers);
   }
 
   private async logIn(granted: Granted, requestId: string): Promise<ResponseOf<typeof redeemLogin>> {

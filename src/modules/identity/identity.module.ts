@@ -1,11 +1,14 @@
 import { Module } from '@nestjs/common';
 import { Config } from '../../platform/config/config';
 import { provide } from '../../platform/provide';
+import { AccessModule } from '../access/access.module';
 import { ClustersModule } from '../clusters/clusters.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
 import { PublicUrl } from './admit-redirect';
 import { CreateLoginHandler } from './create-login.command';
+import { EndLoginHandler } from './end-login.command';
 import { IdentityController } from './identity.controller';
+import { People } from './people';
 import { RoleBindingRepository } from './role-binding.repository';
 import {
   CreateRoleBindingHandler,
@@ -17,14 +20,16 @@ import { SignIn } from './sign-in';
 import { SignInRepository } from './sign-in.repository';
 
 @Module({
-  imports: [ClustersModule, TenancyModule],
+  imports: [AccessModule, ClustersModule, TenancyModule],
   controllers: [IdentityController],
   providers: [
     RoleBindingRepository,
     SignInRepository,
     provide(PublicUrl, [Config], ({ values }) => new PublicUrl(values.PUBLIC_URL)),
+    People,
     SignIn,
     CreateLoginHandler,
+    EndLoginHandler,
     ListRoleBindingsHandler,
     GetRoleBindingHandler,
     CreateRoleBindingHandler,

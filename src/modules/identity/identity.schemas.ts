@@ -1,9 +1,11 @@
 import { z } from 'zod';
+import { granteeOf, isUnbound } from '../../domain/access/personal-role';
 import { TOKEN_ROLES } from '../../domain/access/roles';
 import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { RoleChangeBody } from '../tenancy/tokens.schemas';
-import type { RoleBindingRow } from './role-binding.repository';
+import type { Issuer } from './identity-providers';
+import type { Member } from './member';
 
 /** A PKCE challenge (RFC 7636): 32 bytes in base64url. */
 const Challenge = z.string().regex(/^[\w-]{43}$/);
@@ -135,25 +137,68 @@ export const redeemLogin = declareRoute({
   response: Login,
 });
 
+export const endLogin = declareRoute({
+  id: 'endLogin',
+  method: 'DELETE',
+  path: 'auth/token',
+  tag: 'Identity',
+  summary: 'Ends the login whose token is in the Authorization header',
+  description:
+    'An API token or a support session stays valid. It also works during a freeze or a suspension.',
+  access: 'public',
+  status: 200,
+  response: z
+    .strictObject({ ended: z.boolean().describe('False if the token is not a login, and so stays valid.') })
+    .meta({ id: 'Logout' }),
+});
+
 export const RoleBindingView = z
   .strictObject({
     id: z.string(),
     issuer: z.string(),
-    group: z.string(),
+    group: z
+      .string()
+      .describe("A group, or `user:NAME`. The name becomes the person's own when the role is bound."),
+    personal: z.boolean().describe('The role is for one person, and not for a group.'),
+    unbound: z
+      .boolean()
+      .describe('No login has bound this personal role yet. The first one with its address does.'),
+    person: z.string().nullable().describe('The person to whom it is bound, as `ISSUER:NAME`.'),
+    address: z
+      .string()
+      .nullable()
+      .describe("The person's address at their last login, or the one that it was granted to."),
     role: z.enum(TOKEN_ROLES),
     clusters: z
       .array(z.string())
       .nullable()
       .describe('Clusters in scope; null means the whole tenant. Excludes later clusters that reuse a name.'),
+    deletedClusters: z
+      .array(z.string())
+      .describe('Those of its clusters that were deleted. It grants nothing on them.'),
     createdBy: z.string(),
     createdAt: Time,
   })
   .meta({ id: 'RoleBinding' });
 
-export function presentBinding(row: RoleBindingRow): z.output<typeof RoleBindingView> {
-  const { id, issuer, group, role, createdBy } = row;
+export function presentBinding(row: Member, issuers: readonly Issuer[]): z.output<typeof RoleBindingView> {
+  const { id, issuer, group, role, subject, address, createdBy } = row;
+  const rules = issuers.find(({ name }) => name === issuer);
   const clusters = row.clusters?.map(({ name }) => name) ?? null;
-  return { id, issuer, group, role, clusters, createdBy, createdAt: timeOf(row.createdAt) };
+  return {
+    id,
+    issuer,
+    group,
+    personal: subject !== null || granteeOf(row, rules) !== undefined,
+    unbound: isUnbound(row, rules),
+    person: subject,
+    address,
+    role,
+    clusters,
+    deletedClusters: [...row.deletedClusters],
+    createdBy,
+    createdAt: timeOf(row.createdAt),
+  };
 }
 
 export const listRoleBindings = declareRoute({
@@ -173,7 +218,7 @@ export const createRoleBinding = declareRoute({
   method: 'POST',
   path: 'tenants/{tenant}/role-bindings',
   tag: 'Identity',
-  summary: 'Grants an identity provider group a role in the tenant or on specific clusters',
+  summary: 'Grants a group or one person a role in the tenant or on specific clusters',
   access: { resource: 'role-binding', verb: 'create' },
   params: TenantParams,
   body: z.strictObject({
@@ -182,7 +227,8 @@ export const createRoleBinding = declareRoute({
       .string()
       .min(1)
       .max(200)
-      .regex(/^\P{Cc}*$/u, 'must be one line'),
+      .regex(/^\P{Cc}*$/u, 'must be one line')
+      .describe('A group of the identity provider, or `user:ADDRESS` for one person.'),
     role: z.enum(TOKEN_ROLES),
     clusters: z
       .array(PathName)

@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { ScopedRole } from '../../domain/access/change-role';
 import type { Binding } from '../../domain/access/choose-binding';
+import { nameIn, type NamedPerson } from '../../domain/access/person';
+import { ROLE_BOUND } from '../../domain/notifications/role-bound';
 import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -10,6 +12,9 @@ import type { TenantTx } from '../../database/tenant-unit-of-work';
 
 export interface RoleBindingRow extends Binding {
   readonly id: string;
+  readonly personal: boolean;
+  readonly subject: string | null;
+  readonly address: string | null;
   readonly createdBy: string;
   readonly createdAt: Date;
 }
@@ -22,7 +27,8 @@ export interface BindingInForce extends Binding {
  * Selects what a row of `role_bindings b` currently grants. A binding to a deleted cluster grants nothing: neither a
  * later cluster of the same name, nor the whole tenant.
  */
-export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.personal, b.role, CASE WHEN b.clusters IS NOT NULL THEN (
+export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.personal, b.subject, b.address, b.role,
+  CASE WHEN b.clusters IS NOT NULL THEN (
   SELECT coalesce(jsonb_agg(named), '[]') FROM jsonb_array_elements(b.clusters) named
   JOIN clusters c ON c.id = (named->>'id')::uuid AND c.tenant_id = b.tenant_id) END AS clusters`;
 
@@ -67,6 +73,37 @@ export class RoleBindingRepository {
       changedAt: at,
     };
     return (await clientOf(tx).roleBinding.update({ where: { id }, data })) as unknown as RoleBindingRow;
+  }
+
+  async bind(
+    tx: TenantTx,
+    id: string,
+    data: Pick<RoleBindingRow, 'group' | 'subject' | 'address'>,
+  ): Promise<void> {
+    await clientOf(tx).roleBinding.update({ where: { id }, data });
+  }
+
+  /** Records the event that notifies the tenant of a bound role, and returns its ID. */
+  async announceBound(tx: TenantTx, message: string): Promise<string> {
+    const id = newId();
+    await clientOf(tx).$executeRaw`
+      INSERT INTO events (id, tenant_id, type, reason, message)
+      VALUES (${id}::uuid, ${tx.tenantId}::uuid, 'Normal', ${ROLE_BOUND}, ${message})`;
+    return id;
+  }
+
+  async setAddress(tx: TenantTx, id: string, address: string | null): Promise<void> {
+    await clientOf(tx).roleBinding.updateMany({ where: { id }, data: { address } });
+  }
+
+  /** The issuer's people who have a login or a bound role in the tenant, with the last address that it knows. */
+  async knownPeople(tx: TenantTx, issuer: string): Promise<readonly NamedPerson[]> {
+    const rows = await clientOf(tx).$queryRaw<{ subject: string; address: string | null }[]>`
+      SELECT DISTINCT ON (subject) subject, address FROM (
+        SELECT subject, address, created_at AS at FROM api_tokens
+        UNION ALL SELECT subject, address, 'infinity' FROM role_bindings
+      ) seen WHERE starts_with(subject, ${issuer} || ':') ORDER BY subject, at DESC`;
+    return rows.map(({ subject, address }) => ({ name: nameIn(subject), address }));
   }
 
   async remove(tx: TenantTx, id: string): Promise<void> {

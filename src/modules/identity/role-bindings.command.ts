@@ -2,6 +2,8 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { isDemotion, isSameGrant } from '../../domain/access/change-role';
+import { isAddress } from '../../domain/access/person';
+import { admitGrantee, granteeOf, isRoleOf, personIn } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterRepository } from '../clusters/cluster.repository';
@@ -10,10 +12,11 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { auditedRole, RoleChanges, type RoleChange } from '../tenancy/role-changes';
 import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
-import { IdentityProviders } from './identity-providers';
-import { RoleBindingRepository, type RoleBindingRow } from './role-binding.repository';
+import { IdentityProviders, type Issuer } from './identity-providers';
+import { memberOf, type Member } from './member';
+import { RoleBindingRepository } from './role-binding.repository';
 
 export interface RoleBindingRequest {
   readonly issuer: string;
@@ -23,7 +26,7 @@ export interface RoleBindingRequest {
   readonly clusters?: readonly string[] | undefined;
 }
 
-export class CreateRoleBinding extends Command<RoleBindingRow> {
+export class CreateRoleBinding extends Command<Member> {
   constructor(
     readonly invocation: Invocation,
     readonly inPlatform: boolean,
@@ -43,12 +46,13 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, inPlatform, request }: CreateRoleBinding): Promise<RoleBindingRow> {
+  async execute({ invocation, inPlatform, request }: CreateRoleBinding): Promise<Member> {
     const { issuer, group, role } = request;
     const realm = inPlatform ? 'platform' : 'tenants';
-    const offered = this.providers.issuers.filter((one) => one.realm === realm).map(({ name }) => name);
-    if (!offered.includes(issuer)) {
-      const known = offered.join(', ') || 'none';
+    const offered = this.providers.issuers.filter((one) => one.realm === realm);
+    const found = offered.find(({ name }) => name === issuer);
+    if (found === undefined) {
+      const known = offered.map(({ name }) => name).join(', ') || 'none';
       throw new DomainError(
         'not-found',
         'ISSUER_NOT_FOUND',
@@ -60,20 +64,63 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const clusters = request.clusters ? await findNamed(this.clusters, tx, request.clusters) : null;
-      const made = { issuer, group, role, clusters, createdBy: invocation.actor, createdAt: new Date() };
-      const created = await this.bindings.create(tx, made);
+      const person = personIn(group);
+      if (person !== undefined) {
+        admitGrantee(issuer, person, await this.bindings.knownPeople(tx, issuer));
+      }
+      await this.refuseSecondRole(tx, found, request);
+      const created = await this.bindings.create(tx, {
+        issuer,
+        group,
+        personal: person !== undefined,
+        subject: null,
+        address: person !== undefined && isAddress(person) ? person : null,
+        role,
+        clusters,
+        createdBy: invocation.actor,
+        createdAt: new Date(),
+      });
       await this.audit.allowed(tx, invocation, 'role-binding.create', `role-binding/${created.id}`, {
         group: `${issuer}:${group}`,
         role,
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
       });
-      return created;
+      return memberOf(tx, created);
     });
+  }
+
+  /** Throws ROLE_BINDING_EXISTS, with the command that has the effect that the request asks for. */
+  private async refuseSecondRole(tx: TenantTx, issuer: Issuer, request: RoleBindingRequest): Promise<void> {
+    const { group, role, clusters } = request;
+    const personal = personIn(group) !== undefined;
+    const grantee = granteeOf({ group, personal }, issuer);
+    const existing = (await this.bindings.list(tx))
+      .filter((one) => one.issuer === issuer.name)
+      .find((one) => one.group === group || (grantee !== undefined && isRoleOf(one, issuer, grantee)));
+    if (existing === undefined) {
+      return;
+    }
+    const member = `${issuer.name}:${existing.group}`;
+    const refusal = (reason: string, help: string): DomainError =>
+      new DomainError('already-exists', 'ROLE_BINDING_EXISTS', `${member} already has a role${reason}`, {
+        help,
+      });
+    if (personal && granteeOf(existing, issuer) === undefined) {
+      throw refusal(' as a group of that name', `Remove it first: quorate member remove ${member}`);
+    }
+    const { deletedClusters: deleted } = await memberOf(tx, existing);
+    const scope = clusters === undefined ? '--all-clusters' : `--cluster ${clusters.join(',')}`;
+    const newHolder =
+      existing.subject === null ? '' : 'For another person with this address, create an invitation. ';
+    throw refusal(
+      deleted.length === 0 ? '' : ` on ${deleted.join(', ')}, which was deleted`,
+      `${newHolder}To change the role: quorate member set-role ${member} ${role} ${scope}`,
+    );
   }
 }
 
 /** A demotion ends the logins that depend on the binding. After a promotion, they keep their role until they end. */
-export class UpdateRoleBinding extends Command<RoleBindingRow> {
+export class UpdateRoleBinding extends Command<Member> {
   constructor(
     readonly invocation: Invocation,
     readonly maker: TokenMaker,
@@ -94,13 +141,13 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, maker, id, change }: UpdateRoleBinding): Promise<RoleBindingRow> {
+  execute({ invocation, maker, id, change }: UpdateRoleBinding): Promise<Member> {
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const former = await existingRoleBinding(this.bindings, tx, id);
       const wanted = await this.roles.resolve(tx, maker, former, change);
       if (isSameGrant(former, wanted)) {
-        return former;
+        return memberOf(tx, former);
       }
       const now = new Date();
       const row = await this.bindings.setRole(tx, id, wanted, now);
@@ -115,7 +162,7 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
         former: auditedRole(former),
         logins: ended.length,
       });
-      return row;
+      return memberOf(tx, row);
     });
   }
 }

@@ -1,9 +1,11 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { markDeletedClusters } from '../../database/deleted-clusters';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
-import { RoleBindingRepository, type RoleBindingRow } from './role-binding.repository';
+import { memberOf, type Member } from './member';
+import { RoleBindingRepository } from './role-binding.repository';
 
-export class ListRoleBindings extends Query<readonly RoleBindingRow[]> {
+export class ListRoleBindings extends Query<readonly Member[]> {
   constructor(readonly tenantId: string) {
     super();
   }
@@ -16,12 +18,12 @@ export class ListRoleBindingsHandler implements IQueryHandler<ListRoleBindings> 
     private readonly bindings: RoleBindingRepository,
   ) {}
 
-  execute({ tenantId }: ListRoleBindings): Promise<readonly RoleBindingRow[]> {
-    return this.work.run(tenantId, (tx) => this.bindings.list(tx));
+  execute({ tenantId }: ListRoleBindings): Promise<readonly Member[]> {
+    return this.work.run(tenantId, async (tx) => markDeletedClusters(tx, await this.bindings.list(tx)));
   }
 }
 
-export class GetRoleBinding extends Query<RoleBindingRow> {
+export class GetRoleBinding extends Query<Member> {
   constructor(
     readonly tenantId: string,
     readonly id: string,
@@ -37,7 +39,9 @@ export class GetRoleBindingHandler implements IQueryHandler<GetRoleBinding> {
     private readonly bindings: RoleBindingRepository,
   ) {}
 
-  execute({ tenantId, id }: GetRoleBinding): Promise<RoleBindingRow> {
-    return this.work.run(tenantId, (tx) => existingRoleBinding(this.bindings, tx, id));
+  execute({ tenantId, id }: GetRoleBinding): Promise<Member> {
+    return this.work.run(tenantId, async (tx) =>
+      memberOf(tx, await existingRoleBinding(this.bindings, tx, id)),
+    );
   }
 }

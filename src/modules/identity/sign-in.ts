@@ -1,12 +1,12 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import { bindingsOf, chooseGrant } from '../../domain/access/choose-binding';
-import { describeGroups } from '../../domain/access/describe-groups';
-import { loginGroups } from '../../domain/access/kubernetes-identity';
+import { bindingsOf } from '../../domain/access/choose-binding';
+import { subjectOf } from '../../domain/access/person';
 import { DomainError } from '../../domain/shared/errors';
 import { DerivedKeys } from '../../platform/http/derived-keys';
 import { newId } from '../../platform/ids';
 import { admitRedirect, PublicUrl } from './admit-redirect';
+import { chooseLogin, refuseLogin, type LoginScope } from './choose-login';
 import {
   IdentityProviders,
   type DeviceLogin,
@@ -15,14 +15,8 @@ import {
   type Unconfirmed,
 } from './identity-providers';
 import { loggingFailure } from './log-failed-login';
-import { SignInRepository, type OfferedRole } from './sign-in.repository';
-
-export interface LoginScope {
-  readonly issuer?: string | undefined;
-  readonly tenant?: string | undefined;
-  /** Limits the login to this cluster and the roles granted on it. */
-  readonly cluster?: string | undefined;
-}
+import { People } from './people';
+import { SignInRepository } from './sign-in.repository';
 
 export interface LoginRequest extends LoginScope {
   /** The final redirect target: a local program or a page of this installation. */
@@ -67,11 +61,14 @@ export interface Granted extends Expiring {
   readonly groups?: readonly string[];
   readonly cluster?: string | undefined;
   readonly subject: string;
+  /** The person's verified address. Absent in a code from an earlier release. */
+  readonly address?: string | null;
 }
 
 /** A user whom an identity provider has vouched for, and who may have no role yet. */
-export interface Identified extends Expiring, Pick<Granted, 'groups'> {
+export interface Identified extends Expiring, Pick<Granted, 'groups' | 'address'> {
   readonly issuer: Issuer;
+  /** The person's name, without the issuer. */
   readonly subject: string;
 }
 
@@ -95,6 +92,7 @@ export class SignIn {
   constructor(
     private readonly providers: IdentityProviders,
     private readonly directory: SignInRepository,
+    private readonly people: People,
     private readonly keys: DerivedKeys,
     private readonly publicUrl: PublicUrl,
   ) {}
@@ -140,13 +138,9 @@ export class SignIn {
     const issuer = this.find(pending.issuer);
     const person = await this.providers.finish(issuer, query, { state, nonce, verifier });
     if (pending.purpose === 'invitation') {
-      const { subject } = person;
-      const identified: Identified = {
-        issuer,
-        subject,
-        groups: loginGroups(person),
-        expiresAt: Date.now() + CODE_MS,
-      };
+      const offered = await this.directory.offered(person, issuer.realm);
+      const { name, ...user } = await this.people.recognize(issuer, person, offered);
+      const identified: Identified = { ...user, issuer, subject: name, expiresAt: Date.now() + CODE_MS };
       return this.sealCode('identity-code', { ...identified, challenge });
     }
     const granted = await this.grant(issuer, person, { ...pending, id: newId() });
@@ -217,16 +211,20 @@ export class SignIn {
     person: Person,
     input: LoginScope & { readonly id: string },
   ): Promise<Granted> {
-    const offered = await this.directory.offered(person, issuer.realm);
-    const { tenantId, bindingIds } = choose(offered, person, input);
-    const { subject } = person;
+    const unsettled = await this.directory.offered(person, issuer.realm);
+    // Nothing is stored about a user who has no role anywhere.
+    if (unsettled.length === 0) {
+      throw refuseLogin(person, input);
+    }
+    const { name, ...user } = await this.people.recognize(issuer, person, unsettled);
+    const subject = subjectOf(issuer.name, name);
+    const offered = bindingsOf(await this.directory.offered(person, issuer.realm), { ...person, subject });
     return {
+      ...chooseLogin(offered, person, input),
+      ...user,
       id: input.id,
-      tenantId,
-      bindingIds,
-      groups: loginGroups(person),
       cluster: input.cluster,
-      subject: `${issuer.name}:${subject}`,
+      subject,
       expiresAt: Date.now() + CODE_MS,
     };
   }
@@ -265,31 +263,4 @@ function fitInRedirect(message: string): string {
     kept = kept.slice(0, -20);
   }
   return kept === message ? message : `${kept}...`;
-}
-
-/** Chooses the login's tenant. Errors reveal only tenants in which the user has a role. */
-function choose(
-  offered: readonly OfferedRole[],
-  person: Person,
-  { tenant, cluster }: LoginScope,
-): Pick<Granted, 'tenantId' | 'bindingIds'> {
-  const names = [...new Set(offered.map(({ tenantName }) => tenantName))];
-  const wanted = tenant ?? (names.length === 1 ? names[0] : undefined);
-  if (wanted === undefined && names.length > 1) {
-    throw new DomainError('refused', 'LOGIN_TENANT_NEEDED', `specify a tenant: ${names.join(', ')}`);
-  }
-  const there = bindingsOf(offered, person).filter(({ tenantName }) => tenantName === wanted);
-  const restsOn = chooseGrant(there, cluster)?.restsOn ?? [];
-  const [first] = restsOn;
-  if (first === undefined) {
-    const where = tenant === undefined ? 'any tenant' : `tenant ${tenant}`;
-    const what = cluster === undefined ? 'a role' : `a role scoped to cluster ${cluster}`;
-    throw new DomainError(
-      'forbidden',
-      'LOGIN_NOT_ALLOWED',
-      `none of your groups has ${what} in ${where}; ${describeGroups(person, person.missingClaim)}`,
-      { cause: new Error(`the user is ${person.issuer}:${person.subject}`) },
-    );
-  }
-  return { tenantId: first.tenantId, bindingIds: restsOn.map(({ id }) => id) };
 }

@@ -1,5 +1,6 @@
 import { Command, CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { personalGroup } from '../../domain/access/choose-binding';
+import { subjectOf } from '../../domain/access/person';
+import { personalGroup } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
@@ -91,15 +92,20 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     }
     const {
       issuer: { name: issuer },
-      subject,
+      subject: name,
+      address,
       groups = [],
       expiresAt,
     } = user;
     const { role, createdBy } = invitation;
+    const subject = subjectOf(issuer, name);
     const binding = await this.bindings.create(tx, {
       issuer,
-      group: personalGroup(subject),
+      group: personalGroup(name),
       personal: true,
+      // A code from an earlier release does not identify the person, so the next login binds the role.
+      subject: address === undefined ? null : subject,
+      address: address ?? null,
       role,
       clusters: null,
       createdBy,
@@ -110,7 +116,8 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
       tenantId: tenant.id,
       bindingIds: [binding.id],
       groups,
-      subject: `${issuer}:${subject}`,
+      subject,
+      address: address ?? null,
       expiresAt,
     };
   }

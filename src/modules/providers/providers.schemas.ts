@@ -6,8 +6,9 @@ import { aliasesOf } from '../../domain/providers/placement';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
+import type { ListedAgent } from './agents/list-agents.query';
 import { PROVIDER_STATES, providerState, takesControlPlanes } from '../../domain/providers/provider-state';
-import type { AgentRow, JoinTokenRow, ProviderRow } from './tenant-provider.repository';
+import type { JoinTokenRow, ProviderRow } from './tenant-provider.repository';
 
 export const ProviderView = z
   .strictObject({
@@ -164,18 +165,24 @@ export const AgentView = z
     reportsInventory: z.boolean().describe('It lists its machines, so that Quorate notices a deleted one.'),
     problem: z.string().nullable().describe('The fault that its last heartbeat reported.'),
     registeredAt: Time,
+    joinTokenRevoked: z
+      .boolean()
+      .describe(
+        'Its join token is revoked. It keeps renewing its certificate, but needs a new token to start without its state directory.',
+      ),
     lastHeartbeatAt: Time.nullable(),
     revokedAt: Time.nullable(),
   })
   .meta({ id: 'ProviderAgent' });
 
-export const presentAgent = (row: AgentRow): z.output<typeof AgentView> => ({
+export const presentAgent = (row: ListedAgent): z.output<typeof AgentView> => ({
   name: row.name,
   softwareVersion: row.softwareVersion,
   supportsPower: row.supportsPower,
   reportsInventory: !row.lacksInventory,
   problem: row.problem,
   registeredAt: timeOf(row.registeredAt),
+  joinTokenRevoked: row.joinTokenRevoked,
   lastHeartbeatAt: optionalTimeOf(row.lastHeartbeatAt),
   revokedAt: optionalTimeOf(row.revokedAt),
 });
@@ -197,9 +204,9 @@ export const revokeAgent = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/providers/{name}/agents/{agent}',
   tag: 'Providers',
-  summary: "Revokes an agent's access immediately",
+  summary: 'Revokes an agent and the join token that it used',
   description:
-    "The agent's machines are kept. It can register again with a valid join token. SideroLink tokens that the provider has signed stop working.",
+    "The agent's machines are kept. If its join token was not recorded, all that it can have used are revoked. Other agents keep working; the list of agents marks those that shared the token with `joinTokenRevoked`. SideroLink tokens that the provider has signed stop working.",
   access: { resource: 'provider-agent', verb: 'revoke' },
   params: z.strictObject({ tenant: PathName, name: PathName, agent: PathName }),
   status: 204,

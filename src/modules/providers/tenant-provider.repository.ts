@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { JoinedAgent, ProviderToken } from '../../domain/providers/agent-join-tokens';
 import { NEW_PROVIDER_ISOLATION, type IsolationChoice } from '../../domain/shared/isolation-choice';
 import type { TenantProviderUse } from '../../domain/providers/placement';
 import { DomainError } from '../../domain/shared/errors';
@@ -35,7 +36,7 @@ export interface ProviderRollout {
   readonly isOpen: boolean;
 }
 
-export interface AgentRow {
+export interface AgentRow extends JoinedAgent {
   readonly id: string;
   readonly name: string;
   readonly softwareVersion: string;
@@ -44,7 +45,6 @@ export interface AgentRow {
   readonly isolatesClusters: boolean;
   readonly providerType: string | null;
   readonly problem: string | null;
-  readonly registeredAt: Date;
   readonly lastHeartbeatAt: Date | null;
   readonly revokedAt: Date | null;
 }
@@ -160,13 +160,27 @@ export class TenantProviderRepository {
     return clientOf(tx).providerAgent.findMany({ where: { providerId }, orderBy: { name: 'asc' } });
   }
 
-  /** Also replaces the provider's signing secret, which the agent may know. False if no active agent has that name. */
-  async revokeAgent(tx: TenantTx, providerId: string, name: string, revokedAt: Date): Promise<boolean> {
+  /** Includes the expired and revoked ones. */
+  joinTokensOf(tx: TenantTx, providerId: string): Promise<readonly ProviderToken[]> {
+    const select = { id: true, createdAt: true, expiresAt: true, revokedAt: true };
+    return clientOf(tx).providerJoinToken.findMany({ where: { providerId }, select });
+  }
+
+  /** Also replaces the provider's signing secret, which the agent may know. Undefined if no active agent has that name. */
+  async revokeAgent(
+    tx: TenantTx,
+    providerId: string,
+    name: string,
+    revokedAt: Date,
+  ): Promise<AgentRow | undefined> {
     const where = { providerId, name, revokedAt: null };
     const { providerAgent, providerState } = clientOf(tx);
-    const { count } = await providerAgent.updateMany({ where, data: { revokedAt } });
-    await providerState.updateMany({ where: { providerId }, data: { secretRevision: { increment: count } } });
-    return count > 0;
+    const revoked = await providerAgent.updateManyAndReturn({ where, data: { revokedAt } });
+    await providerState.updateMany({
+      where: { providerId },
+      data: { secretRevision: { increment: revoked.length } },
+    });
+    return revoked[0];
   }
 
   async addJoinToken(

@@ -4,6 +4,7 @@ import { refuseUnavailableChange } from '../../domain/templates/refuse-unavailab
 import { DomainError } from '../../domain/shared/errors';
 import { listUpgrades, type Upgrades, type UpgradeTarget } from '../../domain/versions/list-upgrades';
 import type { ClusterRow } from '../clusters/cluster-rows';
+import { existing } from '../clusters/existing-cluster';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
@@ -71,10 +72,8 @@ function asCarriedOut(target: UpgradeTarget, before: ClusterSpec, isProtected: b
   return { ...target, warnings: [...target.warnings, ...risks] };
 }
 
-function refuseUnlessAlive(cluster: ClusterRow | undefined, name: string): ClusterRow {
-  if (cluster === undefined) {
-    throw new DomainError('not-found', 'CLUSTER_NOT_FOUND', `there is no cluster ${name}`);
-  }
+function refuseUnlessAlive(found: ClusterRow | undefined, name: string): ClusterRow {
+  const cluster = existing(found, name);
   if (cluster.deleteRequestedAt !== null) {
     throw new DomainError('refused', 'CLUSTER_DELETING', `cluster ${name} is being deleted`);
   }

@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { LRUCache } from 'lru-cache';
 import { scopeOf, type Principal } from '../../domain/access/principal';
 import { talosHas } from '../../domain/versions/talos-capabilities';
+import { clusterNotFound } from '../../domain/access/cluster-not-found';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRef, SupportGrant } from '../../domain/access/support-grant';
 import { Authenticator } from '../access/authenticator';
@@ -83,7 +84,7 @@ export class TalosCallers {
     const cluster = isNamed ? await this.clusterOf(principal, wanted) : undefined;
     if (cluster === undefined) {
       const name = 'name' in wanted ? wanted.name : '';
-      throw new DomainError('not-found', 'CLUSTER_NOT_FOUND', `there is no cluster ${name}`.trimEnd());
+      throw clusterNotFound(name, principal.clusters);
     }
     const managed = await this.managed.of(cluster.id, principal.tenantId);
     return { principal, cluster: { ...cluster, nodes: [...managed, ...cluster.nodes] } };

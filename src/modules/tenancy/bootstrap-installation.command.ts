@@ -63,8 +63,8 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
         hashToken(seed.hiddenProviderJoinToken),
       ),
       ...(await this.seedDemo(seed)),
+      'The join token of the provider workers': await this.seedWorkers(platform, seed),
     };
-    await this.seedWorkers(platform, seed);
     return Object.entries(active).flatMap(([setting, isActive]) => (isActive ? [] : [setting]));
   }
 
@@ -77,20 +77,23 @@ export class BootstrapInstallationHandler implements ICommandHandler<BootstrapIn
     );
   }
 
-  /** Real machines of a local installation share a network, and only the operator may accept that risk. */
-  private async seedWorkers(platform: string, { workerProvider }: InstallationSeed): Promise<void> {
+  /**
+   * Returns whether the join token needs no warning. Real machines of a local installation get no class: they share a
+   * network, and only the operator may accept that risk.
+   */
+  private async seedWorkers(platform: string, { workerProvider }: InstallationSeed): Promise<boolean> {
     const workers = { name: 'workers', alias: null, hidden: true };
     if (
       workerProvider === undefined ||
       (await this.store.wasDeleted(platform, workers, hashToken(workerProvider.joinToken)))
     ) {
-      return;
+      return true;
     }
     const provider = await this.store.ensureProvider(platform, workers);
     if (workerProvider.isSimulated) {
       await this.store.ensureOfferedClass(platform, provider, SMALL);
     }
-    await this.store.ensureJoinToken(platform, provider, hashToken(workerProvider.joinToken));
+    return this.store.ensureJoinToken(platform, provider, hashToken(workerProvider.joinToken));
   }
 
   private async seedDemo({

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { markDeletedClusters } from '../../database/deleted-clusters';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { endsAdmin, type ScopedRole } from '../../domain/access/change-role';
@@ -23,9 +24,12 @@ export class RoleChanges {
     private readonly clusters: ClusterRepository,
   ) {}
 
-  /** The role and scope after the change. Throws TOKEN_ROLE_INVALID or CLUSTER_NOT_FOUND. */
+  /** The role and scope after the change. Throws TOKEN_ROLE_INVALID, CLUSTER_NOT_FOUND or GRANT_CLUSTER_DELETED. */
   async resolve(tx: TenantTx, maker: TokenMaker, from: ScopedRole, change: RoleChange): Promise<ScopedRole> {
     const { role = from.role, clusters: names } = change;
+    if (names === undefined) {
+      await refuseDeadScope(tx, from);
+    }
     const clusters =
       names === undefined ? from.clusters : names && (await findNamed(this.clusters, tx, names));
     admitTokenRole({ maker, role, forClusters: clusters !== null });
@@ -41,6 +45,21 @@ export class RoleChanges {
         `no other member or valid API token has the role ${from.role}`,
       );
     }
+  }
+}
+
+/** A change that keeps only deleted clusters would succeed and grant nothing. */
+async function refuseDeadScope(tx: TenantTx, grant: ScopedRole): Promise<void> {
+  const deleted = (await markDeletedClusters(tx, [grant])).flatMap((one) => one.deletedClusters);
+  if (deleted.length === grant.clusters?.length) {
+    throw new DomainError(
+      'forbidden',
+      'GRANT_CLUSTER_DELETED',
+      `the role is for ${deleted.join(', ')}, which was deleted`,
+      {
+        help: 'A role does not pass to a new cluster of the same name. Name its clusters with --cluster, or pass --all-clusters.',
+      },
+    );
   }
 }
 

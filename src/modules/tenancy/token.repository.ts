@@ -33,6 +33,7 @@ export interface NewToken {
   /** A login's token ID is preassigned, so that one code creates one token. */
   readonly id?: string;
   readonly subject?: string;
+  readonly address?: string | null;
   readonly bindingIds?: string[];
   readonly groups?: string[];
   readonly clusters?: readonly NamedCluster[];

@@ -14,6 +14,7 @@ export interface Revocations {
 export const REVOCABLE: ReadonlyMap<string, string> = new Map([
   ['api_tokens', 'id'],
   ['machine_join_tokens', 'id'],
+  ['people', 'id'],
   ['provider_agents', 'id'],
   ['provider_join_tokens', 'id'],
   ['provider_states', 'provider_id'],

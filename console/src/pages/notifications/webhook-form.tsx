@@ -43,6 +43,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'maintenance_window.overridden': 'Maintenance window was overridden',
   'support_session.opened': 'Support session was opened',
   'token.expiring': 'An API token expires soon',
+  'member.bound': 'A first login bound a role to a person',
   'fleet_upgrade.finished': 'Fleet upgrade, drain, recovery or config rollout finished',
   'fleet_upgrade.halted': 'Fleet upgrade, drain or config rollout halted',
   'fleet_upgrade.stalled': 'Fleet upgrade, drain, recovery or config rollout makes no progress',

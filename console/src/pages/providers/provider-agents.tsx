@@ -22,10 +22,15 @@ export function ProviderAgents({ provider }: { provider: string }) {
         idOf={({ name }) => name}
         cells={{
           Name: ({ name }) => name,
-          State: ({ revokedAt, problem }) => (
+          State: ({ revokedAt, problem, joinTokenRevoked }) => (
             <>
               {revokedAt === null ? 'Active' : 'Revoked'}
               {revokedAt === null && problem !== null && <Note>{problem}</Note>}
+              {revokedAt === null && joinTokenRevoked && (
+                <Note>
+                  Its join token is revoked. It needs a new one to start without its state directory.
+                </Note>
+              )}
             </>
           ),
           'Power operations': ({ supportsPower }) => (supportsPower ? 'Yes' : 'No'),
@@ -51,8 +56,9 @@ export function ProviderAgents({ provider }: { provider: string }) {
               act={() => revoke(name)}
             >
               <p>
-                The agent loses access at once, and its machines stay. It can register again with a valid join
-                token.
+                The agent loses access at once, and its machines stay. The join token that it used is revoked
+                too. Other agents with that token keep working, and this list marks them: they need a new
+                token at their next start, unless they keep their state directory.
               </p>
             </ConfirmButton>
           )

@@ -12,7 +12,7 @@ export interface BrowserLogin {
 }
 
 const TIMEOUT_MS = 10 * 60_000;
-const NEEDS_A_ROLE = ['LOGIN_NOT_ALLOWED', 'LOGIN_TENANT_NEEDED'];
+const NEEDS_A_ROLE = ['LOGIN_NOT_ALLOWED', 'LOGIN_TENANT_NEEDED', 'GRANT_CLUSTER_DELETED'];
 
 export async function logInByBrowser(
   terminal: Terminal,

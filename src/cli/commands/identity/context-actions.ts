@@ -10,6 +10,7 @@ import { printList, printOne } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
 import { logInByBrowser } from './browser-login';
 import { logInByDevice } from './device-login';
+import { endLogin } from './end-login';
 import { verifyServer } from './verify-server';
 import type { Session } from '../session';
 
@@ -80,24 +81,30 @@ export async function saveContext(
   const usual = tenant === '' ? hostname : isTaken ? `${tenant}@${hostname}` : tenant;
   const name = named ?? usual;
   const others = contexts.filter((other) => other.name !== name);
-  const kept = contexts
-    .filter(
-      (old) =>
-        old.name === name &&
-        old.renewable !== true &&
-        old.token !== token &&
-        !others.some((other) => other.token === old.token),
-    )
-    .map((old) => ({ ...old, name: unusedName(`${name}-previous`, contexts) }));
+  const replaced = contexts.find(
+    (old) => old.name === name && old.token !== token && !others.some((other) => other.token === old.token),
+  );
+  const ending = replaced?.renewable === true ? await endLogin(terminal, replaced) : undefined;
+  const kept =
+    replaced === undefined || typeof ending === 'string'
+      ? []
+      : [{ ...replaced, name: unusedName(`${name}-previous`, contexts) }];
   const file = await writeConfigFile(terminal, {
     currentContext: name,
     contexts: [...others, ...kept, { name, ...login }],
   });
+  if (typeof ending === 'string') {
+    terminal.err(`${ending}\n`);
+  }
   const where =
     tenant === '' ? "add --tenant NAME to act in a tenant other than the token's own" : `tenant ${tenant}`;
   terminal.err(`Logged in to ${endpoint} (${where}) as context ${name}, saved in ${file}\n`);
   kept.forEach((old) =>
-    terminal.err(`The token that it replaces may have no other copy, so it is kept as context ${old.name}\n`),
+    terminal.err(
+      ending instanceof CliError
+        ? `The login that it replaces was not ended (${ending.message}). To end it, run: quorate logout --context ${old.name}\n`
+        : `The token that it replaces may have no other copy, so it is kept as context ${old.name}\n`,
+    ),
   );
   terminal.err(`Next: quorate ${tenant === '' || tenant === 'platform' ? 'fleet status' : 'cluster list'}\n`);
 }
@@ -184,24 +191,53 @@ export async function useContext({ terminal }: Session, name: string): Promise<v
   terminal.err(`Using context ${name}\n`);
 }
 
-export async function deleteContext({ terminal }: Session, name: string): Promise<void> {
-  const { contexts, currentContext } = await readConfigFile(terminal);
-  if (!contexts.some((context) => context.name === name)) {
+interface DeleteFlags {
+  readonly local?: boolean;
+}
+
+/** Returns what became of the context's token. Throws if a login may still be valid, so that its context is kept. */
+async function release(terminal: Terminal, context: Context, { local }: DeleteFlags): Promise<string> {
+  const staysValid = 'stays valid until it expires or is revoked';
+  if (local === true) {
+    return `The server was not asked, so the token ${staysValid}`;
+  }
+  const outcome = await endLogin(terminal, context);
+  if (typeof outcome === 'string') {
+    return outcome;
+  }
+  if (context.renewable !== true) {
+    return `The server could not be asked (${outcome.message}), so the token ${staysValid}`;
+  }
+  throw new CliError(`the login was not ended, so context ${context.name} is kept`, {
+    exitCode: outcome.exitCode,
+    why: [outcome.message, ...(outcome.options.why ?? [])],
+    next: 'try again, or add --local to remove the context and leave the login valid until it expires',
+  });
+}
+
+export async function deleteContext({ terminal }: Session, name: string, flags: DeleteFlags): Promise<void> {
+  const found = (await readConfigFile(terminal)).contexts.find((context) => context.name === name);
+  if (found === undefined) {
     throw new CliError(`context "${name}" not found`, {
       exitCode: EXIT.notFound,
       next: 'quorate context get-contexts',
     });
   }
+  const outcome = await release(terminal, found, flags);
+  // Another command may have changed the file while the server was asked.
+  const { contexts, currentContext } = await readConfigFile(terminal);
   const rest = contexts.filter((context) => context.name !== name);
   await writeConfigFile(terminal, {
     currentContext: currentContext === name ? undefined : currentContext,
     contexts: rest,
   });
-  terminal.err(`Deleted context ${name}\n`);
+  terminal.err(`Deleted context ${name}\n${outcome}\n`);
 }
 
-/** Logging out does not revoke the token, which may be in use elsewhere. */
-export async function logout(session: Session, flags: { readonly context?: string }): Promise<void> {
+export async function logout(
+  session: Session,
+  flags: DeleteFlags & { readonly context?: string },
+): Promise<void> {
   const name = flags.context ?? (await readConfigFile(session.terminal)).currentContext;
   if (name === undefined) {
     throw new CliError('you are not logged in to any server', {
@@ -209,7 +245,7 @@ export async function logout(session: Session, flags: { readonly context?: strin
       next: 'quorate context get-contexts',
     });
   }
-  await deleteContext(session, name);
+  await deleteContext(session, name, flags);
 }
 
 /** Prints the CLI version, and the server's if one is configured and responds quickly. */

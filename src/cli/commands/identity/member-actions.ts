@@ -1,3 +1,5 @@
+import { sameAddress } from '../../../domain/access/person';
+import { personIn } from '../../../domain/access/personal-role';
 import type { RoleBinding } from '../../api/api-types';
 import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
@@ -19,7 +21,10 @@ export async function add(
 ): Promise<void> {
   const at = member.indexOf(':');
   if (at < 1 || at === member.length - 1) {
-    throw usageError(`${member} is not in ISSUER:GROUP format`, 'use a value such as corp:developers');
+    throw usageError(
+      `${member} is not in ISSUER:GROUP format`,
+      'use a value such as corp:developers or corp:user:bob@example.com',
+    );
   }
   const { role, cluster } = flags;
   const body = {
@@ -30,10 +35,34 @@ export async function add(
   };
   const created = await session.api.post('role-bindings', { body });
   await printOne(session, created, roleBindingShape(session.now));
+  if (created.unbound) {
+    session.terminal.err('The role binds to this person at their next login.\n');
+  }
+}
+
+/** A person's role also goes by their current address, in any case. */
+function isNamed({ id, issuer, group, personal, address }: RoleBinding, member: string): boolean {
+  if (member === id || member === `${issuer}:${group}`) {
+    return true;
+  }
+  const wanted = member.slice(issuer.length + 1);
+  const addresses = personal && member.startsWith(`${issuer}:`) ? [personIn(group) ?? group, address] : [];
+  return addresses.some((one) => sameAddress(one, personIn(wanted) ?? wanted));
 }
 
 async function find(session: Session, member: string): Promise<RoleBinding> {
-  const found = (await read(session)).find(({ issuer, group }) => `${issuer}:${group}` === member);
+  const named = (await read(session)).filter((binding) => isNamed(binding, member));
+  if (named.length > 1) {
+    throw new CliError(`${member} can mean several roles`, {
+      exitCode: EXIT.usage,
+      why: named.map(
+        ({ id, issuer, group, role, address }) =>
+          `${id}: ${role} for ${issuer}:${group}, with the address ${address ?? 'unknown'}`,
+      ),
+      next: 'repeat the command with one of these IDs',
+    });
+  }
+  const [found] = named;
   if (found === undefined) {
     throw new CliError(`${member} has no role in this tenant`, {
       exitCode: EXIT.notFound,

@@ -154,6 +154,24 @@ export async function revokeAgent(
 ): Promise<void> {
   await api.delete('providers/{name}/agents/{agent}', { name: provider, agent });
   terminal.err(`Revoked the agent ${agent} of ${provider}\n`);
+  const { items } = await api.get('providers/{name}/agents', { name: provider });
+  const affected = items.filter(({ joinTokenRevoked }) => joinTokenRevoked);
+  if (affected.length === 0) {
+    return;
+  }
+  const running = affected.filter(({ revokedAt }) => revokedAt === null).map(({ name }) => name);
+  terminal.err(
+    'The join token that it used is revoked too. If you have given it another since, revoke that as well.\n',
+  );
+  if (running.length > 0) {
+    terminal.err(
+      `These agents keep working, but need a new join token at their next start, unless they keep their state directory: ${running.join(', ')}\n`,
+    );
+  }
+  const { tenant } = await api.target();
+  terminal.err(
+    `Next: quorate provider token ${provider} --tenant ${tenant}, or replace the join token in the installation's settings\n`,
+  );
 }
 
 export async function createJoinToken(

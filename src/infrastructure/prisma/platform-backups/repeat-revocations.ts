@@ -32,12 +32,20 @@ const UPDATES: readonly (readonly [table: string, statement: string])[] = [
     `UPDATE role_bindings t SET role = o.role, clusters = o.clusters, changed_at = o.changed_at FROM ${otherRows('role_bindings')}
      WHERE t.id = o.id AND o.changed_at > coalesce(t.changed_at, '-infinity')`,
   ],
+  // A lost name or binding would be free for the next holder of the address.
+  ['people', `INSERT INTO people SELECT o.* FROM ${otherRows('people')} ON CONFLICT DO NOTHING`],
+  [
+    'role_bindings',
+    `UPDATE role_bindings t SET subject = o.subject, address = o.address FROM ${otherRows('role_bindings')}
+     WHERE t.id = o.id AND t.subject IS NULL AND o.subject IS NOT NULL`,
+  ],
   revoke('provider_join_tokens', 't.id = o.id'),
   revoke('machine_join_tokens', 't.id = o.id'),
   [
     'provider_agents',
     `UPDATE provider_agents t
      SET id = o.id, registered_at = o.registered_at,
+         join_token_id = o.join_token_id, join_token_used_at = o.join_token_used_at,
          revoked_at = coalesce(o.revoked_at, CASE WHEN t.id = o.id OR t.revoked_at > o.registered_at THEN t.revoked_at END)
      FROM ${otherRows('provider_agents')}
      WHERE t.provider_id = o.provider_id AND t.name = o.name AND o.registered_at >= t.registered_at`,

@@ -60,13 +60,13 @@ export class AgentRegistration {
     return this.work.run(owner.tenant.id, async (tx) => {
       await lockAccess(tx);
       // The token may have been revoked, or the tenant suspended, before the lock was free.
-      const { providerId, tenant } = await this.ownerOf(joinToken);
+      const { providerId, joinTokenId, tenant } = await this.ownerOf(joinToken);
       // Repairs continue during a suspension, so a known agent may replace its lost or expired certificate.
       const suspended = suspensionOf(tenant);
       if (suspended !== undefined && !(await this.agents.isRegistered(tx, providerId, name))) {
         throw suspended;
       }
-      const agentId = await this.agents.register(tx, { providerId, name, softwareVersion });
+      const agentId = await this.agents.register(tx, { providerId, name, softwareVersion, joinTokenId });
       const certificate = await this.ca.signAgentCertificate(certificateRequestPem, providerId, agentId);
       const object = `provider/${providerId}/agent/${name}`;
       await this.audit.allowed(tx, { actor: `agent:${name}`, requestId }, 'agent.register', object, {

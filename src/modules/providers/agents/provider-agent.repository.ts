@@ -11,6 +11,7 @@ export interface NewAgent {
   readonly providerId: string;
   readonly name: string;
   readonly softwareVersion: string;
+  readonly joinTokenId: string;
 }
 
 /** What an agent says about itself in each heartbeat. */
@@ -39,10 +40,22 @@ interface RecordedHeartbeat {
 @Injectable()
 export class ProviderAgentRepository {
   /** Returns the new agent's ID. It replaces any agent of the same name, whose certificate stops working. */
-  async register(tx: TenantTx, { providerId, name, softwareVersion }: NewAgent): Promise<string> {
+  async register(
+    tx: TenantTx,
+    { providerId, name, softwareVersion, joinTokenId }: NewAgent,
+  ): Promise<string> {
     const id = newId();
     const { tenantId } = tx;
-    const fresh = { id, softwareVersion, registeredAt: new Date(), lastHeartbeatAt: null, revokedAt: null };
+    const now = new Date();
+    const fresh = {
+      id,
+      softwareVersion,
+      registeredAt: now,
+      joinTokenId,
+      joinTokenUsedAt: now,
+      lastHeartbeatAt: null,
+      revokedAt: null,
+    };
     await clientOf(tx).providerAgent.upsert({
       where: { tenantId_providerId_name: { tenantId, providerId, name } },
       create: { ...fresh, tenantId, providerId, name },

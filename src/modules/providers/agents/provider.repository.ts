@@ -7,6 +7,7 @@ import type { AuthenticatedAgent } from './provider-agent';
 
 export interface ProviderOwner {
   readonly providerId: string;
+  readonly joinTokenId: string;
   readonly tenant: TenantRef;
 }
 
@@ -32,7 +33,11 @@ export class ProviderRepository {
     const isUsable =
       token !== null && token.revokedAt === null && (token.expiresAt === null || token.expiresAt > now);
     return isUsable
-      ? { providerId: token.providerId, tenant: await readTenantRef(this.prisma, token.tenantId) }
+      ? {
+          providerId: token.providerId,
+          joinTokenId: token.id,
+          tenant: await readTenantRef(this.prisma, token.tenantId),
+        }
       : undefined;
   }
 

@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../../database/access-lock';
+import { joinTokensOf } from '../../../domain/providers/agent-join-tokens';
 import { DomainError } from '../../../domain/shared/errors';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
@@ -7,7 +8,10 @@ import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { existingProvider } from '../existing-provider';
 import { TenantProviderRepository } from '../tenant-provider.repository';
 
-/** Invalidates the agent's certificate. Other agents take over its work when its leases expire. */
+/**
+ * Invalidates the agent's certificate, and the join token with which it could register again. Other agents keep their
+ * certificates, and take over its work when its leases expire.
+ */
 export class RevokeAgent extends Command<void> {
   constructor(
     readonly invocation: Invocation,
@@ -30,11 +34,18 @@ export class RevokeAgentHandler implements ICommandHandler<RevokeAgent> {
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const provider = existingProvider(await this.providers.find(tx, name), name);
-      if (!(await this.providers.revokeAgent(tx, provider.id, agent, new Date()))) {
+      const now = new Date();
+      const revoked = await this.providers.revokeAgent(tx, provider.id, agent, now);
+      if (revoked === undefined) {
         throw new DomainError('not-found', 'AGENT_NOT_FOUND', `there is no agent ${agent}`);
       }
       const object = `provider/${name}/agent/${agent}`;
       await this.audit.allowed(tx, invocation, 'agent.revoke', object);
+      const tokens = joinTokensOf(revoked, await this.providers.joinTokensOf(tx, provider.id));
+      for (const { id } of tokens.filter(({ revokedAt }) => revokedAt === null)) {
+        await this.providers.revokeJoinToken(tx, provider.id, id, now);
+        await this.audit.allowed(tx, invocation, 'join-token.revoke', `provider/${name}`, { id, agent });
+      }
     });
   }
 }

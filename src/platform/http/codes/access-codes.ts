@@ -140,7 +140,17 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   LOGIN_NOT_ALLOWED: {
     status: 403,
     title: 'None of your groups has a role here',
-    help: 'Ask an admin of the tenant to run: quorate member add ISSUER:GROUP --role ROLE.',
+    help: 'Ask an admin of the tenant to run: quorate member add ISSUER:GROUP --role ROLE. For you alone, the group is user:ADDRESS.',
+  },
+  GRANT_CLUSTER_DELETED: {
+    status: 403,
+    title: 'The role is for a deleted cluster',
+    help: 'A role does not pass to a new cluster of the same name. Ask an admin of the tenant to run: quorate member set-role ISSUER:GROUP ROLE --cluster CLUSTERS.',
+  },
+  MEMBER_AMBIGUOUS: {
+    status: 409,
+    title: 'The name does not identify one person',
+    help: "Use the person's current address, or invite them: quorate invitation create NAME --role ROLE. You can then limit the role with quorate member set-role.",
   },
   LOGIN_TENANT_NEEDED: {
     status: 409,
@@ -155,7 +165,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   ROLE_BINDING_NOT_FOUND: { status: 404, title: 'Role binding not found', help: gone },
   ROLE_BINDING_EXISTS: {
     status: 409,
-    title: 'The group already has a role',
+    title: 'The member already has a role',
     help: 'Change its role instead: quorate member set-role ISSUER:GROUP ROLE.',
   },
   LAST_ADMIN: {

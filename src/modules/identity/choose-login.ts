@@ -1,0 +1,64 @@
+import { chooseGrant } from '../../domain/access/choose-binding';
+import { describeGroups } from '../../domain/access/describe-groups';
+import { DomainError } from '../../domain/shared/errors';
+import type { Person } from './identity-providers';
+import type { OfferedRole } from './sign-in.repository';
+
+export interface LoginScope {
+  readonly issuer?: string | undefined;
+  readonly tenant?: string | undefined;
+  /** Limits the login to this cluster and the roles granted on it. */
+  readonly cluster?: string | undefined;
+}
+
+/** Chooses the login's tenant and roles among the user's own. Errors reveal only tenants in which the user has a role. */
+export function chooseLogin(
+  roles: readonly OfferedRole[],
+  person: Person,
+  scope: LoginScope,
+): { readonly tenantId: string; readonly bindingIds: readonly string[] } {
+  const names = [...new Set(roles.map(({ tenantName }) => tenantName))];
+  const wanted = scope.tenant ?? (names.length === 1 ? names[0] : undefined);
+  if (wanted === undefined && names.length > 1) {
+    throw new DomainError('refused', 'LOGIN_TENANT_NEEDED', `specify a tenant: ${names.join(', ')}`);
+  }
+  const there = roles.filter(({ tenantName }) => tenantName === wanted);
+  const restsOn = chooseGrant(there, scope.cluster)?.restsOn ?? [];
+  const [first] = restsOn;
+  if (first === undefined) {
+    throw refuseDeleted(there, scope) ?? refuseLogin(person, scope);
+  }
+  return { tenantId: first.tenantId, bindingIds: restsOn.map(({ id }) => id) };
+}
+
+/** A role that names a wanted cluster and still grants nothing is for a deleted one. */
+function refuseDeleted(roles: readonly OfferedRole[], { cluster }: LoginScope): DomainError | undefined {
+  for (const { issuer, group, role, granted } of roles) {
+    const names = (granted ?? []).map(({ name }) => name);
+    const deleted = names.filter((name) => cluster === undefined || name === cluster);
+    if (deleted.length > 0) {
+      const member = `${issuer}:${group}`;
+      return new DomainError(
+        'forbidden',
+        'GRANT_CLUSTER_DELETED',
+        `the role of ${member} is for ${deleted.join(', ')}, which was deleted; an admin can grant it on existing clusters: quorate member set-role ${member} ${role} --cluster ${names.join(',')}`,
+      );
+    }
+  }
+  return undefined;
+}
+
+export function refuseLogin(person: Person, { tenant, cluster }: LoginScope): DomainError {
+  const where = tenant === undefined ? 'any tenant' : `tenant ${tenant}`;
+  const what = cluster === undefined ? 'a role' : `a role scoped to cluster ${cluster}`;
+  const unverified =
+    person.address === null && person.missingClaim !== 'email'
+      ? '; it sent no verified email address, so no role for your address applies'
+      : '';
+  return new DomainError(
+    'forbidden',
+    'LOGIN_NOT_ALLOWED',
+    `none of your groups has ${what} in ${where}; ${describeGroups(person, person.missingClaim)}${unverified}`,
+    { cause: new Error(`the user is ${person.issuer}:${person.address ?? person.sub}`) },
+  );
+}

@@ -1,0 +1,346 @@
+/** Tests that a role follows the person and not their address, and how a login ends. The test plays the identity provider. */
+import { createHash } from 'node:crypto';
+import type { AddressInfo } from 'node:net';
+import { readConfigFile, writeConfigFile } from '../../src/cli/config/config-file';
+import { personOf } from '../../src/infrastructure/oidc/person-of';
+import { TokenLookupRepository } from '../../src/modules/access/token-lookup.repository';
+import { IdentityProviders } from '../../src/modules/identity/identity-providers';
+import { hashToken } from '../../src/platform/api-token';
+import { OidcIssuers } from '../../src/platform/config/oidc-issuers';
+import { FakeTerminal } from '../fakes/terminal';
+import { createTestApi, type Answered, type TestApi } from '../support/api';
+
+const OIDC_ISSUERS = JSON.stringify([
+  { name: 'corp', url: 'https://corp.invalid', clientId: 'quorate' },
+  { name: 'mail', url: 'https://mail.invalid', clientId: 'quorate', groupsClaim: 'email' },
+]);
+const VERIFIER = 'v'.repeat(43);
+const CHALLENGE = createHash('sha256').update(VERIFIER).digest('base64url');
+
+let api: TestApi;
+let admin: string;
+let url: string;
+let terminal: FakeTerminal;
+
+beforeAll(async () => {
+  api = await createTestApi({ PUBLIC_URL: 'http://quorate.test', OIDC_ISSUERS });
+  admin = await api.token('acme', 'admin');
+  const person = (name: string, claims: Record<string, unknown>) =>
+    personOf(
+      OidcIssuers.parse(OIDC_ISSUERS).find((one) => one.name === name)!,
+      claims,
+    );
+  Object.assign(api.app.get(IdentityProviders), {
+    begin: async (_, { state }) => new URL(`https://issuer.invalid/?state=${state}`),
+    finish: async ({ name }, query) => person(name, JSON.parse(query.get('code') ?? '')),
+    beginDevice: async () => ({
+      deviceCode: 'd',
+      userCode: 'u',
+      url: 'https://issuer.invalid',
+      expiresInSeconds: 600,
+      intervalSeconds: 1,
+    }),
+    finishDevice: async ({ name }) => person(name, verified('1', 'ida@example.com')),
+  } satisfies Partial<IdentityProviders>);
+  await api.app.listen(0, '127.0.0.1');
+  url = `http://127.0.0.1:${(api.app.getHttpServer().address() as AddressInfo).port}`;
+});
+afterAll(() => api.close());
+beforeEach(() => {
+  terminal = new FakeTerminal();
+});
+afterEach(async () => {
+  terminal.remove();
+  await api.sql.query(
+    'DELETE FROM role_bindings; DELETE FROM people; DELETE FROM api_tokens WHERE subject IS NOT NULL',
+  );
+});
+
+const verified = (sub: string, email: string) => ({ sub, email, email_verified: true });
+const call = (method: 'GET' | 'POST', path: string, body?: object): Promise<Answered> =>
+  api.send(method, `tenants/acme/${path}`, { token: admin, body });
+const add = (group: string, more: object = {}): Promise<Answered> =>
+  call('POST', 'role-bindings', { issuer: 'corp', group, role: 'operator', ...more });
+const members = async () => (await call('GET', 'role-bindings')).body.items;
+
+async function signIn(claims: object, query: object = {}): Promise<URLSearchParams> {
+  const asked = {
+    issuer: 'corp',
+    redirect: 'http://127.0.0.1:9/',
+    state: 's',
+    challenge: CHALLENGE,
+    ...query,
+  };
+  const begun = await api.send('GET', `auth/login?${new URLSearchParams(asked).toString()}`);
+  const state = new URL(begun.headers['location'] ?? '').searchParams.get('state') ?? '';
+  const back = new URLSearchParams({ state, code: JSON.stringify(claims) });
+  return new URL((await api.send('GET', `auth/callback?${back.toString()}`)).headers['location'] ?? '')
+    .searchParams;
+}
+
+async function logIn(claims: object, query: object = {}) {
+  const back = await signIn(claims, query);
+  return back.has('error')
+    ? { error: back.get('error'), reason: back.get('error_description') }
+    : (await api.send('POST', 'auth/token', { body: { code: back.get('code'), verifier: VERIFIER } })).body;
+}
+
+async function invite(claims: object, role: string): Promise<Answered> {
+  const invited = await call('POST', 'invitations', { name: 'guest', role });
+  const login = { code: (await signIn(claims, { purpose: 'invitation' })).get('code'), verifier: VERIFIER };
+  return api.send('POST', 'invitations:accept', { body: { code: invited.body.url.split('=')[1], login } });
+}
+
+/** Stores a role as an invitation of release 0.8.0 did. */
+const storeRole = (name: string, tenant: 'acme' | 'globex' = 'acme', personal = true) =>
+  api.sql.query(
+    `INSERT INTO role_bindings (id, tenant_id, issuer, "group", personal, role, created_by, created_at)
+     VALUES (gen_random_uuid(), $1, 'corp', $2, $3, 'admin', 'test', now())`,
+    [api.tenantIds[tenant], `user:${name}`, personal],
+  );
+
+const createCluster = (name: string) =>
+  api.sql.query(
+    `INSERT INTO clusters (id, tenant_id, name, spec, template_text, managed, created_with_talos, endpoint_host)
+     VALUES (gen_random_uuid(), $1, $2, '{}', '', true, '1.8.2', $2)`,
+    [api.tenantIds.acme, name],
+  );
+
+const asAdmin = (...args: string[]): Promise<number> => {
+  Object.assign(terminal.env, { QUORATE_ENDPOINT: url, QUORATE_TOKEN: admin, QUORATE_TENANT: 'acme' });
+  return terminal.run(...args);
+};
+
+const NOT_ALLOWED = { error: 'LOGIN_NOT_ALLOWED' };
+
+describe('a person', () => {
+  const old = 'dana.old@example.com';
+
+  test('keeps their role and name with a new address, and the next holder of the old one gets neither', async () => {
+    await invite(verified('100', old), 'admin');
+    expect(await logIn(verified('100', 'dana.new@example.com'))).toMatchObject({
+      role: 'admin',
+      subject: `corp:${old}`,
+    });
+    expect(await members()).toMatchObject([
+      { person: `corp:${old}`, address: 'dana.new@example.com', unbound: false },
+    ]);
+    expect(await logIn(verified('200', old))).toMatchObject(NOT_ALLOWED);
+    expect((await add(`user:${old}`)).body).toMatchObject({
+      code: 'MEMBER_AMBIGUOUS',
+      detail: expect.stringContaining('dana.new@'),
+    });
+
+    await invite(verified('200', old), 'viewer');
+    expect(await logIn(verified('200', old))).toMatchObject({
+      role: 'viewer',
+      subject: expect.stringMatching(/^corp:dana.old@example.com~\w{12}$/),
+    });
+    expect(await asAdmin('member', 'remove', `corp:user:${old}`)).toBe(2);
+    expect(await asAdmin('member', 'remove', 'corp:user:Dana.New@example.com')).toBe(0);
+    expect(await members()).toMatchObject([{ role: 'viewer' }]);
+  });
+
+  test('binds their stored roles in every tenant at the first login, which is audited and announced once', async () => {
+    await storeRole('Eve@example.com');
+    await storeRole('Eve@example.com', 'globex');
+    await asAdmin('member', 'list');
+    expect(terminal.stdout).toMatch(/corp:user:Eve@example.com +person \(unbound\)/);
+    const eve = verified('1', 'eve@example.com');
+    expect(await logIn(eve, { tenant: 'acme' })).toMatchObject({
+      role: 'admin',
+      subject: 'corp:Eve@example.com',
+    });
+    await logIn(eve, { tenant: 'acme' });
+    expect(await logIn(verified('2', 'Eve@example.com'), { tenant: 'globex' })).toMatchObject(NOT_ALLOWED);
+    const trail = await call('GET', 'audit?action=role-binding.bind&actor=user:corp:Eve@example.com');
+    expect(trail.body.items).toMatchObject([{ detail: { role: 'admin', address: 'eve@example.com' } }]);
+    const announced = await api.sql.query(
+      `SELECT FROM events e JOIN outbox o ON o.object_id = e.id WHERE reason = 'RoleBound' AND message LIKE '%Eve@%'`,
+    );
+    expect(announced.rowCount).toBe(2);
+  });
+
+  test('binds a role that was stored for their sub, and one for their address too', async () => {
+    await storeRole('u-1');
+    expect(await logIn({ sub: 'U-1' })).toMatchObject(NOT_ALLOWED);
+    await storeRole('fay@example.com');
+    expect(await logIn(verified('u-1', 'fay@example.com'))).toMatchObject({
+      subject: 'corp:fay@example.com',
+    });
+    expect(await members()).toMatchObject([
+      { person: 'corp:fay@example.com' },
+      { person: 'corp:fay@example.com' },
+    ]);
+  });
+
+  test.each([
+    ['a sub that looks like its address', 'gil@example.com', { sub: 'gil@example.com' }],
+    [
+      'its address, unverified',
+      'gil@example.com',
+      { sub: 'gil@example.com', email: 'gil@example.com', email_verified: false },
+    ],
+    ['an address that looks like its sub', 'u-1', verified('other', 'u-1')],
+    ['an unreadable sub', 'unreadable', { sub: 'two words' }],
+    ['the sub "unreadable"', 'unreadable', { sub: 'unreadable' }],
+  ])('cannot take a stored role with %s', async (_, name, claims) => {
+    await storeRole(name);
+    expect(await logIn(claims)).toMatchObject(NOT_ALLOWED);
+    expect(await members()).toMatchObject([{ unbound: true }]);
+  });
+
+  test('shares no name, even with simultaneous first logins', async () => {
+    await add('devs');
+    const claims = [verified('1', old), verified('2', old), { sub: old }, { sub: 'a b' }, { sub: 'c d' }];
+    const logins = await Promise.all(claims.map((one) => logIn({ ...one, groups: ['devs'] })));
+    expect(new Set(logins.map(({ subject }) => subject.toLowerCase())).size).toBe(claims.length);
+  });
+
+  test('keeps the spelling of an earlier login', async () => {
+    await add('devs');
+    await logIn({ ...verified('1', 'Hal@example.com'), groups: ['devs'] });
+    await api.sql.query('DELETE FROM people');
+    expect((await logIn({ ...verified('1', 'hal@example.com'), groups: ['devs'] })).subject).toBe(
+      'corp:Hal@example.com',
+    );
+  });
+
+  test('whose group is their address keeps its role, and its Kubernetes group', async () => {
+    expect((await add('jane@example.com', { issuer: 'mail' })).body).toMatchObject({
+      personal: true,
+      unbound: true,
+    });
+    expect((await logIn(verified('1', 'Jane@example.com'), { issuer: 'mail' })).role).toBe('operator');
+    expect(await logIn(verified('2', 'jane@example.com'), { issuer: 'mail' })).toMatchObject(NOT_ALLOWED);
+    const { token } = await logIn(verified('1', 'j.doe@example.com'), { issuer: 'mail' });
+    const stored = await api.app.get(TokenLookupRepository).find(hashToken(token));
+    expect(stored?.principal.groups).toEqual(['mail:Jane@example.com']);
+  });
+});
+
+describe('member add for one person', () => {
+  test('works with clusters and in any case, but not for a group of that name', async () => {
+    await createCluster('dev');
+    expect(
+      await asAdmin('member', 'add', 'corp:user:bob@example.com', '--role', 'viewer', '--cluster', 'dev'),
+    ).toBe(0);
+    expect((await add('user:BOB@example.com')).body.code).toBe('ROLE_BINDING_EXISTS');
+    expect(await logIn({ sub: 'x', groups: ['user:bob@example.com'] })).toMatchObject(NOT_ALLOWED);
+    expect(await logIn(verified('1', 'Bob@example.com'))).toMatchObject({
+      role: 'viewer',
+      clusters: ['dev'],
+    });
+    expect(await members()).toMatchObject([
+      { group: 'user:Bob@example.com', personal: true, unbound: false },
+    ]);
+  });
+
+  test('takes a name without an address only once that person has logged in to the tenant', async () => {
+    expect((await add('user:u-7')).body.code).toBe('MEMBER_AMBIGUOUS');
+    await add('devs', { role: 'viewer' });
+    await logIn({ sub: 'u-7', groups: ['devs'] });
+    await add('user:u-7');
+    expect((await logIn({ sub: 'u-7' })).role).toBe('operator');
+  });
+
+  test("leaves a stored group's role of that name as it is", async () => {
+    await storeRole('con@example.com', 'acme', false);
+    expect(await logIn(verified('1', 'con@example.com'))).toMatchObject(NOT_ALLOWED);
+    expect((await add('user:con@example.com')).body.help).toContain('member remove');
+  });
+});
+
+test('a grant for a deleted cluster is marked, its refusals name the cause, and their remedy works', async () => {
+  await createCluster('preview');
+  await add('team', { clusters: ['preview'] });
+  const { token } = (await call('POST', 'tokens', { name: 'ci', role: 'operator', clusters: ['preview'] }))
+    .body;
+  await api.sql.query(`DELETE FROM clusters WHERE name = 'preview'`);
+  await createCluster('preview');
+
+  await asAdmin('member', 'list');
+  expect(terminal.stdout).toContain('preview (deleted)');
+  const read = await api.send('GET', 'tenants/acme/clusters/preview', { token });
+  expect(read.body).toMatchObject({
+    code: 'CLUSTER_NOT_FOUND',
+    detail: expect.stringContaining('was deleted'),
+  });
+  const member = { sub: '1', groups: ['team'] };
+  const remedy = 'member set-role corp:team operator --cluster preview';
+  expect(await logIn(member)).toEqual({
+    error: 'GRANT_CLUSTER_DELETED',
+    reason: expect.stringContaining(remedy),
+  });
+  expect((await add('team', { clusters: ['preview'] })).body).toMatchObject({
+    detail: expect.stringContaining('was deleted'),
+    help: expect.stringContaining(remedy),
+  });
+  expect(await asAdmin('member', 'set-role', 'corp:team', 'operator')).toBe(3);
+  expect(await asAdmin(...remedy.split(' '))).toBe(0);
+  expect((await logIn(member)).clusters).toEqual(['preview']);
+});
+
+describe('the CLI', () => {
+  const works = async (token: string): Promise<boolean> =>
+    (await api.send('GET', 'whoami', { token })).status === 200;
+  const contexts = async () => (await readConfigFile(terminal)).contexts;
+  async function logInByDevice(): Promise<string> {
+    expect(await terminal.run('login', url, '--device', '--issuer', 'corp')).toBe(0);
+    return (await contexts()).at(-1)!.token;
+  }
+  beforeAll(() => createCluster('shop'));
+  beforeEach(() => add('user:ida@example.com', { clusters: ['shop'] }));
+
+  test.each([['logout'], ['context', 'delete-context', 'acme']])('ends a login with %s', async (...args) => {
+    const token = await logInByDevice();
+    expect(await terminal.run(...args)).toBe(0);
+    expect(terminal.stderr).toContain('Ended the saved login');
+    expect([await works(token), await contexts()]).toEqual([false, []]);
+  });
+
+  test('ends a login in a suspended tenant', async () => {
+    const token = await logInByDevice();
+    const operator = await api.token('platform', 'platform-admin');
+    await api.send('POST', 'tenants/acme:suspend', { token: operator, body: { reason: 'unpaid' } });
+    await terminal.run('logout');
+    await api.send('POST', 'tenants/acme:resume', { token: operator });
+    expect(await works(token)).toBe(false);
+  });
+
+  test('ends the login that a new one replaces', async () => {
+    const first = await logInByDevice();
+    const second = await logInByDevice();
+    expect([await works(first), await works(second), (await contexts()).length]).toEqual([false, true, 1]);
+  });
+
+  test('removes a login that has already ended', async () => {
+    await api.send('DELETE', 'auth/token', { token: await logInByDevice() });
+    expect([await terminal.run('logout'), await contexts()]).toEqual([0, []]);
+  });
+
+  test('leaves an API token valid, and says so', async () => {
+    terminal.stdin = admin;
+    await terminal.run('login', url, '--token-stdin');
+    expect(await terminal.run('logout')).toBe(0);
+    expect(terminal.stderr).toContain('not a login, and stays valid');
+    expect(await works(admin)).toBe(true);
+  });
+
+  test('keeps a login that it cannot end, unless --local is given', async () => {
+    const away = {
+      name: 'acme',
+      endpoint: 'http://127.0.0.1:9',
+      tenant: 'acme',
+      token: 't',
+      renewable: true,
+    } as const;
+    await writeConfigFile(terminal, { currentContext: 'acme', contexts: [away] });
+    expect(await terminal.run('logout')).not.toBe(0);
+    expect(terminal.stderr).toMatch(/the login was not ended[^]*cannot be reached/);
+    await terminal.run('login', url, '--device', '--issuer', 'corp', '--context', 'acme');
+    expect((await contexts()).map(({ name }) => name)).toEqual(['acme-previous', 'acme']);
+    expect(await terminal.run('logout', '--context', 'acme-previous', '--local')).toBe(0);
+    expect(await contexts()).toHaveLength(1);
+  });
+});
