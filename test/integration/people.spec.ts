@@ -1,6 +1,7 @@
 /** Tests that a role follows the person and not their address, and how a login ends. The test plays the identity provider. */
 import { createHash } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
+import { Client } from 'pg';
 import { readConfigFile, writeConfigFile } from '../../src/cli/config/config-file';
 import { personOf } from '../../src/infrastructure/oidc/person-of';
 import { TokenLookupRepository } from '../../src/modules/access/token-lookup.repository';
@@ -8,7 +9,7 @@ import { IdentityProviders } from '../../src/modules/identity/identity-providers
 import { hashToken } from '../../src/platform/api-token';
 import { OidcIssuers } from '../../src/platform/config/oidc-issuers';
 import { FakeTerminal } from '../fakes/terminal';
-import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 
 const OIDC_ISSUERS = JSON.stringify([
   { name: 'corp', url: 'https://corp.invalid', clientId: 'quorate' },
@@ -261,11 +262,16 @@ test('a grant for a deleted cluster is marked, its refusals name the cause, and 
 
   await asAdmin('member', 'list');
   expect(terminal.stdout).toContain('preview (deleted)');
-  const read = await api.send('GET', 'tenants/acme/clusters/preview', { token });
-  expect(read.body).toMatchObject({
-    code: 'CLUSTER_NOT_FOUND',
-    detail: expect.stringContaining('was deleted'),
-  });
+  const template = managedTemplate('preview');
+  for (const [method, path, body] of [
+    ['GET', 'clusters/preview', undefined],
+    ['POST', 'clusters/preview/kubeconfig', {}],
+    ['POST', 'templates:sync', { template }],
+    ['POST', 'templates:preview', { template }],
+  ] as const) {
+    const refused = await api.send(method, `tenants/acme/${path}`, { token, body });
+    expect([path, refused.body.detail]).toEqual([path, expect.stringContaining('was deleted')]);
+  }
   const member = { sub: '1', groups: ['team'] };
   const remedy = 'member set-role corp:team operator --cluster preview';
   expect(await logIn(member)).toEqual({
@@ -343,4 +349,23 @@ describe('the CLI', () => {
     expect(await terminal.run('logout', '--context', 'acme-previous', '--local')).toBe(0);
     expect(await contexts()).toHaveLength(1);
   });
+});
+
+// This test is the last, because PostgreSQL lists a closed session for a moment longer.
+test('a role that an older server would give to somebody else waits for the end of the upgrade', async () => {
+  await signIn(verified('1', 'kim@example.com'), { purpose: 'invitation' });
+  const older = new Client({
+    connectionString: api.database.systemUrl,
+    application_name: 'quorate 0123abcd api',
+  });
+  await older.connect();
+  try {
+    expect((await add('user:lee@example.com')).body.code).toBe('SERVERS_UPGRADING');
+    expect((await invite(verified('1', 'kim.new@example.com'), 'viewer')).body.code).toBe(
+      'SERVERS_UPGRADING',
+    );
+    expect((await invite(verified('2', 'lee@example.com'), 'viewer')).body.role).toBe('viewer');
+  } finally {
+    await older.end();
+  }
 });

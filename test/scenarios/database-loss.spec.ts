@@ -182,6 +182,8 @@ test('a copy that is put back while Quorate is stopped refuses every lost revoca
   await unbind('late');
   const kept = await site.select(`SELECT id FROM role_bindings WHERE "group" = 'kept'`);
   await change('PATCH', `role-bindings/${String(kept)}`, { role: 'viewer' });
+  await site.select(`INSERT INTO people (id, issuer, sub, name) VALUES (gen_random_uuid(), 'i', '1', 'ann')`);
+  await site.select(`UPDATE role_bindings SET subject = 'i:ann' WHERE "group" = 'kept'`);
   await change('PATCH', 'tokens/demoted', { role: 'viewer' });
   const current = {
     rotated: (await change('POST', 'tokens/rotated:rotate', { keepFormerSeconds: 0 })).token,
@@ -214,6 +216,10 @@ test('a copy that is put back while Quorate is stopped refuses every lost revoca
       `SELECT role FROM role_bindings UNION ALL SELECT role FROM api_tokens WHERE name = 'demoted'`,
     ),
   ).toEqual(['viewer', 'viewer']);
+  expect(await site.select('SELECT name FROM people UNION ALL SELECT subject FROM role_bindings')).toEqual([
+    'ann',
+    'i:ann',
+  ]);
 });
 
 test('a replica that has every change but missed the confirmations of their records holds nothing', async () => {

@@ -192,6 +192,22 @@ describe("a tenant's other resources", () => {
     expect(await other.succeed('plan')).toContain('The machine class "used" cannot be replaced');
   });
 
+  test("a person's role stays when it is bound, and is replaced when its cluster is created again", async () => {
+    const other = await configured(
+      'resource "quorate_member" "a" {\n issuer = "corp"\n group = "user:bob@example.com"\n role = "viewer"\n clusters = ["user"]\n}',
+    );
+    await other.succeed(APPLY);
+    await installation.sql(
+      `UPDATE role_bindings SET "group" = 'user:Bob@example.com', subject = 'corp:Bob@example.com' WHERE personal`,
+    );
+    await other.expectNoChanges();
+    await installation.sql(
+      `UPDATE role_bindings SET clusters = jsonb_set(clusters, '{0,id}', to_jsonb(gen_random_uuid())) WHERE personal`,
+    );
+    expect(await other.succeed(APPLY)).toContain('1 added, 0 changed, 1 destroyed');
+    await other.expectNoChanges();
+  });
+
   test('a destroy removes them, even if a token was revoked meanwhile or its name is taken', async () => {
     tenant.write('spare.tf', 'resource "quorate_token" "spare" {\n name = "spare"\n role = "viewer"\n}');
     tenant.edit('main.tf', '  auth_header = "X-Key: s3cret"\n', '');

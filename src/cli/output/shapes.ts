@@ -259,11 +259,17 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
   ],
 });
 
-const grantedClusters = ({
-  clusters,
-  deletedClusters,
-}: Pick<api.RoleBinding, 'clusters' | 'deletedClusters'>): string =>
-  clusters?.map((name) => (deletedClusters?.includes(name) ? `${name} (deleted)` : name)).join(', ') ?? 'all';
+function grantedClusters(grant: Pick<api.RoleBinding, 'clusters' | 'deletedClusters'>): string {
+  const deleted = new Set(grant.deletedClusters);
+  return grant.clusters?.map((name) => (deleted.has(name) ? `${name} (deleted)` : name)).join(', ') ?? 'all';
+}
+
+function memberKind({ personal, unbound }: api.RoleBinding): string {
+  if (!personal) {
+    return 'group';
+  }
+  return unbound ? 'person (unbound)' : 'person';
+}
 
 export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
   noun: 'member',
@@ -271,7 +277,7 @@ export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
   none: 'No members. Invite a colleague: quorate invitation create NAME --role ROLE',
   columns: [
     { title: 'MEMBER', cell: (b) => `${b.issuer}:${b.group}` },
-    { title: 'KIND', cell: (b) => (b.unbound ? 'person (unbound)' : b.personal ? 'person' : 'group') },
+    { title: 'KIND', cell: memberKind },
     { title: 'ADDRESS', cell: (b) => b.address ?? '' },
     { title: 'ROLE', cell: (b) => b.role },
     { title: 'CLUSTERS', cell: grantedClusters },

@@ -158,7 +158,7 @@ export const RoleBindingView = z
     issuer: z.string(),
     group: z
       .string()
-      .describe("A group, or `user:NAME`. The name becomes the person's own when the role is bound."),
+      .describe("A group, or `user:NAME`. The first login can replace an address with the person's name."),
     personal: z.boolean().describe('The role is for one person, and not for a group.'),
     unbound: z
       .boolean()

@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
+import { OtherReleases } from '../../database/other-releases';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { isDemotion, isSameGrant } from '../../domain/access/change-role';
 import { isAddress } from '../../domain/access/person';
@@ -16,6 +17,7 @@ import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-w
 import { existingRoleBinding } from './existing-role-binding';
 import { IdentityProviders, type Issuer } from './identity-providers';
 import { memberOf, type Member } from './member';
+import { refuseDuringUpgrade } from './refuse-during-upgrade';
 import { RoleBindingRepository } from './role-binding.repository';
 
 export interface RoleBindingRequest {
@@ -43,6 +45,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     private readonly bindings: RoleBindingRepository,
     private readonly clusters: ClusterRepository,
     private readonly providers: IdentityProviders,
+    private readonly otherReleases: OtherReleases,
     private readonly audit: AuditLog,
   ) {}
 
@@ -61,10 +64,13 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     }
     const maker = inPlatform ? 'platform' : 'tenant';
     admitTokenRole({ maker, role, forClusters: request.clusters !== undefined });
+    const person = personIn(group);
+    if (person !== undefined) {
+      await refuseDuringUpgrade(this.otherReleases);
+    }
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const clusters = request.clusters ? await findNamed(this.clusters, tx, request.clusters) : null;
-      const person = personIn(group);
       if (person !== undefined) {
         admitGrantee(issuer, person, await this.bindings.knownPeople(tx, issuer));
       }

@@ -1,11 +1,13 @@
 import { Command, CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { subjectOf } from '../../domain/access/person';
+import { OtherReleases } from '../../database/other-releases';
+import { isAddress, sameAddress, subjectOf } from '../../domain/access/person';
 import { personalGroup } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { CreateLogin } from '../identity/create-login.command';
+import { refuseDuringUpgrade } from '../identity/refuse-during-upgrade';
 import { RoleBindingRepository } from '../identity/role-binding.repository';
 import type { Granted, Identified } from '../identity/sign-in';
 import { QuotaRepository } from '../quota/quota.repository';
@@ -43,6 +45,7 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
     private readonly commands: CommandBus,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute({ code, user, requestId }: AcceptInvitation): Promise<AcceptedInvitation> {
@@ -99,6 +102,10 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     } = user;
     const { role, createdBy } = invitation;
     const subject = subjectOf(issuer, name);
+    const isFormerAddress = address !== undefined && isAddress(name) && !sameAddress(name, address);
+    if (isFormerAddress) {
+      await refuseDuringUpgrade(this.otherReleases);
+    }
     const binding = await this.bindings.create(tx, {
       issuer,
       group: personalGroup(name),

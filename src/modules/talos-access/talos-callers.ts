@@ -3,7 +3,6 @@ import { LRUCache } from 'lru-cache';
 import { scopeOf, type Principal } from '../../domain/access/principal';
 import { talosHas } from '../../domain/versions/talos-capabilities';
 import { clusterNotFound } from '../../domain/access/cluster-not-found';
-import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRef, SupportGrant } from '../../domain/access/support-grant';
 import { Authenticator } from '../access/authenticator';
 import { existing } from '../clusters/existing-cluster';

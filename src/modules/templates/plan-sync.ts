@@ -27,6 +27,7 @@ import { ClusterInspector } from '../clusters/ports/cluster-inspector';
 import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
+import { clusterOutOfScope } from '../../domain/access/cluster-not-found';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { SizeAdmission } from '../quota/size-admission';
 import { AddressAdmission, refuseShortage } from '../service-addresses/address-admission';
@@ -146,9 +147,7 @@ export class SyncPlanner {
     const token = requestToken(compiled, existing, options);
     refuseStaleRequest(compiled, existing, token, options.previewToken);
     if (existing === undefined && currentReach() !== undefined) {
-      // The error must not reveal whether a cluster outside the token's scope exists.
-      const message = `this token's cluster scope does not include ${spec.name}`;
-      throw new DomainError('forbidden', 'FORBIDDEN', message);
+      throw clusterOutOfScope(spec.name, currentReach()?.granted);
     }
     if (existing !== undefined && existing.deleteRequestedAt !== null) {
       const message = `cluster ${spec.name} is being deleted; its name can be reused afterwards`;

@@ -1,5 +1,3 @@
-import { sameAddress } from '../../../domain/access/person';
-import { personIn } from '../../../domain/access/personal-role';
 import type { RoleBinding } from '../../api/api-types';
 import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
@@ -45,9 +43,11 @@ function isNamed({ id, issuer, group, personal, address }: RoleBinding, member: 
   if (member === id || member === `${issuer}:${group}`) {
     return true;
   }
-  const wanted = member.slice(issuer.length + 1);
-  const addresses = personal && member.startsWith(`${issuer}:`) ? [personIn(group) ?? group, address] : [];
-  return addresses.some((one) => sameAddress(one, personIn(wanted) ?? wanted));
+  const addresses = personal ? [group.replace(/^user:/, ''), address ?? ''] : [];
+  return addresses
+    .filter((one) => one.includes('@'))
+    .flatMap((one) => [`${issuer}:user:${one}`, `${issuer}:${one}`])
+    .some((one) => one.toLowerCase() === member.toLowerCase());
 }
 
 async function find(session: Session, member: string): Promise<RoleBinding> {

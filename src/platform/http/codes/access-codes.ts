@@ -147,6 +147,12 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The role is for a deleted cluster',
     help: 'A role does not pass to a new cluster of the same name. Ask an admin of the tenant to run: quorate member set-role ISSUER:GROUP ROLE --cluster CLUSTERS.',
   },
+  SERVERS_UPGRADING: {
+    status: 503,
+    title: 'Quorate is being upgraded',
+    retryable: true,
+    help: 'Try again when all servers run the same release.',
+  },
   MEMBER_AMBIGUOUS: {
     status: 409,
     title: 'The name does not identify one person',
