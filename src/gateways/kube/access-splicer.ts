@@ -12,6 +12,7 @@ import type { AccessCa } from './access-ca';
 import type { AccessChecks } from './access-checks';
 import { ClientCertificates } from './client-certificates';
 import { ClientHandshakes } from './client-handshakes';
+import { forwardRecords } from './forward-records';
 import { joinSockets } from './join-sockets';
 import { readFirstProtocol } from './read-server-name';
 import { UpstreamHandshakes } from './upstream-handshakes';
@@ -86,7 +87,7 @@ export class AccessSplicer {
       this.hasHttp2.set(endpointHost, false);
       throw new Error('its API server has stopped serving HTTP/2');
     }
-    joinSockets(secured, upstream);
+    joinSockets(secured, upstream, forwardRecords);
   }
 
   private async accept(connection: AccessConnection): Promise<TLSSocket | undefined> {

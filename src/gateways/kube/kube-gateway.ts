@@ -194,8 +194,6 @@ export class KubeGateway {
     const machine = await dial();
     if (machine === undefined) {
       this.refuse(client, INTERNAL_ERROR);
-    } else if (client.destroyed) {
-      machine.destroy();
     } else {
       await this.join({
         client,
@@ -228,6 +226,10 @@ export class KubeGateway {
 
   private async join(connection: AccessConnection): Promise<void> {
     const { client, hello, endpointHost, machine } = connection;
+    if (client.destroyed) {
+      machine.destroy();
+      return;
+    }
     this.open.add(machine);
     machine.once('close', () => this.open.delete(machine));
     for (const socket of [client, machine]) {
