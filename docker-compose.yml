@@ -252,7 +252,9 @@ services:
 
   kube-gateway:
     <<: *server
-    environment: { <<: *server-environment, ROLES: kube-gateway }
+    environment: { <<: [*server-environment, *extra-ca-environment], ROLES: kube-gateway }
+    # After a restart of the database, the journal shows whether it has lost a revocation.
+    volumes: ['${BACKUP_VOLUME:-backups}:/var/lib/quorate:ro', *extra-ca]
     ports:
       - '${PUBLISH_ON:-127.0.0.1}:8443:8443'
       - '${PUBLISH_ON:-127.0.0.1}:${GATEWAY_PUBLISHED_PORTS:-${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}}:${GATEWAY_PUBLISHED_PORTS:-${KUBE_GATEWAY_CLUSTER_PORTS:-20000-20099}}'

@@ -60,7 +60,9 @@ async function versions(): Promise<(string | undefined)[]> {
   const machines = await installation.cloudMachines('platform');
   return Promise.all(
     machines.map(async ({ kubernetesEndpoint }) => {
-      const metrics = await retried(`kubectl --server https://${kubernetesEndpoint} get --raw /metrics`);
+      const metrics = await retried(
+        `kubectl --kubeconfig direct --server https://${kubernetesEndpoint} get --raw /metrics`,
+      );
       return /^kubernetes_build_info.*git_version="v(.*?)"/m.exec(metrics)?.[1];
     }),
   );
@@ -72,7 +74,9 @@ beforeAll(async () => {
   await sync('1.33.4');
   expect(installation.output).not.toContain('simulated Kubernetes API');
   const client = new KubeconfigClient(await sh('quorate cluster kubeconfig shop | tee kubeconfig'));
-  servers = new ApiServerWatch(installation, client.agent.options);
+  // The API servers themselves trust only a break-glass certificate.
+  const direct = new KubeconfigClient(await sh('quorate cluster kubeconfig shop --break-glass | tee direct'));
+  servers = new ApiServerWatch(installation, direct.agent.options);
   writer = new Writer(client, 100);
   cleanups.push(
     () => servers.stop(),

@@ -109,7 +109,8 @@ beforeAll(async () => {
   await sh(
     `quorate template sync -f template --wait --timeout 12m
     quorate cluster kubeconfig shop > kubeconfig
-    cp kubeconfig departed`,
+    cp kubeconfig departed
+    quorate cluster kubeconfig shop --break-glass > break-glass`,
     { template: cluster('shop') + POOL },
   );
   [removed = '', living = ''] = (await sh('kubectl get nodes -o name')).match(/shop-pool-\w+/g) ?? [];
@@ -194,8 +195,10 @@ test('during a rotation its credentials get no certificate of the new CA, and cl
 
 async function expectAllRefused(): Promise<void> {
   expect(await Promise.all([token, kubelet, impostor].map((one) => statusOf(one)))).toEqual([401, 401, 401]);
-  // The departed admin's kubectl has only the old CA, and accepts the server.
-  await expect(sh('kubectl --kubeconfig departed get nodes')).rejects.toThrow(/must be logged in/);
+  // The break-glass kubeconfig has only the old CA, and accepts the server.
+  for (const file of ['departed', 'break-glass']) {
+    await expect(sh(`kubectl --kubeconfig ${file} get nodes`)).rejects.toThrow(/must be logged in/);
+  }
   await schedulerAnswers(kubelet, 401);
 }
 

@@ -105,7 +105,7 @@ test('a new token is verified through discovery, and the API server accepts both
 });
 
 test('each of 1,000 requests reaches the bucket across a restart of Quorate, and no Secret does', async () => {
-  const { agent } = new KubeconfigClient(await sh('quorate cluster kubeconfig shop'));
+  const { agent } = new KubeconfigClient(await sh('quorate cluster kubeconfig shop --break-glass'));
   // Past the gateway, which restarts too.
   const [machine] = await installation.cloudMachines('platform');
   const request = (): Promise<IncomingMessage> =>

@@ -13,6 +13,7 @@ import { ProvidersRoleModule } from '../../src/app/providers.module';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { IssuedAutoscalerCertificates } from '../../src/infrastructure/pki/issued-autoscaler-certificates';
+import { StoredAccessCa } from '../../src/infrastructure/pki/stored-access-ca';
 import { StoredProviderCa } from '../../src/infrastructure/pki/stored-provider-ca';
 import { StoredTalosProxyCa } from '../../src/infrastructure/pki/stored-talos-proxy-ca';
 import { loadConfig } from '../../src/platform/config/config';
@@ -53,13 +54,14 @@ async function replace(ca: string, settings = env, reason = 'it has leaked'): Pr
   return lines.join('\n');
 }
 
-/** Both CAs, as a process that starts now would have them. */
+/** The CAs, as a process that starts now would have them. */
 const cas = async (): Promise<Record<string, string>> => ({
   provider: await new StoredProviderCa(store, now).caPem(),
   'talos-proxy': await new StoredTalosProxyCa(store, now).caPem(),
+  access: await new StoredAccessCa(store, now).caPem(),
 });
 
-test.each(['provider', 'talos-proxy'])(
+test.each(['provider', 'talos-proxy', 'access'])(
   'replaces only the %s CA, prints its fingerprint and is audited',
   async (name) => {
     const before = await cas();
@@ -77,7 +79,7 @@ test.each(['provider', 'talos-proxy'])(
 
 test('an unknown CA, an empty reason and a wrong SECRETS_KEY replace nothing', async () => {
   const before = await cas();
-  await expect(replace('cluster')).rejects.toThrow('Allowed choices are provider, talos-proxy');
+  await expect(replace('cluster')).rejects.toThrow('Allowed choices are provider, talos-proxy, access');
   await expect(replace('provider', env, ' ')).rejects.toThrow('--reason');
   await expect(
     replace('provider', { ...env, SECRETS_KEY: Buffer.alloc(32, 8).toString('base64') }),

@@ -122,8 +122,8 @@ describe('access ends for new and open connections, and for nobody else', () => 
     const other = await openStream((await newUser()).tls);
     const stream = await openStream(tls);
     await end();
-    expect(await whoAmI(tls)).toBe(401);
     await stream.closed;
+    expect(await whoAmI(tls)).toBe(401);
     expect(await other.isAlive()).toBe(true);
   }
 
@@ -244,6 +244,9 @@ test("behind a load balancer, the client's own address must be in the authorized
 });
 
 describe('without the database', () => {
+  const untilRefused = (tls: ConnectionOptions): Promise<true> =>
+    eventually('the gateway knows of the revocation', async () => (await whoAmI(tls)) === 401);
+
   async function duringOutage(work: () => Promise<void>): Promise<void> {
     const { sql } = fixture.api;
     await sql.query(`ALTER DATABASE ${sql.database ?? ''} CONNECTION LIMIT 0`);
@@ -253,10 +256,27 @@ describe('without the database', () => {
     await work().finally(() => sql.query(`ALTER DATABASE ${sql.database ?? ''} CONNECTION LIMIT -1`));
   }
 
+  test('a database that may have lost a revocation counts as unavailable', async () => {
+    const { name, tls } = await newUser();
+    await asAdmin('DELETE', `tokens/${name}`);
+    await untilRefused(tls);
+    const { sql } = fixture.api;
+    const confirm = jest
+      .spyOn(fixture.gatewayCredentials(), 'confirm')
+      .mockRejectedValue(new Error('behind'));
+    await sql.query(`UPDATE journal_check SET incarnation = 'earlier'`);
+    await sql.query('UPDATE api_tokens SET revoked_at = NULL WHERE name = $1', [name]);
+    expect(await whoAmI(tls)).toBe(401);
+    confirm.mockRestore();
+    await eventually('the gateway trusts the database again', async () => (await whoAmI(tls)) !== 401);
+    await sql.query('UPDATE journal_check SET incarnation = NULL');
+  });
+
   test('a lookup that hangs lets valid users in, and keeps revoked ones out', async () => {
-    const [valid, revoked] = [await newUser(), await newUser()];
+    const valid = await newUser();
+    const revoked = await newUser();
     await asAdmin('DELETE', `tokens/${revoked.name}`);
-    expect(await whoAmI(revoked.tls)).toBe(401);
+    await untilRefused(revoked.tls);
     await fixture.api.sql.query('BEGIN; LOCK TABLE api_tokens');
     const seen = [await whoAmI(valid.tls), await whoAmI(revoked.tls)];
     await fixture.api.sql.query('ROLLBACK');
@@ -264,12 +284,10 @@ describe('without the database', () => {
   });
 
   test('valid kubeconfigs work and ended ones do not, although this replica has seen none of them', async () => {
-    const [valid, revoked, demoted, rotated] = [
-      await newUser(),
-      await newUser(),
-      await newUser(),
-      await newUser(),
-    ];
+    const valid = await newUser();
+    const revoked = await newUser();
+    const demoted = await newUser();
+    const rotated = await newUser();
     await asAdmin('DELETE', `tokens/${revoked.name}`);
     await asAdmin('PATCH', `tokens/${demoted.name}`, { role: 'viewer' });
     await asAdmin('POST', `tokens/${rotated.name}:rotate`, {});

@@ -175,7 +175,7 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
     let members: Host[];
     /** Bypasses the gateway, which sends a TLS alert if a starved link needs more than 3 seconds to connect. */
     const kubectlAt = ({ address }: Host, args: string, input?: string): Promise<string> =>
-      cluster.kubectl(`${args} --server=https://${address}:6443 --tls-server-name=kubernetes`, input);
+      cluster.kubectlAt(address, args, input);
     const expectLogsThroughEach = (): Promise<void> =>
       eventually(async () => {
         for (const member of members) {

@@ -11,6 +11,7 @@ import { KubeGatewayModule } from '../../src/app/kube-gateway.module';
 import { PlatformModule } from '../../src/app/platform.module';
 import { trustedBundle } from '../../src/domain/machine-config/secrets/rotate-cas';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
+import { UncheckedCredentials } from '../../src/modules/access/unchecked-credentials';
 import { loadConfig } from '../../src/platform/config/config';
 import { HealthRegistry } from '../../src/platform/health/health-registry';
 import { newId } from '../../src/platform/ids';
@@ -118,6 +119,10 @@ export class AccessFixture {
     this.gateway.get(HealthRegistry).setServing(true);
   }
 
+  gatewayCredentials(): UncheckedCredentials {
+    return (this.gateway as TestingModule).get(UncheckedCredentials);
+  }
+
   async isGatewayReady(): Promise<boolean> {
     return (await this.gateway?.get(HealthRegistry).readiness())?.ready === true;
   }
@@ -148,10 +153,13 @@ export class AccessFixture {
     return cluster;
   }
 
-  /** Gives the API server the certificates of a cluster's current secrets: by default, its own. */
-  async configure({ id, endpointHost, server }: AccessCluster, clusterId = id): Promise<void> {
-    const bundle = await this.api.app.get(ClusterSecrets).load(clusterId);
-    const ca = await CertificateAuthority.load(bundle.certs.k8s);
+  /** Gives the API server the certificates of current secrets: by default, of its own cluster's. */
+  async configure(
+    { id, endpointHost, server }: AccessCluster,
+    { servingOf = id, clientsOf = id } = {},
+  ): Promise<void> {
+    const secrets = this.api.app.get(ClusterSecrets);
+    const ca = await CertificateAuthority.load((await secrets.load(servingOf)).certs.k8s);
     const serving = await ca.issue({
       dnsNames: [endpointHost],
       commonName: 'kube-apiserver',
@@ -159,7 +167,7 @@ export class AccessFixture {
       now: new Date(),
       ttlMs: 3_600_000,
     });
-    server.use(serving, trustedBundle(bundle, 'k8s'));
+    server.use(serving, trustedBundle(await secrets.load(clientsOf), 'k8s'));
   }
 
   /** Issues a kubeconfig, and returns how a client connects with it. */

@@ -50,13 +50,13 @@ export function declareClusterControlCommands(cluster: Command): void {
     about: 'Rotate the CAs and tokens, which ends all kubeconfigs and the credentials of removed workers',
     summary: 'Rotate the CAs, invalidating all kubeconfigs',
     examples: [
-      'quorate cluster rotate-ca shop --reason "a kubeconfig leaked" --wait',
+      'quorate cluster rotate-ca shop --reason "a break-glass kubeconfig leaked" --wait',
       'quorate cluster rotate-ca shop --reason "once a year" --grace 1d',
       'quorate cluster rotate-ca shop --reason "a worker was stolen" --replace-discovery-identity --dry-run',
     ],
     options: [
       REASON(),
-      option('--grace <duration>', 'time to fetch new kubeconfigs before the switch (default: none)'),
+      option('--grace <duration>', 'time to give clients the new CA before the switch (default: none)'),
       option(
         '--replace-discovery-identity',
         "also lock removed machines out of KubeSpan; interrupts pods' traffic between machines",

@@ -24,7 +24,10 @@ export function declareKubeconfigCommand(parent: Command, isAlias = false): void
       option('--ttl <duration>', 'validity period, at most 24h', '1h'),
       option('--exec', 'embed no certificate: kubectl gets one from quorate while your token is valid'),
       option('--merge', 'add a context like that of --exec to your kubeconfig, or to --file'),
-      option('--break-glass', 'for admins: bypass RBAC as a member of system:masters; audited'),
+      option(
+        '--break-glass',
+        'for admins: bypass RBAC as a member of system:masters; audited, and not revocable',
+      ),
     ],
     run: () => load().kubeconfig,
   });

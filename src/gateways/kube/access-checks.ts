@@ -3,20 +3,16 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { within } from '../../platform/within';
 import type { AccessCa } from './access-ca';
 import type { AccessRepository, Standings, WantedStandings } from './access.repository';
-import { ClusterTrust } from './cluster-trust';
+import { ClusterTrust, FIRST_ANSWER_MS } from './cluster-trust';
 import type { Connection } from './fair-slots';
 import { KnownStandings, type Claim } from './known-standings';
 
-export interface CheckTimes {
-  /** The pause between two checks of the open connections. */
-  readonly intervalMs: number;
-  /** A lookup that takes longer counts as an outage. Its result still applies when it arrives. */
-  readonly answerMs: number;
-  /** How often everything is read, so that an outage revives no certificate that this replica has never seen. */
-  readonly preloadMs: number;
-}
-
-const TIMES: CheckTimes = { intervalMs: 1_000, answerMs: 1_000, preloadMs: 10_000 };
+/** The pause between two checks of the open connections. */
+const INTERVAL_MS = 1_000;
+/** A lookup that takes longer counts as an outage. Its result still applies when it arrives. */
+const ANSWER_MS = 1_000;
+/** How often everything is read, so that an outage revives no certificate that this replica has never seen. */
+const PRELOAD_MS = 10_000;
 /** Limits the pending lookups, so that they do not pile up while the database hangs. */
 const MAX_LOOKUPS = 100;
 
@@ -53,26 +49,24 @@ export class AccessChecks {
     private readonly repository: AccessRepository,
     private readonly ca: Pick<AccessCa, 'caPem'>,
     private readonly warn: (message: string) => void,
-    private readonly times: CheckTimes = TIMES,
   ) {
     this.trust = new ClusterTrust(repository);
   }
 
   async start(): Promise<void> {
-    const { intervalMs, answerMs, preloadMs } = this.times;
     const first = this.preload();
     void first.then(() =>
       this.repeat(
-        () => (this.isReady ? preloadMs : intervalMs),
+        () => (this.isReady ? PRELOAD_MS : INTERVAL_MS),
         () => this.preload(),
       ),
     );
     void this.repeat(
-      () => intervalMs,
+      () => INTERVAL_MS,
       () => this.checkOpen(),
     );
     // With thousands of clusters, their CAs take seconds to read. Meanwhile, a connection reads those that it needs.
-    await within(answerMs, first).catch(() => undefined);
+    await within(ANSWER_MS, first).catch(() => undefined);
   }
 
   /** Does not wait for a pending lookup, which may hang. */
@@ -93,20 +87,13 @@ export class AccessChecks {
 
   /** Reads a new connection's cluster and token. It never fails, and does not wait for a database that hangs. */
   async refresh(subject: Subject): Promise<void> {
-    if (this.isHanging) {
-      return;
+    if (!this.isHanging) {
+      await this.joinBatch(subject);
     }
-    if (this.batch === undefined) {
-      const subjects: Subject[] = [];
-      this.lastBatch = this.lastBatch.then(async () => {
-        await setImmediate();
-        this.batch = undefined;
-        return this.isHanging ? undefined : this.lookUp(wantedFor(subjects, false));
-      });
-      this.batch = { subjects, done: this.lastBatch };
+    // A new cluster has no last known state to fall back on.
+    if (this.isHanging && this.known.cluster(subject.endpointHost) === undefined) {
+      await within(FIRST_ANSWER_MS, this.read(wantedFor([subject], false))).catch(() => undefined);
     }
-    this.batch.subjects.push(subject);
-    await this.batch.done;
   }
 
   /**
@@ -118,6 +105,20 @@ export class AccessChecks {
     this.watched.set(connection, { endpointHost, claim, wasUpheld });
     connection.once('close', () => this.watched.delete(connection));
     return wasUpheld;
+  }
+
+  private async joinBatch(subject: Subject): Promise<void> {
+    if (this.batch === undefined) {
+      const subjects: Subject[] = [];
+      this.lastBatch = this.lastBatch.then(async () => {
+        await setImmediate();
+        this.batch = undefined;
+        return this.isHanging ? undefined : this.lookUp(wantedFor(subjects, false));
+      });
+      this.batch = { subjects, done: this.lastBatch };
+    }
+    this.batch.subjects.push(subject);
+    await this.batch.done;
   }
 
   private async repeat(pauseMs: () => number, work: () => Promise<void>): Promise<void> {
@@ -140,17 +141,17 @@ export class AccessChecks {
 
   private async preload(): Promise<void> {
     const reading = this.read(wantedFor([...this.watched.values()], true));
-    const found = await within(this.times.preloadMs, reading).catch(() => undefined);
+    const found = await within(PRELOAD_MS, reading).catch(() => undefined);
     if (found !== undefined && found.clusters.size > 0) {
       // If this fails, the next preload or connection tries again.
-      await within(this.times.preloadMs, this.ca.caPem()).catch(() => undefined);
+      await within(PRELOAD_MS, this.ca.caPem()).catch(() => undefined);
       await this.trust.preload([...found.clusters.values()], this.stopping.signal);
     }
   }
 
   private async lookUp(wanted: WantedStandings): Promise<void> {
     const reading = this.read(wanted).catch(() => undefined);
-    this.isHanging = await within(this.times.answerMs, reading).then(
+    this.isHanging = await within(ANSWER_MS, reading).then(
       () => false,
       () => true,
     );

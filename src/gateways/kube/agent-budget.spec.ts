@@ -193,3 +193,8 @@ test('an agent connects while API clients have all of their slots', async () => 
   expect((await open('192.0.2.1', 'h2')).isServed).toBe(true);
   expect((await agent('198.51.100.7')).isServed).toBe(true);
 });
+
+test('an agent is exempt from authorized networks, so the gateway never ends its TLS', async () => {
+  await start({ maxConnections: 100, connectionsPerCluster: 100 });
+  expect((await agent('192.0.2.1', 'access-one.test')).isServed).toBe(true);
+});

@@ -4,6 +4,8 @@ import type { AccessRepository, ClusterStanding } from './access.repository';
 
 /** How long a connection waits for newer CAs. Adjacent phases of a rotation are compatible, so the last ones may do. */
 const ANSWER_MS = 1_000;
+/** Without any, it can only wait. Kubernetes clients give up after ten seconds. */
+export const FIRST_ANSWER_MS = 8_000;
 
 export class ClusterTrust {
   private readonly byCluster = new Map<string, { readonly revision: number; readonly pem: string }>();
@@ -13,7 +15,8 @@ export class ClusterTrust {
   /** Undefined if the cluster's CAs have never been read. */
   async of(cluster: ClusterStanding): Promise<string | undefined> {
     if (!this.isCurrent(cluster)) {
-      await within(ANSWER_MS, this.load(cluster)).catch(() => undefined);
+      const limitMs = this.byCluster.has(cluster.id) ? ANSWER_MS : FIRST_ANSWER_MS;
+      await within(limitMs, this.load(cluster)).catch(() => undefined);
     }
     return this.byCluster.get(cluster.id)?.pem;
   }

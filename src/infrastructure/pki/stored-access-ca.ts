@@ -59,7 +59,11 @@ export class StoredAccessCa extends AccessCa {
       return undefined;
     }
     const key = await this.ca.derivedKey(PURPOSE);
-    const plain = openBox(key, new Uint8Array(extension.value), contextOf(certificate.publicKey));
-    return JSON.parse(plain.toString('utf8')) as SealedAccess;
+    try {
+      const plain = openBox(key, new Uint8Array(extension.value), contextOf(certificate.publicKey));
+      return JSON.parse(plain.toString('utf8')) as SealedAccess;
+    } catch {
+      return undefined;
+    }
   }
 }

@@ -370,11 +370,15 @@ export const createKubeconfig = declareRoute({
       .min(60)
       .max(86_400)
       .default(3600)
-      .describe('Shortened if the token expires sooner, or the installation allows less.'),
+      .describe(
+        'Shortened if the token or the browser session expires sooner, or the installation allows less.',
+      ),
     breakGlass: z
       .boolean()
       .default(false)
-      .describe('For admins: a certificate in system:masters, which bypasses RBAC.'),
+      .describe(
+        'For admins: a certificate in system:masters, which bypasses RBAC. The cluster itself trusts it, so it cannot be revoked.',
+      ),
   }),
   status: 201,
   secret: true,

@@ -1,7 +1,7 @@
 /** A managed cluster with one control-plane machine and one or two workers, as its tenant uses it. */
 import { createPublicKey, verify, type JsonWebKey } from 'node:crypto';
 import { randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { ClusterCheck, Machine } from '../../../src/cli/api/api-types';
 import type { ConditionDraft } from '../../../src/domain/shared/condition';
 import { callSimulator } from './cloud';
@@ -104,13 +104,25 @@ export class Cluster {
     writeFileSync(this.kubeconfig, await this.platform().cli('cluster', 'kubeconfig', this.name));
   }
 
-  kubectl(args: string, input?: string): Promise<string> {
+  /** Bypasses the gateway. An API server itself trusts only a break-glass certificate. */
+  async kubectlAt(address: string, args: string, input?: string): Promise<string> {
+    const file = `${this.kubeconfig}.direct`;
+    if (!existsSync(file)) {
+      writeFileSync(
+        file,
+        await this.platform().cli('cluster', 'kubeconfig', this.name, '--break-glass', '--ttl', '8h'),
+      );
+    }
+    return this.kubectl(`${args} --server=https://${address}:6443 --tls-server-name=kubernetes`, input, file);
+  }
+
+  kubectl(args: string, input?: string, kubeconfig = this.kubeconfig): Promise<string> {
     return run(
       [
         'timeout',
         '20',
         'kubectl',
-        `--kubeconfig=${this.kubeconfig}`,
+        `--kubeconfig=${kubeconfig}`,
         '--cache-dir=/run/tmp/kubectl',
         ...args.split(' '),
       ],

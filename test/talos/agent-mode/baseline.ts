@@ -102,7 +102,8 @@ async function reachControlPlane(cluster: TestCluster): Promise<NewControlPlane>
     'a kubeconfig',
     async () => {
       const path = `/tenants/demo/clusters/${CLUSTER}/kubeconfig`;
-      const request = { method: 'POST', body: JSON.stringify({ ttlSeconds: 86_400 }) };
+      // Like the baseline's, this certificate must work at each API server directly.
+      const request = { method: 'POST', body: JSON.stringify({ ttlSeconds: 86_400, breakGlass: true }) };
       const { status, body } = await installation.api(path, request);
       assert.equal(status, 201, JSON.stringify(body));
       return (body as { kubeconfig: string }).kubeconfig;

@@ -13,7 +13,7 @@ import { Moment } from '../../ui/time';
 import type { ClusterContext } from './cluster-context';
 import classes from '../../ui/forms/confirm-dialog.module.css';
 
-const HOURS = { '1': '1 hour', '8': '8 hours', '24': '1 day' };
+const HOURS = { '1': '1 hour', '8': '8 hours', '12': '12 hours' };
 
 export function Kubeconfig({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
   const [isOpen, setOpen] = useState(false);
@@ -55,7 +55,8 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
           </p>
           <Command>{`quorate cluster kubeconfig ${cluster} --merge`}</Command>
           <p>
-            Or download a temporary, standalone kubeconfig. Anyone who has it acts as you, with your role.
+            Or download a temporary, standalone kubeconfig. Anyone who has it acts as you, with your role. It
+            ends when you sign out.
           </p>
           <div className={classes.buttons}>
             <SegmentedControl

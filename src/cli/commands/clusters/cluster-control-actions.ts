@@ -104,7 +104,7 @@ export async function rotateCa(
   }
   await confirmName(session.terminal, name, flags, {
     doing: 'rotating the CAs of',
-    danger: `You will need to download new kubeconfigs for ${name}.`,
+    danger: `You will need to download new kubeconfigs for ${name}, except those that renew themselves.`,
   });
   return finishOperation(session, await session.api.post('clusters/{cluster}:rotate-ca', input), flags);
 }

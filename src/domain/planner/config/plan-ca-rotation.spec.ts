@@ -108,7 +108,7 @@ it('gives clients time to fetch the new CAs before they issue certificates', () 
       on: 'demo',
       cause: 'RotationGrace',
       message:
-        'the new CAs start signing at 2026-01-01T00:11:00Z: fetch kubeconfigs before then, and restart pods afterwards',
+        'the new CAs start signing at 2026-01-01T00:11:00Z: give the new CA to clients that have the old one before then, and restart pods afterwards',
     },
   ]);
 });

@@ -49,7 +49,7 @@ export const ROTATION_CAUSES: CauseRules<RotationWait> = {
   RotationGrace: {
     summary: 'the new CAs start signing after the grace period',
     text: ({ until }) =>
-      `the new CAs start signing at ${formatTime(until)}: fetch kubeconfigs before then, and restart pods afterwards`,
+      `the new CAs start signing at ${formatTime(until)}: give the new CA to clients that have the old one before then, and restart pods afterwards`,
     actor: 'nobody',
   },
   CertificateChain: {
