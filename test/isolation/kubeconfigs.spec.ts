@@ -63,7 +63,7 @@ test('it is refused for a new cluster of the same name', async () => {
 });
 
 test("a certificate with another's sealed extension gets no identity, whichever CA signed it", async () => {
-  const sealed = new x509.X509Certificate(tls.cert as string).extensions.at(-1)!;
+  const sealed = new x509.X509Certificate(String(tls.cert)).extensions.at(-1)!;
   const own = await CertificateAuthority.load(
     await CertificateAuthority.create({ kind: 'p256', now: new Date() }),
   );

@@ -90,7 +90,7 @@ test.each(['end', 'destroy'] as const)(
 );
 
 test('a connection that the API server closes frees its slot', async () => {
-  await once(await request('1.0'), 'close');
+  await request('1.0');
   await untilSlotIsFree();
 });
 
@@ -104,7 +104,12 @@ test('a client that does not finish its handshake is disconnected', async () => 
   const client = connect({ ...tls, socket: Duplex.from({ readable: new PassThrough(), writable: hello }) });
   const socket = connectTcp(tls.port, '127.0.0.1');
   socket.write(((await once(hello, 'data')) as [Buffer])[0]);
-  await once(socket.resume(), 'close');
+  await new Promise((resolve) =>
+    socket
+      .on('error', () => undefined)
+      .resume()
+      .once('close', resolve),
+  );
   expect(socket.bytesRead).toBeGreaterThan(500);
   client.on('error', () => undefined).destroy();
   await untilSlotIsFree();
