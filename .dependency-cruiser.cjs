@@ -115,6 +115,7 @@ const MODULES = [
   'options',
   'stuck',
   'support',
+  'access-review',
   'support-bundles',
   'talos-access',
   'watch',
@@ -156,7 +157,7 @@ const PLANNER = '^src/domain/planner/';
 const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 /** The CLI and the console share the labels of the API's names. */
-const LABELS = '^src/domain/shared/(display-labels|effect|isolation-choice)\\.ts$';
+const LABELS = '^src/domain/shared/(access-labels|display-labels|effect|isolation-choice)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs|kubeconfig-user)\\.ts$';
 

@@ -31,6 +31,8 @@ const COMMANDS = {
   inspectInvitation: 'invitation accept',
   removeWorkerPool: 'cluster pool remove',
   resumeTenant: 'tenant resume',
+  revokeAccess: 'access revoke',
+  revokeAllAccess: 'access revoke',
   revokeInvitation: 'invitation revoke',
   setProviderIsolation: 'provider set-isolation',
   revokeProviderAgent: 'provider revoke-agent',

@@ -3,6 +3,7 @@ import { Module } from '@nestjs/common';
 import { APP_INTERCEPTOR } from '@nestjs/core';
 import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal';
 import { AccessModule } from '../modules/access/access.module';
+import { AccessReviewModule } from '../modules/access-review/access-review.module';
 import { AuditModule } from '../modules/audit/audit.module';
 import { BackupsModule } from '../modules/backups/backups.module';
 import { ExportsModule } from '../modules/exports/exports.module';
@@ -61,6 +62,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     BrowserSessionsModule,
     InvitationsModule,
     SupportModule,
+    AccessReviewModule,
     SupportBundlesModule,
     AuditModule,
     QuotaModule,

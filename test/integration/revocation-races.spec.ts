@@ -118,6 +118,7 @@ async function survives({ end, write }: Race, first: 'end' | 'write'): Promise<b
 
 const TOKEN_ENDS: Record<string, (tenant: Tenant) => Promise<Answered>> = {
   'revoking a token': ({ admin }) => admin('DELETE', '/tokens/leaked'),
+  'removing its holder': ({ admin }) => admin('POST', '/access:revoke', { person: 'leaked' }),
   'reissuing a token': ({ admin }) => admin('POST', '/tokens/leaked:reissue', { role: 'admin' }),
   'rotating a token': ({ admin }) => admin('POST', '/tokens/leaked:rotate', { keepFormerSeconds: 0 }),
 };

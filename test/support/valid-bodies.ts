@@ -52,6 +52,8 @@ const FIXED_BODIES: Readonly<Record<string, Body>> = {
   removeWorkerPool: { name },
   restartKubelet: { reason },
   restoreCluster: { backup: name, reason },
+  revokeAccess: { person: name },
+  revokeAllAccess: { person: name },
   rotateCa: { reason },
   scaleCluster: { size: 'm' },
   setExportPolicy: { exportPolicy: 'allow' },

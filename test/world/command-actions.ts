@@ -55,6 +55,7 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'OpenBrowserSession',
     'OpenSupportSession',
     'ReissueToken',
+    'RevokeAccess',
     'RevokeInvitation',
     'RevokeJoinToken',
     'RevokeMachineJoinToken',

@@ -26,20 +26,6 @@ export const eventsQuery = (tenant: string) =>
       unwrap(api.GET(`${PATH}/events`, { params: { path: { tenant }, query: { pageSize: 30 } }, signal })),
   });
 
-export const tokensQuery = (tenant: string) =>
-  queryOptions({
-    queryKey: [tenant, 'Token'],
-    queryFn: ({ signal }) =>
-      unwrap(api.GET(`${PATH}/tokens`, { params: { path: { tenant }, query: { pageSize: 500 } }, signal })),
-  });
-
-export const bindingsQuery = (tenant: string) =>
-  queryOptions({
-    queryKey: [tenant, 'RoleBinding'],
-    queryFn: ({ signal }) =>
-      unwrap(api.GET(`${PATH}/role-bindings`, { params: { path: { tenant } }, signal })),
-  });
-
 export const issuersQuery = queryOptions({
   queryKey: ['issuers'],
   queryFn: () => unwrap(api.GET('/api/v1/auth/issuers')),

@@ -39,7 +39,7 @@ export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
   [/\/backups$/, 'backups.md'],
   [/\/usage$/, 'usage.md'],
   [/\/notifications$/, 'notifications.md'],
-  [/\/access$/, 'credentials.md'],
+  [/\/access$/, 'users.md'],
   [/\/support$/, 'support.md'],
   [/./, 'console.md'],
 ];

@@ -88,7 +88,7 @@ export const tenantDestinations = (tenant: string): Destinations => {
         {
           label: 'Access',
           to: to('/access'),
-          needs: ['token', 'list'],
+          needs: ['access', 'list'],
           icon: IconKey,
           also: 'members roles tokens invite',
         },
@@ -173,6 +173,13 @@ export const platformDestinations: Destinations = [
     entries: [
       { label: 'Tenants', to: '/platform/tenants', icon: IconBuilding, also: 'support sessions quota' },
       {
+        label: 'Tenant access',
+        to: '/platform/access',
+        needs: ['access', 'list-all'],
+        icon: IconKey,
+        also: 'people offboarding revoke',
+      },
+      {
         label: 'Usage',
         to: '/platform/usage',
         needs: ['fleet', 'get'],
@@ -227,7 +234,7 @@ export const platformDestinations: Destinations = [
       {
         label: 'Staff',
         to: '/platform/staff',
-        needs: ['token', 'list'],
+        needs: ['access', 'list'],
         icon: IconKey,
         also: 'operators roles tokens invite',
       },

@@ -44,6 +44,11 @@ const observability: RouteObject[] = [
   { path: 'logs', lazy: page(() => import('../pages/logs/logs-page').then((m) => m.LogsPage)) },
 ];
 
+const tenantAccess = page(
+  () => import('../pages/access/access-page').then((m) => m.TenantAccessPage),
+  ['access', 'list-all'],
+);
+
 const notifications: RouteObject = {
   path: 'notifications',
   lazy: page(
@@ -128,7 +133,10 @@ const ofTenant: RouteObject[] = [
     lazy: page(() => import('../pages/usage/usage-page').then((m) => m.UsagePage), ['usage', 'get']),
   },
   notifications,
-  { path: 'access', lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage)) },
+  {
+    path: 'access',
+    lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage), ['access', 'list']),
+  },
   { path: 'audit', lazy: page(() => import('../pages/audit/audit-page').then((m) => m.AuditPage)) },
   {
     path: 'support',
@@ -240,7 +248,12 @@ const ofPlatform: RouteObject[] = [
     lazy: page(() => import('../pages/tenancy/tenant-page').then((m) => m.TenantPage)),
   },
   notifications,
-  { path: 'staff', lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage)) },
+  {
+    path: 'staff',
+    lazy: page(() => import('../pages/access/access-page').then((m) => m.AccessPage), ['access', 'list']),
+  },
+  { path: 'access', lazy: tenantAccess },
+  { path: 'tenants/:account/access', lazy: tenantAccess },
   {
     path: 'providers',
     lazy: page(

@@ -95,6 +95,7 @@ async function headersOf(
     authorization: `Bearer ${token}`,
     ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }),
+    ...(method === 'DELETE' ? { prefer: 'return=representation' } : {}),
     ...(method === 'POST'
       ? { 'idempotency-key': randomUUID(), 'x-quorate-writer': writer ?? 'command' }
       : {}),

@@ -62,10 +62,9 @@ export type Input<M extends Method, R extends keyof Routes> = Readonly<Record<Na
 /** The input may be left out if it requires nothing. */
 export type Optional<T> = Partial<T> extends T ? [input?: T] : [input: T];
 
+type ContentOf<Response> = Response extends Json<infer Content> ? Content : undefined;
 type Answer<Operation, Status> = Operation extends { responses: infer Responses }
-  ? Responses[Status & keyof Responses] extends Json<infer Content>
-    ? Content
-    : undefined
+  ? ContentOf<Responses[Status & keyof Responses]>
   : never;
 type Success<M extends Method, R extends keyof Routes> = Answer<Routes[R][M], 200 | 201 | 202 | 204>;
 type Previews = components['schemas']['Foreseen' | 'SyncPreview'];

@@ -1,3 +1,4 @@
+import { clustersText } from '../../domain/shared/access-labels';
 import { describeRunning, displayLabel } from '../../domain/shared/display-labels';
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
@@ -251,18 +252,15 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
   columns: [
     { title: 'NAME', cell: (t) => t.name },
     { title: 'ROLE', cell: (t) => t.role },
-    { title: 'CLUSTERS', cell: (t) => t.clusters?.join(', ') ?? 'all' },
+    { title: 'CLUSTERS', cell: (t) => clustersText(t) ?? 'all' },
     { title: 'STATE', cell: (t) => tokenState(t, now) },
     { title: 'EXPIRES', cell: (t) => t.expiresAt ?? 'never' },
     { title: 'LAST USED', cell: (t) => relativeAge(t.lastUsedAt, now) },
     { title: 'AGE', cell: (t) => relativeAge(t.createdAt, now) },
+    { title: 'PERSON', cell: (t) => t.person },
+    { title: 'CREATED BY', cell: (t) => t.createdBy, wide: true },
   ],
 });
-
-function grantedClusters(grant: Pick<api.RoleBinding, 'clusters' | 'deletedClusters'>): string {
-  const deleted = new Set(grant.deletedClusters);
-  return grant.clusters?.map((name) => (deleted.has(name) ? `${name} (deleted)` : name)).join(', ') ?? 'all';
-}
 
 function memberKind({ personal, unbound }: api.RoleBinding): string {
   if (!personal) {
@@ -280,7 +278,7 @@ export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
     { title: 'KIND', cell: memberKind },
     { title: 'ADDRESS', cell: (b) => b.address ?? '' },
     { title: 'ROLE', cell: (b) => b.role },
-    { title: 'CLUSTERS', cell: grantedClusters },
+    { title: 'CLUSTERS', cell: (b) => clustersText(b) ?? 'all' },
     { title: 'BY', cell: (b) => b.createdBy },
     { title: 'AGE', cell: (b) => relativeAge(b.createdAt, now) },
   ],

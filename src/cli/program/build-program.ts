@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { declareAccessCommands } from './access-commands';
 import { declareAuditCommands } from './audit-commands';
 import { declareBackupCommands } from './backup-commands';
 import { declareClusterCommands } from './cluster-commands';
@@ -101,6 +102,7 @@ export function buildProgram(context: ProgramContext): Command {
   declareContextCommands(program);
   program.commandsGroup('Access control and audit:');
   declareInvitationCommands(program);
+  declareAccessCommands(program);
   declareMemberCommands(program);
   declareTokenCommands(program);
   declareSupportCommands(program);

@@ -165,7 +165,8 @@ export function declareTokenCommands(program: Command): void {
   });
   leaf(token, {
     usage: 'set-role <name> <role>',
-    about: "Change a token's role. It keeps its secret, and its browser sessions and talosconfigs end",
+    about:
+      "Change a token's role. It keeps its secret, and its browser sessions, kubeconfigs and talosconfigs end",
     summary: "Change a token's role",
     examples: ['quorate token set-role bob viewer', 'quorate token set-role deploy operator --cluster shop'],
     options: SCOPE(),
@@ -173,7 +174,8 @@ export function declareTokenCommands(program: Command): void {
   });
   leaf(token, {
     usage: 'revoke <name>',
-    about: 'Revoke a token immediately',
+    about: 'Revoke a token and its open invitations, and list the tokens that it created',
+    summary: 'Revoke a token immediately',
     examples: ['quorate token revoke ci'],
     run: () => load().revokeToken,
   });

@@ -52,6 +52,12 @@ export const ACCESS_MATRIX = [
   { resource: 'quota-defaults', verb: 'get', reach: operatorsOwn },
   { resource: 'quota-defaults', verb: 'write', reach: { 'platform-admin': 'own' } },
 
+  // Platform admins see and end the access to every tenant. That gives them none: see plan-revocation.ts.
+  { resource: 'access', verb: 'list', reach: { ...admins, 'platform-admin': 'any' } },
+  { resource: 'access', verb: 'revoke', reach: { ...admins, 'platform-admin': 'any' } },
+  { resource: 'access', verb: 'list-all', reach: { 'platform-admin': 'own' } },
+  { resource: 'access', verb: 'revoke-all', reach: { 'platform-admin': 'own' } },
+
   { resource: 'token', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
   // Platform admins create only admin tokens in another tenant: see admit-token.ts.
   { resource: 'token', verb: 'create', reach: { ...admins, 'platform-admin': 'any' } },

@@ -21,6 +21,8 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'sign-in-link.create',
   'backup.download',
   'cluster.export',
+  'access.revoke',
+  'access.revoke-all',
   'token.delete',
   'token.rotate',
   'invitation.revoke',

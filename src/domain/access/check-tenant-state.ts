@@ -28,6 +28,7 @@ const WHILE_SUSPENDED: ReadonlySet<string> = new Set([
   'backup.download',
   'operation.acknowledge',
   'sign-in-link.create',
+  'access.revoke',
   'token.delete',
   'invitation.revoke',
   'role-binding.delete',

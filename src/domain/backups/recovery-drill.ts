@@ -11,6 +11,7 @@ export const refusalInDrill = (action: string): DomainError =>
 
 /** Changes to these resources decide who may use the drill, and have no effect outside its database. */
 const LOCAL_RESOURCES: ReadonlySet<string> = new Set([
+  'access',
   'tenant',
   'token',
   'invitation',

@@ -1,6 +1,6 @@
-import { Controller, Req } from '@nestjs/common';
+import { Controller, Req, Res } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { makerOf } from '../../domain/access/admit-token';
 import { HttpResponse } from '../../platform/http/http-response';
@@ -9,6 +9,7 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { invocationOf } from '../../platform/http/invocation-of';
 import { bearerToken } from '../../platform/api-token';
 import { Authenticator } from '../access/authenticator';
+import { answerRemoval, type RemovalAnswer } from '../tenancy/access-entry.schemas';
 import { CreateLogin } from './create-login.command';
 import { EndLogin } from './end-login.command';
 import { IdentityProviders } from './identity-providers';
@@ -120,8 +121,12 @@ export class IdentityController {
   }
 
   @Route(deleteRoleBinding)
-  async delete(@Checked() call: Call<typeof deleteRoleBinding>): Promise<void> {
-    await this.commands.execute(new DeleteRoleBinding(invocationOf(call), call.params.binding));
+  async delete(
+    @Checked() call: Call<typeof deleteRoleBinding>,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<RemovalAnswer> {
+    const command = new DeleteRoleBinding(invocationOf(call), call.params.binding);
+    return answerRemoval(reply, await this.commands.execute(command));
   }
 
   private present(member: Member): ResponseOf<typeof getRoleBinding> {

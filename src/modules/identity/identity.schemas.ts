@@ -3,6 +3,7 @@ import { granteeOf, isUnbound } from '../../domain/access/personal-role';
 import { TOKEN_ROLES } from '../../domain/access/roles';
 import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
+import { REMOVAL_RESPONSES } from '../tenancy/access-entry.schemas';
 import { RoleChangeBody } from '../tenancy/tokens.schemas';
 import type { Issuer } from './identity-providers';
 import type { Member } from './member';
@@ -280,5 +281,5 @@ export const deleteRoleBinding = declareRoute({
   summary: 'Revokes a role binding and ends the logins that depend on it',
   access: { resource: 'role-binding', verb: 'delete' },
   params: BindingParams,
-  status: 204,
+  ...REMOVAL_RESPONSES,
 });

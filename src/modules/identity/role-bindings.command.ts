@@ -11,6 +11,8 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { findNamed } from '../clusters/existing-cluster';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
+import { AccessChanges, type Removal } from '../tenancy/access-changes';
+import { InviterRepository } from '../tenancy/inviter.repository';
 import { auditedRole, RoleChanges, type RoleChange } from '../tenancy/role-changes';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
@@ -140,7 +142,7 @@ export class UpdateRoleBinding extends Command<Member> {
 @CommandHandler(UpdateRoleBinding)
 export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBinding> {
   constructor(
-    private readonly work: TenantUnitOfWork,
+    private readonly changes: AccessChanges,
     private readonly bindings: RoleBindingRepository,
     private readonly roles: RoleChanges,
     private readonly outbox: Outbox,
@@ -148,8 +150,7 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
   ) {}
 
   execute({ invocation, maker, id, change }: UpdateRoleBinding): Promise<Member> {
-    return this.work.run(invocation.tenantId, async (tx) => {
-      await lockAccess(tx);
+    return this.changes.run(invocation, async (tx) => {
       const former = await existingRoleBinding(this.bindings, tx, id);
       const wanted = await this.roles.resolve(tx, maker, former, change);
       if (isSameGrant(former, wanted)) {
@@ -173,7 +174,7 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
   }
 }
 
-export class DeleteRoleBinding extends Command<void> {
+export class DeleteRoleBinding extends Command<Removal> {
   constructor(
     readonly invocation: Invocation,
     readonly id: string,
@@ -185,15 +186,15 @@ export class DeleteRoleBinding extends Command<void> {
 @CommandHandler(DeleteRoleBinding)
 export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBinding> {
   constructor(
-    private readonly work: TenantUnitOfWork,
+    private readonly changes: AccessChanges,
     private readonly bindings: RoleBindingRepository,
+    private readonly inviters: InviterRepository,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, id }: DeleteRoleBinding): Promise<void> {
-    await this.work.run(invocation.tenantId, async (tx) => {
-      await lockAccess(tx);
+  execute({ invocation, id }: DeleteRoleBinding): Promise<Removal> {
+    return this.changes.remove(invocation, async (tx) => {
       const found = await existingRoleBinding(this.bindings, tx, id);
       await this.bindings.remove(tx, id);
       const ended = await this.bindings.endLogins(tx, id, new Date());
@@ -205,6 +206,8 @@ export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBindi
         role: found.role,
         logins: ended.length,
       });
+      const subject = found.subject ?? null;
+      return subject === null ? this.inviters.formerMembers(tx, id) : [`user:${subject}`];
     });
   }
 }

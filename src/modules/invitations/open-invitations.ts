@@ -4,6 +4,7 @@ import { stateOfInvitation } from '../../domain/access/invitation';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken } from '../../platform/api-token';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+import { InviterRepository } from '../tenancy/inviter.repository';
 import { TenantRepository, type TenantRow } from '../tenancy/tenant.repository';
 import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
@@ -24,6 +25,7 @@ export class OpenInvitations {
     private readonly invitations: InvitationRepository,
     private readonly tenants: TenantRepository,
     private readonly tokens: TokenRepository,
+    private readonly inviters: InviterRepository,
   ) {}
 
   /** Runs `use` with the tenant locked, so that only one link can create the first admin. */
@@ -44,6 +46,10 @@ export class OpenInvitations {
       }
       // Otherwise an operator could keep a link, and enter the tenant later without a support session.
       if (invitation.firstAdmin && (await this.tokens.hasAdmin(tx))) {
+        throw invitationInvalid();
+      }
+      // No command has ended it if the identity provider demoted its creator, or a server of an older release did.
+      if (await this.inviters.isOrphan(invitation.id)) {
         throw invitationInvalid();
       }
       const suspended = suspensionOf(tenant);

@@ -90,6 +90,7 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
         this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail),
       );
     }
-    return { row: made.row, token };
+    // The audit entry sets the creator, after the row was read.
+    return { row: { ...made.row, createdBy: invocation.actor }, token };
   }
 }

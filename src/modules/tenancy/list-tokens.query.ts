@@ -1,5 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
+import { markDeletedClusters } from '../../database/deleted-clusters';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TokenRepository, type TokenRow } from './token.repository';
 
@@ -20,6 +21,9 @@ export class ListTokensHandler implements IQueryHandler<ListTokens> {
   ) {}
 
   execute({ tenantId, page }: ListTokens): Promise<Page<TokenRow>> {
-    return this.work.run(tenantId, (tx) => this.tokens.list(tx, page));
+    return this.work.run(tenantId, async (tx) => {
+      const found = await this.tokens.list(tx, page);
+      return { ...found, items: await markDeletedClusters(tx, found.items) };
+    });
   }
 }

@@ -1,5 +1,4 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lockAccess } from '../../database/access-lock';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
@@ -7,10 +6,10 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { findNamed } from '../clusters/existing-cluster';
 import { QuotaRepository } from '../quota/quota.repository';
 import { AuditLog } from '../../database/audit-log';
+import { AccessChanges } from './access-changes';
 import type { TokenRequest } from './create-token.command';
 import type { Invocation } from '../../platform/http/invocation';
 import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { auditedRole, RoleChanges } from './role-changes';
 import { TokenRepository, type TokenRow } from './token.repository';
 
@@ -28,7 +27,7 @@ export class ReissueToken extends Command<{ readonly row: TokenRow; readonly tok
 @CommandHandler(ReissueToken)
 export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
   constructor(
-    private readonly work: TenantUnitOfWork,
+    private readonly changes: AccessChanges,
     private readonly tokens: TokenRepository,
     private readonly clusters: ClusterRepository,
     private readonly quotas: QuotaRepository,
@@ -43,8 +42,7 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
     const token = newApiToken();
     const now = Date.now();
     const expiresAt = ttlSeconds === undefined ? null : new Date(now + ttlSeconds * 1000);
-    return this.work.run(invocation.tenantId, async (tx) => {
-      await lockAccess(tx);
+    return this.changes.run(invocation, async (tx) => {
       const former = await this.tokens.find(tx, name);
       const clusters = request.clusters && (await findNamed(this.clusters, tx, request.clusters));
       const terms = { role, hash: hashToken(token), expiresAt, ...(clusters && { clusters }) };

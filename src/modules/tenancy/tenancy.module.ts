@@ -2,11 +2,14 @@ import { Module } from '@nestjs/common';
 import { BackupBucketRepository } from '../backups/backup-bucket.repository';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { QuotaModule } from '../quota/quota.module';
+import { AccessChanges } from './access-changes';
+import { AccessEntryRepository } from './access-entry.repository';
 import { BootstrapInstallationHandler } from './bootstrap-installation.command';
 import { CreateTenantHandler } from './create-tenant.command';
 import { CreateTokenHandler } from './create-token.command';
 import { GetTokenHandler } from './get-token.query';
 import { InstallationRepository } from './installation.repository';
+import { InviterRepository } from './inviter.repository';
 import { ListTokensHandler } from './list-tokens.query';
 import { RevokeTokenHandler } from './revoke-token.command';
 import { ReissueTokenHandler } from './reissue-token.command';
@@ -24,6 +27,9 @@ import { TokensController } from './tokens.controller';
   imports: [QuotaModule],
   controllers: [TenantsController, TokensController],
   providers: [
+    AccessChanges,
+    AccessEntryRepository,
+    InviterRepository,
     BackupBucketRepository,
     ClusterRepository,
     InstallationRepository,
@@ -43,6 +49,13 @@ import { TokensController } from './tokens.controller';
     ListTokensHandler,
     GetTokenHandler,
   ],
-  exports: [RoleChanges, TenantRepository, TokenRepository],
+  exports: [
+    AccessChanges,
+    AccessEntryRepository,
+    InviterRepository,
+    RoleChanges,
+    TenantRepository,
+    TokenRepository,
+  ],
 })
 export class TenancyModule {}

@@ -23,6 +23,7 @@ export interface TokenRow {
   /** The token's cluster scope; null means all of the tenant's clusters. */
   readonly clusters: readonly NamedCluster[] | null;
   readonly validFrom: Date | null;
+  readonly createdBy: string | null;
 }
 
 export interface NewToken {
@@ -69,14 +70,18 @@ export class TokenRepository {
     return (row as unknown as TokenRow | null) ?? undefined;
   }
 
-  /** Whether a valid admin token or an admin role binding exists. */
+  /**
+   * Whether a valid admin token or an admin role binding exists. An admin whom the platform has revoked counts forever, or
+   * the platform could remove the admins and then create a first one.
+   */
   async hasAdmin(tx: TenantTx): Promise<boolean> {
     const inForce = { revokedAt: null, OR: [{ expiresAt: null }, { expiresAt: { gt: new Date() } }] };
-    const { apiToken, roleBinding } = clientOf(tx);
+    const { apiToken, roleBinding, tenant } = clientOf(tx);
     const where = { role: 'admin' };
     return (
       (await apiToken.count({ where: { ...where, ...inForce } })) > 0 ||
-      (await roleBinding.count({ where })) > 0
+      (await roleBinding.count({ where })) > 0 ||
+      (await tenant.count({ where: { id: tx.tenantId, adminRevokedAt: { not: null } } })) > 0
     );
   }
 

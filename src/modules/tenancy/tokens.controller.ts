@@ -1,8 +1,10 @@
-import { Controller } from '@nestjs/common';
+import { Controller, Res } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
+import type { FastifyReply } from 'fastify';
 import { makerOf } from '../../domain/access/admit-token';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { answerRemoval, type RemovalAnswer } from './access-entry.schemas';
 import { CreateToken } from './create-token.command';
 import { GetToken } from './get-token.query';
 import { invocationOf } from '../../platform/http/invocation-of';
@@ -88,7 +90,11 @@ export class TokensController {
   }
 
   @Route(deleteToken)
-  async delete(@Checked() call: Call<typeof deleteToken>): Promise<void> {
-    await this.commands.execute(new RevokeToken(invocationOf(call), call.params.name));
+  async delete(
+    @Checked() call: Call<typeof deleteToken>,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<RemovalAnswer> {
+    const command = new RevokeToken(invocationOf(call), call.params.name);
+    return answerRemoval(reply, await this.commands.execute(command));
   }
 }

@@ -1,10 +1,12 @@
 import { z } from 'zod';
+import type { DeletedClusters } from '../../database/deleted-clusters';
 import type { Principal } from '../../domain/access/principal';
 import { ROLES, TOKEN_ROLES } from '../../domain/access/roles';
 import type { SupportGrant } from '../../domain/access/support-grant';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
+import { REMOVAL_RESPONSES } from './access-entry.schemas';
 import type { TokenRow } from './token.repository';
 
 const fields = {
@@ -16,6 +18,11 @@ const fields = {
     .nullable()
     .describe('Clusters in scope; null means the whole tenant. Excludes later clusters that reuse a name.'),
   clusterIds: z.array(z.string()).nullable().describe('The IDs of those clusters, in the same order.'),
+  deletedClusters: z
+    .array(z.string())
+    .optional()
+    .describe('Those of its clusters that no longer exist. Only reads have it.'),
+  createdBy: z.string().nullable().describe('Null for a login, and if no creator is on record.'),
   createdAt: Time,
   validFrom: Time.nullable().describe('Start of validity; null if valid from creation.'),
   expiresAt: Time.nullable(),
@@ -26,13 +33,15 @@ const fields = {
 export const TokenView = z.strictObject(fields).meta({ id: 'Token' });
 const CreatedToken = z.strictObject({ ...fields, token: z.string() }).meta({ id: 'CreatedToken' });
 
-export function presentToken(token: TokenRow): z.output<typeof TokenView> {
+export function presentToken(token: TokenRow & Partial<DeletedClusters>): z.output<typeof TokenView> {
   return {
     id: token.id,
     name: token.name,
     role: token.role,
     clusters: token.clusters?.map(({ name }) => name) ?? null,
     clusterIds: token.clusters?.map(({ id }) => id) ?? null,
+    ...(token.deletedClusters && { deletedClusters: [...token.deletedClusters] }),
+    createdBy: token.createdBy,
     createdAt: timeOf(token.createdAt),
     validFrom: optionalTimeOf(token.validFrom),
     expiresAt: optionalTimeOf(token.expiresAt),
@@ -177,7 +186,7 @@ export const reissueToken = declareRoute({
   tag: 'Tenancy',
   summary: 'Gives a token a new role, scope, expiry and secret; the secret is shown once',
   description:
-    'The token keeps only its name. The previous secret ends at once, with its browser sessions and talosconfigs. A revoked token cannot be reissued, and the last admin cannot be demoted.',
+    'The token keeps only its name. The previous secret ends at once, with its browser sessions, kubeconfigs and talosconfigs. A revoked token cannot be reissued, and the last admin cannot be demoted.',
   access: { resource: 'token', verb: 'reissue' },
   params: TokenParams,
   body: z.strictObject(TokenTerms),
@@ -206,7 +215,7 @@ export const updateToken = declareRoute({
   tag: 'Tenancy',
   summary: "Changes an API token's role or scope, and keeps its secret",
   description:
-    "Whatever the request omits stays. The token's browser sessions, watches and talosconfigs end. The last admin cannot be demoted.",
+    "Whatever the request omits stays. The token's browser sessions, kubeconfigs, talosconfigs and open connections end, and after a demotion its open invitations. The last admin cannot be demoted.",
   access: { resource: 'token', verb: 'update' },
   params: TokenParams,
   body: RoleChangeBody,
@@ -219,8 +228,9 @@ export const deleteToken = declareRoute({
   method: 'DELETE',
   path: 'tenants/{tenant}/tokens/{name}',
   tag: 'Tenancy',
-  summary: 'Revokes a token immediately and closes its watches',
+  summary: 'Revokes a token immediately and closes its connections',
+  description: "Its owner's open invitations end too. The tokens that its owner created keep working.",
   access: { resource: 'token', verb: 'delete' },
   params: TokenParams,
-  status: 204,
+  ...REMOVAL_RESPONSES,
 });

@@ -1,12 +1,11 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lockAccess } from '../../database/access-lock';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { TokenMaker } from '../../domain/access/admit-token';
 import { isSameGrant } from '../../domain/access/change-role';
 import { DomainError } from '../../domain/shared/errors';
 import type { Invocation } from '../../platform/http/invocation';
+import { AccessChanges } from './access-changes';
 import { auditedRole, RoleChanges, type RoleChange } from './role-changes';
 import { TokenRepository, type TokenRow } from './token.repository';
 
@@ -25,7 +24,7 @@ export class UpdateToken extends Command<TokenRow> {
 @CommandHandler(UpdateToken)
 export class UpdateTokenHandler implements ICommandHandler<UpdateToken> {
   constructor(
-    private readonly work: TenantUnitOfWork,
+    private readonly changes: AccessChanges,
     private readonly tokens: TokenRepository,
     private readonly roles: RoleChanges,
     private readonly outbox: Outbox,
@@ -33,8 +32,7 @@ export class UpdateTokenHandler implements ICommandHandler<UpdateToken> {
   ) {}
 
   execute({ invocation, maker, name, change }: UpdateToken): Promise<TokenRow> {
-    return this.work.run(invocation.tenantId, async (tx) => {
-      await lockAccess(tx);
+    return this.changes.run(invocation, async (tx) => {
       const former = await this.tokens.find(tx, name);
       if (former?.revokedAt !== null) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);

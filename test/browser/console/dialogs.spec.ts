@@ -260,13 +260,11 @@ test('no dialog that follows a menu, a key, an edit or a creation shows an error
 test("no dialog of a tenant's rare states shows an error", async () => {
   const page = await enter();
   const binding = {
+    key: 'demo/group/b',
+    kind: 'group',
     id: 'b',
-    issuer: 'corp',
-    group: 'ops',
-    role: 'viewer',
-    clusters: null,
-    createdBy: 'ann',
-    createdAt: NOW,
+    name: 'corp:ops',
+    holder: null,
   };
   const bucket = {
     endpoint: 'https://s3.example.com',
@@ -275,7 +273,10 @@ test("no dialog of a tenant's rare states shows an error", async () => {
     accessKeyId: 'key',
     since: NOW,
   };
-  await pretend(page, '/tenants/demo/role-bindings', (body) => ({ ...body, items: [binding] }));
+  await pretend(page, '/tenants/demo/access', ({ items = [], ...body }) => ({
+    ...body,
+    items: [{ ...(items as object[])[0], ...binding }],
+  }));
   await pretend(page, '/tenants/demo/backup-bucket', () => ({ bucket }));
   await pretend(page, '/tenants/demo/machines', ({ items = [], ...body }) => ({
     ...body,

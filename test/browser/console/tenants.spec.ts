@@ -134,4 +134,46 @@ describe('the console', () => {
     await change('admin', 'viewer');
     await page.getByRole('dialog').getByText('The last admin cannot be demoted').waitFor();
   });
+
+  test('lists what a revoked token created, and removes it after a preview, apart from a kept token', async () => {
+    const create = async (path: string, name: string, token?: string): Promise<string> => {
+      const body = JSON.stringify({ name, role: 'admin' });
+      const created = await installation.api(`/tenants/demo/${path}`, { method: 'POST', body }, token);
+      return (created.body as { token: string }).token;
+    };
+    const bob = await create('tokens', 'bob');
+    await create('tokens', 'pipeline', bob);
+    await create('tokens', 'spare', bob);
+    await create('invitations', 'friend', bob);
+    const page = await enter();
+    await page.getByRole('link', { name: 'Access', exact: true }).click();
+    const list = page.getByRole('region', { name: 'Who has access' });
+    const dialog = page.getByRole('dialog');
+    const rowOf = (name: string) =>
+      list.getByRole('row').filter({ has: page.getByRole('rowheader', { name, exact: true }) });
+    await rowOf('friend').getByText('token:bob').waitFor();
+    await rowOf('bob').getByRole('button', { name: 'Revoke…' }).click();
+    await dialog.getByRole('button', { name: 'Revoke', exact: true }).click();
+    await page.getByText('quorate access revoke token:bob --tenant demo').waitFor();
+    await rowOf('friend').waitFor({ state: 'detached' });
+    await dialog.waitFor({ state: 'detached' });
+    expect(await barriers(page)).toEqual([]);
+    await page.getByRole('button', { name: 'End them too…' }).click();
+    await dialog.getByRole('checkbox', { name: 'Keep pipeline' }).check();
+    await dialog.getByText('They may know the secret of pipeline').waitFor();
+    await dialog.getByRole('button', { name: 'Remove', exact: true }).click();
+    await page.getByText('Removed token:bob from demo.').waitFor();
+    await rowOf('spare').waitFor({ state: 'detached' });
+    expect(await rowOf('pipeline').count()).toBe(1);
+
+    const operator = await enter(installation.quickstart.operatorToken);
+    await operator.getByRole('link', { name: 'Tenant access' }).click();
+    await operator.getByRole('button', { name: 'Remove a person…' }).click();
+    await operator.getByRole('textbox', { name: 'Person' }).fill('pipeline');
+    await operator.getByRole('button', { name: 'Preview' }).click();
+    await operator.getByText('only with a new recovery token').waitFor();
+    await operator.getByRole('button', { name: 'Remove', exact: true }).click();
+    await operator.getByRole('rowheader', { name: 'pipeline' }).first().waitFor({ state: 'detached' });
+    await rowOf('pipeline').waitFor({ state: 'detached' });
+  });
 });

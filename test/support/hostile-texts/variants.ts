@@ -205,6 +205,11 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     { body: { clusters, ttlSeconds } },
     { token: operator, body: { name: 'rescue', role: 'admin', recovery: 'they lost their tokens' } },
   ],
+  ...each(['revokeAccess', 'revokeAllAccess'], async (filled) => {
+    const leaver = await filled.call('createToken', { body: { name: 'leaver', role: 'admin' } });
+    await filled.call('createToken', { token: leaver.body.token, body: { name: 'kept' } });
+    return [{ body: { person: 'leaver', keep: ['kept'], previewed: ['acme/token/kept'] } }];
+  }),
   reissueToken: [{ body: { clusters, ttlSeconds } }],
   rotateToken: [{ body: { keepFormerSeconds: 60 } }],
   ...each(['updateToken', 'updateRoleBinding'], [{ body: { role: 'operator', clusters } }]),

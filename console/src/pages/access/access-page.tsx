@@ -1,11 +1,12 @@
 /** Who has access to a tenant. In the platform tenant, these are the operators. */
-import { useParams } from 'react-router';
+import { Link, useParams } from 'react-router';
 import { PLATFORM } from '../../api/platform';
 import { Page } from '../../ui/page';
-import { Invitations } from '../invitations/invitations';
-import { Members } from '../identity/members';
-import { Tokens } from '../tenancy/tokens';
+import { AddGroup } from '../identity/add-group';
 import { useIssuers } from '../identity/use-issuers';
+import { Invite } from '../invitations/invitations';
+import { NewToken } from '../tenancy/new-token';
+import { AccessList } from './access-list';
 
 export function AccessPage() {
   const { tenant = PLATFORM } = useParams();
@@ -17,10 +18,29 @@ export function AccessPage() {
           ? 'No identity provider is configured. Users and automation sign in with API tokens.'
           : 'Users sign in through your identity provider. Use API tokens for automation.'
       }
+      actions={
+        <>
+          <AddGroup tenant={tenant} />
+          <NewToken tenant={tenant} />
+          <Invite tenant={tenant} />
+        </>
+      }
     >
-      <Invitations tenant={tenant} />
-      <Members tenant={tenant} />
-      <Tokens tenant={tenant} />
+      <AccessList tenant={tenant} isVisitor={false} />
+    </Page>
+  );
+}
+
+/** The operator's view of one tenant's access, or of all tenants'. */
+export function TenantAccessPage() {
+  const { account } = useParams();
+  return (
+    <Page
+      title={account === undefined ? 'Tenant access' : `Access to ${account}`}
+      back={account !== undefined && <Link to={`/platform/tenants/${account}`}>{account}</Link>}
+      lead="A tenant's audit log shows each time that you view or end its access."
+    >
+      <AccessList key={account} tenant={account} isVisitor />
     </Page>
   );
 }

@@ -32,7 +32,7 @@ export function ChangeRole({ tenant, name, current, refused, change, children }:
     >
       {({ field, values }) => (
         <>
-          <p>{children} Kubeconfigs keep their rights until they expire.</p>
+          <p>{children}</p>
           <GrantFields tenant={tenant} field={field} values={values} />
         </>
       )}

@@ -3,7 +3,6 @@ import { PLATFORM } from '../../api/platform';
 import { namesIn } from '../../ui/forms/fields';
 import type { Fields } from '../../ui/forms/use-request-form';
 import { ROLE_TEXTS, type Role } from '../../ui/roles';
-import { Tag } from '../../ui/state';
 
 /** Ordered from least to most privileged. */
 const rolesIn = (tenant: string): readonly [Role, ...Role[]] =>
@@ -44,13 +43,3 @@ export const GrantFields = ({ tenant, ...fields }: Fields<Grant> & { tenant: str
     )}
   </>
 );
-
-interface Granted {
-  readonly role: string;
-  readonly clusters?: readonly string[] | null;
-}
-
-export const GRANT_CELLS = {
-  Role: ({ role }: Granted) => <Tag>{role}</Tag>,
-  Scope: ({ clusters }: Granted) => <span className="q-dim">{clusters?.join(', ') ?? 'All clusters'}</span>,
-};

@@ -11,67 +11,57 @@ import { ListTable } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Moment } from '../../ui/time';
-import { GRANT_CELLS, leastIn, RoleField } from '../access/grant';
+import { leastIn, RoleField } from '../access/grant';
 import { useIssuers } from '../identity/use-issuers';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 type Created = Schemas['CreatedInvitation'];
 const PATH = '/api/v1/tenants/{tenant}/invitations';
 
-interface InvitationsProps {
-  readonly tenant: string;
-  /** Set for an operator in another tenant, who can invite only its first admin. */
-  readonly isFirstAdmin?: boolean;
-}
-
-export function Invitations({ tenant, isFirstAdmin = false }: InvitationsProps) {
-  const refused = useRefusals(tenant);
-  const mayNotList = refused('invitation', 'list');
-  const list = useInfiniteQuery({ ...invitationsQuery(tenant), enabled: mayNotList === undefined });
+/** An operator's invitations for a tenant that has no admin. */
+export function FirstAdminInvitations({ tenant }: { tenant: string }) {
+  const list = useInfiniteQuery(invitationsQuery(tenant));
   return (
-    <Section title="Invitations" aside={<Invite tenant={tenant} isFirstAdmin={isFirstAdmin} />}>
-      {mayNotList !== undefined ? (
-        <Empty title="You do not have permission to view invitations">{mayNotList}</Empty>
-      ) : (
-        <ListTable
-          query={list}
-          empty={
-            <Empty title="No invitations yet">
-              An invitation is a link that works once and gives one person a role.
-            </Empty>
-          }
-          idOf={({ id }) => id}
-          cells={{
-            Name: ({ name }) => name,
-            Role: GRANT_CELLS.Role,
-            State: ({ state }) => <State state={state} tone={state === 'Accepted' ? 'ok' : 'idle'} />,
-            Expires: ({ state, expiresAt }) => (state === 'Open' ? <Moment at={expiresAt} /> : '–'),
-            'Invited by': ({ createdBy }) => <span className="q-dim">{createdBy}</span>,
-          }}
-          actions={({ id: invitation, state }) =>
-            state === 'Open' && (
-              <RequestButton
-                look="row"
-                refused={refused('invitation', 'revoke')}
-                act={() => api.DELETE(`${PATH}/{invitation}`, { params: { path: { tenant, invitation } } })}
-              >
-                Revoke
-              </RequestButton>
-            )
-          }
-        />
-      )}
+    <Section title="Invitations" aside={<Invite tenant={tenant} isFirstAdmin />}>
+      <ListTable
+        query={list}
+        empty={
+          <Empty title="No invitations yet">
+            An invitation is a link that works once and gives one person a role.
+          </Empty>
+        }
+        idOf={({ id }) => id}
+        cells={{
+          Name: ({ name }) => name,
+          State: ({ state }) => <State state={state} tone={state === 'Accepted' ? 'ok' : 'idle'} />,
+          Expires: ({ state, expiresAt }) => (state === 'Open' ? <Moment at={expiresAt} /> : '–'),
+          'Invited by': ({ createdBy }) => <span className="q-dim">{createdBy}</span>,
+        }}
+        actions={({ id, state }) => state === 'Open' && <RevokeInvitation tenant={tenant} invitation={id} />}
+      />
     </Section>
   );
 }
 
-function Invite({ tenant, isFirstAdmin }: Required<InvitationsProps>) {
+export function RevokeInvitation(path: { tenant: string; invitation: string }) {
+  return (
+    <RequestButton
+      look="row"
+      refused={useRefusals(path.tenant)('invitation', 'revoke')}
+      act={() => api.DELETE(`${PATH}/{invitation}`, { params: { path } })}
+    >
+      Revoke
+    </RequestButton>
+  );
+}
+
+export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFirstAdmin?: boolean }) {
   const [created, setCreated] = useState<Created>();
   const hasIssuer = (useIssuers(tenant) ?? []).length > 0;
   return (
     <>
       <ConfirmButton<Pick<Created, 'name' | 'role' | 'method'>>
-        look="section"
+        look={isFirstAdmin ? 'section' : 'primary'}
         text={isFirstAdmin ? 'Invite the first admin' : 'Invite'}
         refused={useRefusals(tenant)('invitation', 'create')}
         title="New invitation"

@@ -20,7 +20,7 @@ export function NewToken({ tenant }: { tenant: string }) {
   return (
     <>
       <ConfirmButton
-        look="section"
+        look="plain"
         text="New token"
         refused={useRefusals(tenant)('token', 'create')}
         title="New token"

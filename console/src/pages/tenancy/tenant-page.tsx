@@ -6,7 +6,7 @@ import { useRefusals, useMay } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { tenantQuery } from '../../api/tenant';
 import { Page } from '../../ui/page';
-import { Invitations } from '../invitations/invitations';
+import { FirstAdminInvitations } from '../invitations/invitations';
 import { QuotaSection } from '../quota/quota-section';
 import { OpenSession, StaffSessions } from '../support/staff-sessions';
 import { TenantClusters } from './tenant-clusters';
@@ -16,6 +16,7 @@ import { TenantDetails } from './tenant-details';
 export function TenantPage() {
   const { account = '' } = useParams();
   const { data: tenant } = useQuery(tenantQuery(account));
+  const maySeeAccess = useMay(account, 'access', 'list');
   return (
     <Page
       title={account}
@@ -23,6 +24,11 @@ export function TenantPage() {
       lead="Open a support session to look inside a cluster. The tenant can see every session."
       actions={
         <>
+          {maySeeAccess && (
+            <Button component={Link} to={`/platform/tenants/${account}/access`} variant="default">
+              Access
+            </Button>
+          )}
           <Button component={Link} to={`/platform/audit/${account}`} variant="default">
             Audit log
           </Button>
@@ -52,7 +58,7 @@ function TenantSections({ account }: { account: string }) {
       {!isFormFirst && form}
       <StaffSessions tenant={account} />
       {!isDeleted && tenant?.hasAdmin === false && refused('invitation', 'list') === undefined && (
-        <Invitations tenant={account} isFirstAdmin />
+        <FirstAdminInvitations tenant={account} />
       )}
     </>
   );

@@ -3,6 +3,7 @@ import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { printList, printOne } from '../../output/print-result';
 import { roleBindingShape } from '../../output/shapes';
+import { printRemoval } from '../access/print-removal';
 import { namesFlag, type Session } from '../session';
 
 const read = async ({ api }: Session): Promise<readonly RoleBinding[]> =>
@@ -106,6 +107,7 @@ export async function setRole(
 
 export async function remove(session: Session, member: string): Promise<void> {
   const found = await find(session, member);
-  await session.api.delete('role-bindings/{binding}', { binding: found.id });
+  const removal = await session.api.delete('role-bindings/{binding}', { binding: found.id });
   session.terminal.err(`Removed the role of ${member} and ended the logins that used it\n`);
+  await printRemoval(session, removal);
 }

@@ -8,6 +8,7 @@ import { namesFlag, secondsFlag, type Session } from '../session';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { unlessMissing } from '../../api/unless-missing';
 import { labelsText, parseLabelChanges, parseLabels } from '../../output/labels';
+import { printRemoval } from '../access/print-removal';
 import { roleChangeOf, type ScopeFlags } from '../identity/member-actions';
 import { quotaLine, readFirstQuota, type QuotaFlags } from '../quota/quota-actions';
 
@@ -177,7 +178,9 @@ export async function setTokenRole(
   session.terminal.err(`Token ${name} is ${reachText(token)}, and keeps its secret.\n`);
 }
 
-export async function revokeToken({ terminal, api }: Session, name: string): Promise<void> {
-  await api.delete('tokens/{name}', { name });
+export async function revokeToken(session: Session, name: string): Promise<void> {
+  const { terminal, api } = session;
+  const removal = await api.delete('tokens/{name}', { name });
   terminal.err(`Revoked the token ${name}\n`);
+  await printRemoval(session, removal);
 }

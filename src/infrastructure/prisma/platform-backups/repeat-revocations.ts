@@ -21,8 +21,9 @@ const UPDATES: readonly (readonly [table: string, statement: string])[] = [
   [
     'api_tokens',
     `UPDATE api_tokens t
-     SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at) =
-         (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters, o.valid_from, o.expires_at)
+     SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at, rotated_by) =
+         (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters, o.valid_from, o.expires_at,
+          coalesce(o.rotated_by, t.rotated_by))
      FROM ${otherRows('api_tokens')}
      WHERE ${SAME_TOKEN} AND (t.hash, t.id) <> (o.hash, o.id) AND coalesce(o.rotated_at, o.created_at) >= coalesce(t.rotated_at, t.created_at)`,
   ],
@@ -65,6 +66,12 @@ const UPDATES: readonly (readonly [table: string, statement: string])[] = [
     'tenants',
     `UPDATE tenants t SET suspension = o.suspension FROM ${otherRows('tenants')}
      WHERE t.id = o.id AND t.suspension IS NULL AND o.suspension IS NOT NULL`,
+  ],
+  // Without this, the repeated revocation of its admins would leave the tenant open to the platform.
+  [
+    'tenants',
+    `UPDATE tenants t SET admin_revoked_at = o.admin_revoked_at FROM ${otherRows('tenants')}
+     WHERE t.id = o.id AND t.admin_revoked_at IS NULL AND o.admin_revoked_at IS NOT NULL`,
   ],
 ];
 

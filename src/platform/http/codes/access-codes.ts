@@ -174,10 +174,25 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The member already has a role',
     help: 'Change its role instead: quorate member set-role ISSUER:GROUP ROLE.',
   },
+  PERSON_NOT_FOUND: {
+    status: 404,
+    title: 'Person not found',
+    help: 'quorate access list shows who has access. To remove a group, run quorate member remove; to end a support session, quorate support end.',
+  },
+  PERSON_AMBIGUOUS: {
+    status: 409,
+    title: 'The name fits several people',
+    help: 'Repeat the command with one of the choices. A token belongs to one tenant, which you name with --tenant.',
+  },
+  CANNOT_KEEP: {
+    status: 422,
+    title: 'Only what the person created can be kept',
+    help: 'Name a created token, or the ID of a join token. An invitation can stay only with the token that created it.',
+  },
   LAST_ADMIN: {
     status: 409,
-    title: 'The last admin cannot be demoted',
-    help: 'First give the role to another member or API token. quorate member list and quorate token list show who has which role.',
+    title: 'The last admin cannot be demoted or removed',
+    help: 'First give the role to another member or API token. quorate access list shows who has which role.',
   },
 
   // Support session errors.

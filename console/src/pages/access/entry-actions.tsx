@@ -1,0 +1,97 @@
+import { api, unwrap, type Schemas } from '../../api/client';
+import { useRefusals } from '../../api/permissions';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import type { Role } from '../../ui/roles';
+import { RevokeInvitation } from '../invitations/invitations';
+import { ChangeRole } from './change-role';
+
+const BINDING = '/api/v1/tenants/{tenant}/role-bindings/{binding}';
+const TOKEN = '/api/v1/tenants/{tenant}/tokens/{name}';
+const header = { Prefer: 'return=representation' };
+
+interface EntryActionsProps {
+  readonly entry: Schemas['AccessEntry'];
+  /** A server of an older release reports nothing. */
+  readonly onRemoval: (removal: Schemas['Removal'] | undefined) => void;
+}
+
+/** Join tokens and support sessions end on their own pages. */
+export function EntryActions(props: EntryActionsProps) {
+  const { kind, tenant, id } = props.entry;
+  if (kind === 'invitation') {
+    return <RevokeInvitation tenant={tenant} invitation={id} />;
+  }
+  if (kind === 'group' || kind === 'person') {
+    return <BindingActions {...props} />;
+  }
+  return (kind === 'token' || kind === 'login') && <TokenActions {...props} />;
+}
+
+function BindingActions({ entry: { tenant, kind, id, name, role, clusters }, onRemoval }: EntryActionsProps) {
+  const refused = useRefusals(tenant);
+  const path = { tenant, binding: id };
+  return (
+    <>
+      <ChangeRole
+        tenant={tenant}
+        name={name}
+        current={{ role: role as Role, clusters }}
+        refused={refused('role-binding', 'update')}
+        change={(body) => api.PATCH(BINDING, { params: { path }, body })}
+      >
+        A demotion signs out the users who have their role from here, and ends their kubeconfigs and open
+        invitations. A promotion applies from their next sign-in.
+      </ChangeRole>
+      {kind === 'group' && (
+        <ConfirmButton
+          look="row"
+          refused={refused('role-binding', 'delete')}
+          title={`Remove ${name}`}
+          label="Remove"
+          isDanger
+          act={() => unwrap(api.DELETE(BINDING, { params: { path, header } })).then(onRemoval)}
+        >
+          <p>
+            Users who have their role from this group are signed out. Their kubeconfigs, open connections and
+            invitations end. The tokens that they created keep working, and are listed afterwards.
+          </p>
+        </ConfirmButton>
+      )}
+    </>
+  );
+}
+
+function TokenActions({ entry: { tenant, kind, id, name, role, clusters }, onRemoval }: EntryActionsProps) {
+  const refused = useRefusals(tenant);
+  const path = { tenant, name: id };
+  return (
+    <>
+      {kind === 'token' && (
+        <ChangeRole
+          tenant={tenant}
+          name={name}
+          current={{ role: role as Role, clusters }}
+          refused={refused('token', 'update')}
+          change={(body) => api.PATCH(TOKEN, { params: { path }, body })}
+        >
+          The token keeps its secret. Its browser sessions, kubeconfigs and talosconfigs end, and after a
+          demotion its open invitations.
+        </ChangeRole>
+      )}
+      <ConfirmButton
+        look="row"
+        refused={refused('token', 'delete')}
+        title={kind === 'token' ? `Revoke ${name}` : `Revoke a login of ${name}`}
+        label="Revoke"
+        isDanger
+        act={() => unwrap(api.DELETE(TOKEN, { params: { path, header } })).then(onRemoval)}
+      >
+        <p>
+          It stops working within five seconds, with its kubeconfigs, talosconfigs and open connections. Its
+          owner’s open invitations end too. The tokens that they created keep working, and are listed
+          afterwards.
+        </p>
+      </ConfirmButton>
+    </>
+  );
+}

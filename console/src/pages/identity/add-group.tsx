@@ -1,0 +1,47 @@
+import { NativeSelect, TextInput } from '@mantine/core';
+import { api } from '../../api/client';
+import { useRefusals } from '../../api/permissions';
+import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { Empty } from '../../ui/page';
+import { GrantFields, grantOf, leastIn } from '../access/grant';
+import { useIssuers } from './use-issuers';
+
+const PATH = '/api/v1/tenants/{tenant}/role-bindings';
+
+export function AddGroup({ tenant }: { tenant: string }) {
+  const issuers = useIssuers(tenant) ?? [];
+  return (
+    <ConfirmButton
+      look="plain"
+      text="Add group"
+      refused={useRefusals(tenant)('role-binding', 'create')}
+      title="Add group"
+      label="Add"
+      initial={{ issuer: issuers[0] ?? '', group: '', ...leastIn(tenant) }}
+      act={({ values: { issuer, group, ...grant } }) =>
+        api.POST(PATH, { params: { path: { tenant } }, body: { issuer, group, ...grantOf(grant) } })
+      }
+      instead={
+        issuers.length > 0 ? undefined : (
+          <Empty title="No identity provider is configured">
+            A platform operator can add one with the setting OIDC_ISSUERS. Until then, invite colleagues one
+            by one.
+          </Empty>
+        )
+      }
+    >
+      {({ field, values }) => (
+        <>
+          <NativeSelect label="Identity provider" data={issuers} {...field('issuer')} />
+          <TextInput
+            data-autofocus
+            required
+            label="Group name in the identity provider"
+            {...field('group')}
+          />
+          <GrantFields tenant={tenant} field={field} values={values} />
+        </>
+      )}
+    </ConfirmButton>
+  );
+}

@@ -1,0 +1,90 @@
+/** Decides which of a tenant's entries end when a person is removed. */
+import { DomainError } from '../shared/errors';
+import { keyOf, type AccessEntry } from './access-entry';
+import { isCreatedBy } from './created-by';
+import { isSamePerson, type Person } from './resolve-person';
+import { isStaff } from './staff-actor';
+
+/** `unseen`: it was created after the preview, and stays until an admin has seen it. */
+export const REVOCATION_ACTIONS = ['end', 'keep', 'unseen'] as const;
+type RevocationAction = (typeof REVOCATION_ACTIONS)[number];
+
+export interface RevocationItem<E extends AccessEntry = AccessEntry> {
+  readonly entry: E;
+  readonly action: RevocationAction;
+  readonly isKeepable: boolean;
+}
+
+export interface RevocationTerms {
+  /** The names, IDs or keys of created entries that stay. */
+  readonly keep: readonly string[];
+  /** The keys of the entries that the admin has seen. Undefined accepts all. */
+  readonly previewed?: readonly string[] | undefined;
+}
+
+const isNamed = (entry: AccessEntry, name: string): boolean => name === entry.id || name === keyOf(entry);
+
+/** The person's own access and invitations always end, so that they cannot delay that by creating something. */
+export function planRevocation<E extends AccessEntry>(
+  { person, actors }: { readonly person: Person; readonly actors: ReadonlySet<string> },
+  entries: readonly E[],
+  { keep, previewed }: RevocationTerms,
+): RevocationItem<E>[] {
+  const isOwn = ({ kind, holder, address, createdBy }: AccessEntry): boolean =>
+    isSamePerson(person, holder, address) || (kind === 'invitation' && isSamePerson(person, createdBy, null));
+  const actionOn = (entry: AccessEntry): RevocationAction => {
+    if (keep.some((name) => isNamed(entry, name))) {
+      return 'keep';
+    }
+    return previewed === undefined || previewed.includes(keyOf(entry)) ? 'end' : 'unseen';
+  };
+  const created = entries.filter((entry) => !isOwn(entry) && isCreatedBy(actors, entry));
+  const staying = new Set(
+    created
+      .filter((entry) => entry.kind === 'token' && actionOn(entry) !== 'end')
+      .map(({ holder }) => holder),
+  );
+  const ending = (entry: E): RevocationItem<E> => ({ entry, action: 'end', isKeepable: false });
+  return [
+    ...entries.filter(isOwn).map(ending),
+    ...created.map((entry) =>
+      // An invitation never outlives the token that created it.
+      entry.kind === 'invitation' && !staying.has(entry.createdBy)
+        ? ending(entry)
+        : { entry, action: actionOn(entry), isKeepable: true },
+    ),
+  ];
+}
+
+/** A misspelled name would stop the pipeline that it should spare. Throws CANNOT_KEEP. */
+export function admitKept(keep: readonly string[], items: readonly RevocationItem[]): void {
+  const keepable = items.filter(({ isKeepable }) => isKeepable).map(({ entry }) => entry);
+  const unknown = keep.find((name) => !keepable.some((entry) => isNamed(entry, name)));
+  if (unknown !== undefined) {
+    const choices = keepable.map(({ id }) => id).join(', ') || 'none';
+    throw new DomainError('invalid', 'CANNOT_KEEP', `${unknown} cannot be kept; these can: ${choices}`);
+  }
+}
+
+/** Whether the entry lets somebody manage the tenant now and later. A login soon ends, and a link may never be used. */
+const isLastingAdmin = ({ kind, role, validFrom }: AccessEntry, now: Date): boolean =>
+  (role === 'admin' || role === 'platform-admin') &&
+  (kind === 'group' || kind === 'person' || kind === 'token') &&
+  (validFrom === null || validFrom <= now);
+
+export function endsLastAdmin(
+  entries: readonly AccessEntry[],
+  ending: readonly AccessEntry[],
+  now: Date,
+): boolean {
+  const admins = entries.filter((entry) => isLastingAdmin(entry, now));
+  return admins.length > 0 && admins.every((entry) => ending.includes(entry));
+}
+
+/**
+ * The platform's own pending ways into a tenant: recovery tokens that are not valid yet, and first-admin links. They end
+ * when the platform revokes an admin, who could otherwise no longer object to them.
+ */
+export const isPendingPlatformEntry = ({ kind, validFrom, createdBy }: AccessEntry, now: Date): boolean =>
+  (kind === 'token' && validFrom !== null && validFrom > now) ||
+  (kind === 'invitation' && createdBy !== null && isStaff(createdBy));
