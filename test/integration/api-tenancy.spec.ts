@@ -275,6 +275,7 @@ describe('tenancy', () => {
       'agent.revoke',
       'invitation.create',
       'join-token.create',
+      'join-token.revoke',
       'machine-class.create',
       'machine-class.delete',
       'provider.create',

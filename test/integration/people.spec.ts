@@ -191,6 +191,10 @@ describe('a person', () => {
     expect(await members()).toMatchObject([{ unbound: true }]);
   });
 
+  test.each([{}, { sub: '' }, { sub: 'a\0b' }])('cannot log in with the claims %j', async (claims) => {
+    expect(await logIn(claims)).toMatchObject({ error: 'LOGIN_FAILED' });
+  });
+
   test('shares no name, even with simultaneous first logins', async () => {
     await add('devs');
     const claims = [verified('1', old), verified('2', old), { sub: old }, { sub: 'a b' }, { sub: 'c d' }];

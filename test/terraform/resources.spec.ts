@@ -197,9 +197,9 @@ describe("a tenant's other resources", () => {
       'resource "quorate_member" "a" {\n issuer = "corp"\n group = "user:bob@example.com"\n role = "viewer"\n clusters = ["user"]\n}',
     );
     await other.succeed(APPLY);
-    await installation.sql(
-      `UPDATE role_bindings SET "group" = 'user:Bob@example.com', subject = 'corp:Bob@example.com' WHERE personal`,
-    );
+    // As after a first login, the server's name for the person differs from the configured address.
+    other.edit('main.tf', 'user:bob@', 'user:robert@');
+    other.edit('terraform.tfstate', 'user:bob@', 'user:robert@');
     await other.expectNoChanges();
     await installation.sql(
       `UPDATE role_bindings SET clusters = jsonb_set(clusters, '{0,id}', to_jsonb(gen_random_uuid())) WHERE personal`,
