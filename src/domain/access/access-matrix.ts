@@ -79,6 +79,12 @@ export const ACCESS_MATRIX = [
     },
   },
 
+  {
+    resource: 'login',
+    verb: 'end',
+    reach: { ...clusterReaders, ...operatorsOwn, 'platform-auditor': 'own' },
+  },
+
   { resource: 'role-binding', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'role-binding', verb: 'create', reach: { ...admins, 'platform-admin': 'own' } },
   { resource: 'role-binding', verb: 'update', reach: { ...admins, 'platform-admin': 'own' } },

@@ -23,6 +23,7 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'cluster.export',
   'access.revoke',
   'access.revoke-all',
+  'login.end',
   'token.delete',
   'token.rotate',
   'invitation.revoke',

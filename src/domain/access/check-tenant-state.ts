@@ -29,6 +29,7 @@ const WHILE_SUSPENDED: ReadonlySet<string> = new Set([
   'operation.acknowledge',
   'sign-in-link.create',
   'access.revoke',
+  'login.end',
   'token.delete',
   'invitation.revoke',
   'role-binding.delete',

@@ -16,6 +16,7 @@ const LOCAL_RESOURCES: ReadonlySet<string> = new Set([
   'token',
   'invitation',
   'role-binding',
+  'login',
   'sign-in-link',
   'support-session',
   'support-consent',

@@ -7,8 +7,6 @@ import { HttpResponse } from '../../platform/http/http-response';
 import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../../platform/http/invocation-of';
-import { bearerToken } from '../../platform/api-token';
-import { Authenticator } from '../access/authenticator';
 import { answerRemoval, type RemovalAnswer } from '../tenancy/access-entry.schemas';
 import { CreateLogin } from './create-login.command';
 import { EndLogin } from './end-login.command';
@@ -43,7 +41,6 @@ export class IdentityController {
     private readonly queries: QueryBus,
     private readonly signIn: SignIn,
     private readonly providers: IdentityProviders,
-    private readonly authenticator: Authenticator,
   ) {}
 
   @Route(listIssuers)
@@ -70,11 +67,9 @@ export class IdentityController {
     return this.logIn(granted, request.id);
   }
 
-  /** It authenticates by itself, so that neither a role nor the tenant's state can prevent a logout. */
   @Route(endLogin)
-  async logOut(@Req() request: FastifyRequest): Promise<ResponseOf<typeof endLogin>> {
-    const principal = await this.authenticator.authenticate(bearerToken(request.headers.authorization));
-    return { ended: await this.commands.execute(new EndLogin(principal, request.id)) };
+  async logOut(@Checked() call: Call<typeof endLogin>): Promise<ResponseOf<typeof endLogin>> {
+    return { ended: await this.commands.execute(new EndLogin(invocationOf(call), call.principal.tokenId)) };
   }
 
   @Route(beginDeviceLogin)

@@ -1,13 +1,13 @@
 import { Module } from '@nestjs/common';
 import { Config } from '../../platform/config/config';
 import { provide } from '../../platform/provide';
-import { AccessModule } from '../access/access.module';
 import { ClustersModule } from '../clusters/clusters.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
 import { PublicUrl } from './admit-redirect';
 import { CreateLoginHandler } from './create-login.command';
 import { EndLoginHandler } from './end-login.command';
 import { IdentityController } from './identity.controller';
+import { LoginRepository } from './login.repository';
 import { People } from './people';
 import { RoleBindingRepository } from './role-binding.repository';
 import {
@@ -20,10 +20,11 @@ import { SignIn } from './sign-in';
 import { SignInRepository } from './sign-in.repository';
 
 @Module({
-  imports: [AccessModule, ClustersModule, TenancyModule],
+  imports: [ClustersModule, TenancyModule],
   controllers: [IdentityController],
   providers: [
     RoleBindingRepository,
+    LoginRepository,
     SignInRepository,
     provide(PublicUrl, [Config], ({ values }) => new PublicUrl(values.PUBLIC_URL)),
     People,

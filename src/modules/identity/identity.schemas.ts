@@ -143,10 +143,9 @@ export const endLogin = declareRoute({
   method: 'DELETE',
   path: 'auth/token',
   tag: 'Identity',
-  summary: 'Ends the login whose token is in the Authorization header',
-  description:
-    'An API token or a support session stays valid. It also works during a freeze or a suspension.',
-  access: 'public',
+  summary: "Ends the caller's login",
+  description: 'An API token stays valid. It also works during a freeze or a suspension.',
+  access: { resource: 'login', verb: 'end' },
   status: 200,
   response: z
     .strictObject({ ended: z.boolean().describe('False if the token is not a login, and so stays valid.') })
