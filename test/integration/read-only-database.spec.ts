@@ -64,6 +64,7 @@ test('every GET route answers as before, except those that must be audited', asy
   const changed = [...(await readAll())].filter(([path, outcome]) => outcome !== before.get(path));
   expect([...before.values()].filter((outcome) => outcome === '200').length).toBeGreaterThan(40);
   expect(changed).toEqual([
+    ['access', '503 DATABASE_READ_ONLY'],
     ['tenants/{tenant}/audit:export', '503 DATABASE_READ_ONLY'],
     ['tenants/{tenant}/clusters/{cluster}/template', '503 DATABASE_READ_ONLY'],
   ]);

@@ -48,7 +48,8 @@ describe('cached queries after a watch event', () => {
         ['t', 'Timeline', 'shop'],
       ],
     ],
-    [{ type: 'MODIFIED', kind: 'Token', id: 'a', object: {} }, []],
+    [{ type: 'MODIFIED', kind: 'Provider', id: 'a', object: {} }, []],
+    [{ type: 'MODIFIED', kind: 'Token', id: 'a', object: {} }, [['t', 'Token', 'some']]],
     [{ type: 'BOOKMARK' }, []],
   ])('%j invalidates %j', (frame, keys) => {
     expect(outdatedBy('t', frame)).toEqual(keys);

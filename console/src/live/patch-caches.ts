@@ -70,11 +70,12 @@ export function outdatedBy(tenant: string, { type, kind, object }: Frame): reado
       return [...some, ...(cluster ? [[tenant, 'Timeline', cluster]] : [])];
     case 'Event':
       return [...lists, ...(cluster ? [[tenant, 'Timeline', cluster]] : [])];
+    case 'Token':
+      return some;
     case 'ClusterMachine':
     case 'Machine':
     case 'MachineClass':
     case 'Provider':
-    case 'Token':
     case 'SupportSession':
       return lists;
   }

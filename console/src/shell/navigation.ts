@@ -178,6 +178,7 @@ export const platformDestinations: Destinations = [
         needs: ['access', 'list-all'],
         icon: IconKey,
         also: 'people offboarding revoke',
+        isHidden: true,
       },
       {
         label: 'Usage',

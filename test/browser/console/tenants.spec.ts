@@ -167,6 +167,7 @@ describe('the console', () => {
     expect(await rowOf('pipeline').count()).toBe(1);
 
     const operator = await enter(installation.quickstart.operatorToken);
+    await operator.getByRole('link', { name: 'Tenants' }).click();
     await operator.getByRole('link', { name: 'Tenant access' }).click();
     await operator.getByRole('button', { name: 'Remove a person…' }).click();
     await operator.getByRole('textbox', { name: 'Person' }).fill('pipeline');

@@ -37,7 +37,13 @@ export function TenantAccessPage() {
   return (
     <Page
       title={account === undefined ? 'Tenant access' : `Access to ${account}`}
-      back={account !== undefined && <Link to={`/platform/tenants/${account}`}>{account}</Link>}
+      back={
+        account === undefined ? (
+          <Link to="/platform/tenants">Tenants</Link>
+        ) : (
+          <Link to={`/platform/tenants/${account}`}>{account}</Link>
+        )
+      }
       lead="A tenant's audit log shows each time that you view or end its access."
     >
       <AccessList key={account} tenant={account} isVisitor />

@@ -81,7 +81,7 @@ function TenantPreview({ preview, keep, toggle }: TenantPreviewProps) {
       <p>
         {items.length === 0
           ? `Nothing is left to end in ${tenant}.`
-          : `These end in ${tenant} within five seconds, with their kubeconfigs and open connections:`}
+          : `Unless you keep them, these end in ${tenant}, with their kubeconfigs and open connections:`}
       </p>
       {items.length > 0 && (
         <PlainTable

@@ -1,9 +1,10 @@
-import { Checkbox } from '@mantine/core';
+import { Button, Checkbox } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
-import { tenantsQuery } from '../../api/platform';
+import { useMay } from '../../api/permissions';
+import { PLATFORM, tenantsQuery } from '../../api/platform';
 import { DataTable } from '../../ui/lists/data-table';
 import { Page, Empty } from '../../ui/page';
 import { State } from '../../ui/state';
@@ -14,12 +15,18 @@ import { NewTenant } from './new-tenant';
 const TONES = { Active: 'ok', Suspended: 'warn', Deleted: 'idle' } as const;
 
 export function TenantsPage() {
+  const maySeeAccess = useMay(PLATFORM, 'access', 'list-all');
   const [isDeleted, setDeleted] = useState(false);
   return (
     <Page
       title="Tenants"
       actions={
         <>
+          {maySeeAccess && (
+            <Button component={Link} to="/platform/access" variant="default">
+              Tenant access
+            </Button>
+          )}
           <EditQuotaDefaults />
           <NewTenant />
         </>
