@@ -45,7 +45,7 @@ talos: { version: v${talos} }
 kind: ControlPlane
 managed: { enabled: true, size: ${size} }
 `;
-  const { status, body } = await installation.api('/tenants/demo/templates:sync', {
+  const { status, body } = await installation.api('/tenants/demo/templates:sync?accept=minor,destroy', {
     method: 'POST',
     body: JSON.stringify({ template }),
   });

@@ -27,7 +27,10 @@ afterAll(() => installation.remove(), READY_MS);
 const sync = (name: string, size = 'm', talosVersion = '1.13.9'): Promise<{ status: number }> =>
   until(`${name} is accepted`, READY_MS, async () => {
     const body = JSON.stringify({ template: TEMPLATE(name, size, talosVersion) });
-    const answer = await installation.api('/tenants/demo/templates:sync', { method: 'POST', body });
+    const answer = await installation.api('/tenants/demo/templates:sync?accept=minor', {
+      method: 'POST',
+      body,
+    });
     return answer.status < 500 ? answer : undefined;
   });
 

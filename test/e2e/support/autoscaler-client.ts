@@ -12,7 +12,6 @@ const PROTOS = resolve(__dirname, '../../../proto/autoscaler');
 const SERVICE = 'clusterautoscaler.cloudprovider.v1.externalgrpc.CloudProvider';
 
 interface ConfigDocument {
-  readonly kind?: string;
   readonly machine?: { readonly pods?: readonly object[] };
   readonly configFiles?: readonly { readonly mountPath: string; readonly content: string }[];
 }
@@ -37,7 +36,9 @@ export class AutoscalerClient {
     const documents = parseAllDocuments(readFileSync(join(simulator, file ?? 'none'), 'utf8')).map(
       (document) => document.toJS() as ConfigDocument,
     );
-    const files = documents.find(({ kind }) => kind === 'ExtensionServiceConfig')?.configFiles;
+    const files = documents.find(({ configFiles = [] }) =>
+      configFiles.some(({ mountPath }) => mountPath.endsWith('cloud-config')),
+    )?.configFiles;
     if (files === undefined) {
       throw new Error(`the control plane of ${cluster} has no autoscaler files`);
     }
