@@ -18,6 +18,7 @@ const BENCHMARKS = [
   { name: 'growth', file: './growth.mjs' },
   { name: 'simulation', alias: 'B9', file: './worlds.mjs' },
   { name: 'gateways', alias: 'B10', file: './gateways.mjs' },
+  { name: 'kubectl', file: './kubectl.mjs' },
   { name: 'console', alias: 'B12', file: './console.mjs' },
   { name: 'upgrade', alias: 'B13', file: './upgrade.mjs' },
   { name: 'monitoring', alias: 'B14', file: './monitoring.mjs' },

@@ -1,10 +1,9 @@
 /** Tests that kubectl reaches a tenant's cluster while only the Kubernetes gateway runs, as its own process. */
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { execFile, type ChildProcess } from 'node:child_process';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePort } from '../support/free-port';
-import { Installation, READY_MS, until } from './support/installation';
+import { Installation, READY_MS } from './support/installation';
+import { startGateway } from './support/start-gateway';
 
 const run = promisify(execFile);
 
@@ -12,40 +11,13 @@ let installation: Installation;
 let gateway: ChildProcess;
 beforeAll(async () => {
   installation = await Installation.start({ ROLES: 'api,providers,worker' });
-  gateway = await startGateway();
+  // On the embedded gateway's port, so that kubeconfigs reach it.
+  gateway = await startGateway(installation, installation.port + 2);
 }, READY_MS);
 afterAll(async () => {
   gateway.kill();
   await installation.remove();
 }, READY_MS);
-
-/** Starts a gateway on the embedded gateway's port, so that existing kubeconfigs reach it. */
-async function startGateway(): Promise<ChildProcess> {
-  const { port, dir } = installation;
-  const { passwords, secretsKey } = JSON.parse(readFileSync(join(dir, 'secrets.json'), 'utf8')) as {
-    passwords: Record<string, string>;
-    secretsKey: string;
-  };
-  const as = (role: string): string =>
-    `postgresql://${role}:${encodeURIComponent(passwords[role] ?? '')}@127.0.0.1:${port + 5}/quorate`;
-  const health = await freePort();
-  const env = {
-    ...process.env,
-    ROLES: 'kube-gateway',
-    LISTEN_HOST: '127.0.0.1',
-    HTTP_PORT: String(health),
-    KUBE_GATEWAY_PORT: String(port + 2),
-    DATABASE_URL: as('quorate_app'),
-    DATABASE_SYSTEM_URL: as('quorate_system'),
-    SECRETS_KEY: secretsKey,
-  };
-  const main = resolve(__dirname, '../../dist/main.js');
-  const child = spawn(process.execPath, [main], { env, stdio: 'ignore' });
-  await until('the gateway is ready', READY_MS, async () =>
-    (await fetch(`http://127.0.0.1:${health}/readyz`)).ok ? true : undefined,
-  );
-  return child;
-}
 
 async function nodes(kubeconfig: string): Promise<string> {
   const env = {

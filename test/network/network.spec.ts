@@ -11,6 +11,7 @@ import { WEB_MANIFESTS, WEB_PATH } from '../talos/agent-mode/web-manifests';
 import { describeAuthorizedNetworks } from './authorized-networks';
 import { describeDirectRoutes } from './direct-routes';
 import { describeLinkFailover } from './link-failover';
+import { describeRevocation } from './revocation';
 import { startCloud } from './support/cloud';
 import { Cluster } from './support/cluster';
 import { eventually, hasTimedOut } from './support/eventually';
@@ -178,6 +179,8 @@ describe.each(clusters)('with $name control-plane nodes', (cluster) => {
 
   test('the conditions say so', () => expectConditions(cluster, 'KonnectivityReady', 'ManifestsApplied'));
 });
+
+describe('a revocation', () => describeRevocation(hidden, () => platform));
 
 const expectTop = (nodes: number): Promise<void> =>
   eventually(async () => {

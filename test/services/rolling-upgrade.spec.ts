@@ -7,6 +7,7 @@ import { READY_MS, until } from '../e2e/support/installation';
 import { freeBasePort } from '../support/free-port';
 import { guardedPod } from '../support/guarded-pod';
 import { createTestDatabase, type TestDatabase } from '../support/database';
+import { getLoginCode, startCorp, type TestIssuer } from '../support/oidc-browser';
 import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/replicated-installation';
 
 jest.setTimeout(20 * 60_000);
@@ -20,6 +21,9 @@ const SITES = ['platform', 'demo'] as const;
 const pollers: Promise<number>[] = [];
 const failures: string[] = [];
 let polling = true;
+let issuer: TestIssuer;
+/** The tokens of a script, a group's login and a personal login, all from the last release. */
+let earlierTokens: string[];
 let database: TestDatabase;
 let sql: Client;
 let installation: ReplicatedInstallation;
@@ -65,9 +69,41 @@ function kubectl(name: string, ...args: string[]): Promise<unknown> {
   return run('kubectl', [...args, '--request-timeout=30s'], { env });
 }
 
-async function pollWithKubectl(name: string): Promise<void> {
-  const { kubeconfig } = await api(`clusters/${name}/kubeconfig`, {});
+async function fetchKubeconfig(cluster: string, name = cluster): Promise<void> {
+  const { kubeconfig } = await api(`clusters/${cluster}/kubeconfig`, {});
   writeFileSync(`${installation.dir}/${name}.yaml`, kubeconfig as string, { mode: 0o600 });
+}
+
+/** Posts with the given token or none, to a path under /api/v1. */
+async function post(path: string, body: object, token?: string): Promise<Record<string, string>> {
+  const response = await fetch(`${installation.url}/api/v1/${path}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) },
+    body: JSON.stringify(body),
+  });
+  const answer = (await response.json()) as Record<string, string>;
+  expect([path, response.ok || answer]).toEqual([path, true]);
+  return answer;
+}
+
+const logIn = async (name: string): Promise<string> =>
+  (await post('auth/token', await getLoginCode(installation.url, name)))['token'] ?? '';
+
+/** Gives a role to a script, to a group and to one person, and returns a token of each. */
+async function grantRoles(): Promise<string[]> {
+  const { token } = await api('tokens', { name: 'script', role: 'operator' });
+  await api('role-bindings', { issuer: 'corp', group: 'developers', role: 'operator' });
+  const { url } = await api('invitations', { name: 'invited', role: 'operator' });
+  const code = new URL(url as string).hash.replace('#invitation=', '');
+  await post('invitations:accept', {
+    code,
+    login: await getLoginCode(installation.url, 'invited', 'invitation'),
+  });
+  return [token as string, await logIn('developer'), await logIn('invited')];
+}
+
+async function pollWithKubectl(name: string): Promise<void> {
+  await fetchKubeconfig(name);
   poll(() => retryOnce(() => kubectl(name, 'get', 'nodes')));
 }
 
@@ -181,7 +217,10 @@ beforeAll(async () => {
   database = await createTestDatabase('template0');
   sql = new Client(database.adminUrl);
   await sql.connect();
-  installation = new ReplicatedInstallation(database, await freeBasePort());
+  const port = await freeBasePort();
+  const corp = await startCorp(`http://127.0.0.1:${port}`, { developer: ['developers'] });
+  issuer = corp;
+  installation = new ReplicatedInstallation(database, port, corp.env);
   const { stdout } = await run(process.execPath, [`${CURRENT_RELEASE}/tools/previous-release.mjs`]);
   const previous = stdout.trim();
   await installation.startServices();
@@ -197,6 +236,7 @@ beforeAll(async () => {
     memoryBytes: 2 ** 32,
     diskBytes: 2 ** 35,
   });
+  earlierTokens = await grantRoles();
   await sync('existing');
   await sync('untouched', 'xs');
   await sync('single', 'xs', 1, EARLIER_TALOS);
@@ -208,6 +248,7 @@ afterAll(async () => {
   polling = false;
   await Promise.all(pollers);
   await installation.remove();
+  issuer.stop();
   await sql.end();
   await database.drop();
 });
@@ -215,6 +256,14 @@ afterAll(async () => {
 test('no machine reboots, no operation fails, a waiting removal and a replacement continue, and no kubectl call fails after one retry', async () => {
   await pollWithKubectl('single');
   await pollWithKubectl('existing');
+  poll(async () => {
+    await fetchKubeconfig('existing', 'fresh');
+    // Only a connection may fail, when a replica stops. A retry would hide a gateway that refuses the kubeconfig.
+    await kubectl('fresh', 'get', 'nodes').catch((error: unknown) => {
+      expect(String(error)).not.toMatch(/Unauthorized|logged in|unrecognized name|x509/);
+      return kubectl('fresh', 'get', 'nodes');
+    });
+  });
   const held = await holdRemoval();
   const booted = await boots();
   expect(booted).toEqual(Array(6).fill({ hostname: expect.any(String), boot: expect.any(String) }));
@@ -297,6 +346,22 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
       `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' GROUP BY 1 HAVING count(*) > 1`,
     ),
   }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
+});
+
+test('afterwards every token, login and member gets in, with a kubeconfig that a revocation ends', async () => {
+  const tokens = [...earlierTokens, await logIn('developer'), await logIn('invited')];
+  for (const [index, token] of tokens.entries()) {
+    const { kubeconfig = '' } = await post('tenants/demo/clusters/existing/kubeconfig', {}, token);
+    writeFileSync(`${installation.dir}/user-${index}.yaml`, kubeconfig, { mode: 0o600 });
+    await kubectl(`user-${index}`, 'get', 'nodes');
+  }
+  expect(await rows('SELECT subject FROM role_bindings WHERE personal')).toEqual([
+    { subject: 'corp:invited@example.com' },
+  ]);
+
+  await sql.query(`UPDATE api_tokens SET revoked_at = now() WHERE name = 'script'`);
+
+  await expect(kubectl('user-0', 'get', 'nodes')).rejects.toThrow(/Unauthorized|logged in/);
 });
 
 test('a one-machine control plane of the last release takes its first patch release on a new machine', async () => {

@@ -1,5 +1,6 @@
 /** A person with a browser, as far as a login needs one: follows redirects, keeps cookies, fills the issuer's forms. */
 import { fork, type ChildProcess } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import path from 'node:path';
 
@@ -31,6 +32,38 @@ export async function logInAs(login: string, start: string, until: string): Prom
     throw new Error(`the issuer did not send the browser back; it ended at ${url.href}`);
   }
   return url;
+}
+
+/** Logs in at a running server, with the issuer `corp`. The result is exchanged for a token, or accepts an invitation. */
+export async function getLoginCode(
+  serverUrl: string,
+  login: string,
+  purpose: 'login' | 'invitation' = 'login',
+): Promise<{ readonly code: string | null; readonly verifier: string }> {
+  const verifier = randomBytes(32).toString('base64url');
+  const challenge = createHash('sha256').update(verifier).digest('base64url');
+  const query = new URLSearchParams({
+    issuer: 'corp',
+    redirect: 'http://127.0.0.1:9/',
+    state: 's',
+    challenge,
+    purpose,
+  });
+  const redirectOf = async (from: string | URL): Promise<string> =>
+    (await fetch(from, { redirect: 'manual' })).headers.get('location') ?? '';
+  const start = await redirectOf(`${serverUrl}/api/v1/auth/login?${query.toString()}`);
+  const callback = await logInAs(login, start, `${serverUrl}/api/v1/auth/callback`);
+  return { code: new URL(await redirectOf(callback)).searchParams.get('code'), verifier };
+}
+
+/** Starts the issuer `corp` for a server, and returns the server's setting for it too. */
+export async function startCorp(
+  serverUrl: string,
+  groups: Readonly<Record<string, readonly string[]>>,
+): Promise<TestIssuer & { readonly env: { readonly OIDC_ISSUERS: string } }> {
+  const issuer = await startIssuer(`${serverUrl}/api/v1/auth/callback`, groups);
+  const corp = { name: 'corp', url: issuer.url, clientId: 'quorate', clientSecret: 'of-the-test' };
+  return { ...issuer, env: { OIDC_ISSUERS: JSON.stringify([corp]) } };
 }
 
 /** Types the code that another machine shows; answers the issuer's last page. */

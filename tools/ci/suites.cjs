@@ -378,6 +378,7 @@ const SUITES = [
       'real-moves',
       'real-overload',
       'real-recoveries',
+      'real-revocation',
       'real-rotation',
       'security-review',
       'starved-server',

@@ -72,13 +72,13 @@ export class Installation {
 
   /** @param env the settings, or a function that derives them from the installation's base port. */
   static async start(
-    env: NodeJS.ProcessEnv | ((port: number) => NodeJS.ProcessEnv) = {},
+    env: NodeJS.ProcessEnv | ((port: number) => NodeJS.ProcessEnv | Promise<NodeJS.ProcessEnv>) = {},
   ): Promise<Installation> {
     const dir = mkdtempSync(join(tmpdir(), 'quorate-e2e-'));
     // Under root, PostgreSQL runs as another user, which needs access to the directory.
     chmodSync(dir, 0o755);
     const port = await freeBasePort();
-    const installation = new Installation(dir, port, typeof env === 'function' ? env(port) : env);
+    const installation = new Installation(dir, port, typeof env === 'function' ? await env(port) : env);
     try {
       await installation.boot();
     } catch (error) {
@@ -215,7 +215,10 @@ export class Installation {
     return text === '' ? {} : JSON.parse(text);
   }
 
-  get secrets(): { readonly secretsKey: string; readonly passwords: { readonly quorate_system: string } } {
+  get secrets(): {
+    readonly secretsKey: string;
+    readonly passwords: Readonly<Record<'quorate_app' | 'quorate_system', string>>;
+  } {
     return JSON.parse(readFileSync(join(this.dir, 'secrets.json'), 'utf8')) as Installation['secrets'];
   }
 

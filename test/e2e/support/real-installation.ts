@@ -17,9 +17,14 @@ export const STEP_MS = 15 * 60_000;
 export const readStarter = (name: string): string =>
   readFileSync(join(root, 'templates', name), 'utf8').replace(/^(kubernetes:\n +version: )\S+/m, '$1v1.34.3');
 
-export async function startRealInstallation(env: NodeJS.ProcessEnv = {}): Promise<Installation> {
+export async function startRealInstallation(
+  env: Parameters<typeof Installation.start>[0] = {},
+): Promise<Installation> {
   // Unset, so that the default of `npm start` applies.
-  const installation = await Installation.start({ SIMULATOR_KUBERNETES: undefined, ...env });
+  const installation = await Installation.start(async (port) => ({
+    SIMULATOR_KUBERNETES: undefined,
+    ...(typeof env === 'function' ? await env(port) : env),
+  }));
   const templates = join(installation.dir, 'home/templates');
   mkdirSync(templates, { recursive: true });
   for (const name of readdirSync(join(root, 'templates'))) {

@@ -39,6 +39,7 @@ export class ReplicatedInstallation {
   constructor(
     private readonly database: TestDatabase,
     private readonly port: number,
+    settings: Environment = {},
   ) {
     this.url = `http://127.0.0.1:${port}`;
     this.env = {
@@ -67,6 +68,7 @@ export class ReplicatedInstallation {
       TALOS_PROXY_PORT: `${port + 6}`,
       TALOS_PROXY_ADDRESS: `127.0.0.1:${port + 6}`,
       TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
+      ...settings,
     };
   }
 
