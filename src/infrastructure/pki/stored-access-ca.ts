@@ -17,7 +17,7 @@ const SEALED_ACCESS = '1.2.840.113556.1.8000.2554.29417.51766.40213.19054.44871.
 const PURPOSE = 'kubeconfig access';
 
 export const accessAuthority = (store: SecretRepository, now: () => Date): StoredCa =>
-  new StoredCa({ store, now, secret: 'kube-access-ca', name: 'quorate kubernetes access' });
+  new StoredCa({ store, now, secret: 'kube-access-ca', name: 'quorate-kubernetes-access' });
 
 /** The box opens only in a certificate for this key. */
 const contextOf = (publicKey: KeyObject): Buffer => publicKey.export({ type: 'spki', format: 'der' });
