@@ -11,7 +11,7 @@ import { startGateway } from './support/start-gateway';
 
 jest.setTimeout(STEP_MS);
 
-const PEOPLE = ['removed', 'demoted', 'leaver', 'late', 'offboarded'];
+const PEOPLE = ['removed', 'demoted', 'leaver', 'late', 'offboarded', 'mover'];
 const UNAUTHORIZED = /You must be logged in|Unauthorized/;
 
 let issuer: TestIssuer;
@@ -163,17 +163,23 @@ test.each(KINDS)('%s refuses the next request, and ends open watches', async (ki
   expect(bystanders.map(({ exitCode }) => exitCode)).toEqual([null, null]);
 });
 
-test('with the credential plugin, a promoted or demoted token goes on with its new role', async () => {
-  const token = await sh('quorate token create mover --role viewer');
-  const asMover = (command: string): Promise<string> =>
-    sh(`export ${as(token)} KUBECONFIG=mover; ${command}`);
-  await asMover('quorate cluster kubeconfig shop --merge');
-  for (const role of ['viewer', 'admin', 'viewer']) {
-    await sh(`quorate token set-role mover ${role}`);
-    // kubectl does not repeat a request that was refused, but its plugin then renews the certificate.
-    expect(await asMover('kubectl auth whoami || kubectl auth whoami')).toContain(`quorate:${role}s`);
-  }
-});
+test.each([
+  ['token', newToken, 'token set-role mover'],
+  ['login', logIn, 'member set-role corp:mover'],
+])(
+  'with the credential plugin, a promoted or demoted %s goes on with its new role',
+  async (kind, enter, setRole) => {
+    const token = await enter('mover');
+    const asMover = (command: string): Promise<string> =>
+      sh(`export ${as(token)} KUBECONFIG=mover-${kind}; ${command}`);
+    await asMover('quorate cluster kubeconfig shop --merge');
+    for (const role of ['viewer', 'admin', 'viewer']) {
+      await sh(`quorate ${setRole} ${role}`);
+      // kubectl does not repeat a request that was refused, but its plugin then renews the certificate.
+      expect(await asMover('kubectl auth whoami || kubectl auth whoami')).toContain(`quorate:${role}s`);
+    }
+  },
+);
 
 test("a suspension ends every kubeconfig of the tenant, and leaves Quorate's reads", async () => {
   const ends = Promise.all(bystanders.map((child) => once(child, 'exit'))).then(() => performance.now());

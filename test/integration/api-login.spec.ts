@@ -234,7 +234,7 @@ describe('login by OpenID Connect', () => {
     expect((await redeem(second.code, second.verifier)).body.code).toBe('LOGIN_FAILED');
   });
 
-  test('a promotion applies from the next login, and a demotion ends the logins of that binding alone', async () => {
+  test('a promotion and a demotion apply at once, to the logins of that binding alone', async () => {
     const { id } = (await bind('acme', { issuer: 'corp', group: 'none', role: 'viewer' }, admin)).body;
     const path = `tenants/acme/role-bindings/${id}`;
     const tokenOf = async (user: string): Promise<string> => {
@@ -248,11 +248,11 @@ describe('login by OpenID Connect', () => {
     const logins = [await tokenOf('bob'), await tokenOf('carol')];
     await api.send('PATCH', path, { token: admin, body: { role: 'admin' } });
     logins.push(await tokenOf('carol'));
-    expect(await Promise.all(logins.map(roleOf))).toEqual(['viewer', 'viewer', 'admin']);
+    expect(await Promise.all(logins.map(roleOf))).toEqual(['viewer', 'admin', 'admin']);
     const pending = await logIn('carol');
     const demoted = await api.send('PATCH', path, { token: admin, body: { role: 'operator' } });
     expect(demoted.body).toMatchObject({ id, role: 'operator' });
-    expect(await Promise.all(logins.map(roleOf))).toEqual(['viewer', 'TOKEN_INVALID', 'TOKEN_INVALID']);
+    expect(await Promise.all(logins.map(roleOf))).toEqual(['viewer', 'operator', 'operator']);
     expect((await redeem(pending.code, pending.verifier)).body.role).toBe('operator');
     const trail = await api.send('GET', 'tenants/acme/audit?action=role-binding.update', { token: admin });
     expect(trail.body.items[0].detail).toMatchObject({

@@ -373,3 +373,73 @@ test('a role that an older server would give to somebody else waits for the end 
     await older.end();
   }
 });
+
+describe('a change of a role binding', () => {
+  const DANA = { ...verified('1', 'dana@example.com'), groups: ['team', 'others'] };
+  const setRole = (id: string, body: object): Promise<Answered> =>
+    api.send('PATCH', `tenants/acme/role-bindings/${id}`, { token: admin, body });
+  const stored = (token: string) => api.app.get(TokenLookupRepository).find(hashToken(token));
+  const grantOf = async (token: string): Promise<string> => {
+    const { body } = await api.send('GET', 'whoami', { token });
+    return body.code ?? `${body.role} on ${body.clusters?.toSorted().join() ?? 'all'}`;
+  };
+  beforeAll(async () => {
+    await createCluster('red');
+    await createCluster('blue');
+  });
+
+  test('keeps the secret and the end of a login, and ends what refers to its former ID', async () => {
+    const { id } = (await add('team')).body;
+    const { token } = await logIn(DANA);
+    const former = await stored(token);
+    await setRole(id, { role: 'viewer', clusters: ['red'] });
+    expect(await grantOf(token)).toBe('cluster-viewer on red');
+    expect((await stored(token))?.expiresAt).toEqual(former?.expiresAt);
+    expect(await api.app.get(TokenLookupRepository).findById(former!.principal.tokenId)).toBeUndefined();
+    await setRole(id, { role: 'admin', clusters: null });
+    expect(await grantOf(token)).toBe('admin on all');
+  });
+
+  test('leaves a login alone whose other binding decides its role', async () => {
+    const { id } = (await add('team', { role: 'viewer', clusters: ['red'] })).body;
+    await add('others', { role: 'viewer', clusters: ['blue'] });
+    const { token } = await logIn(DANA);
+    const former = await stored(token);
+    await setRole(id, { role: 'operator' });
+    expect((await stored(token))?.principal).toEqual(former?.principal);
+  });
+
+  test.each([
+    ['with --cluster', true],
+    ['by release 0.8.0, which did not record --cluster,', null],
+  ])('does not widen a login that was made %s and ends it with its cluster', async (_, isLimited) => {
+    const { id } = (await add('team', { role: 'viewer', clusters: ['red'] })).body;
+    const limited = await logIn(DANA, { cluster: 'red' });
+    if (isLimited === null) {
+      await api.sql.query('UPDATE api_tokens SET is_limited = NULL');
+    }
+    const whole = await logIn(DANA);
+    await setRole(id, { role: 'operator', clusters: ['red', 'blue'] });
+    expect(await grantOf(limited.token)).toBe('cluster-operator on red');
+    expect(await grantOf(whole.token)).toBe('cluster-operator on blue,red');
+    await setRole(id, { clusters: ['blue'] });
+    expect(await grantOf(limited.token)).toBe('TOKEN_INVALID');
+    expect(await grantOf(whole.token)).toBe('cluster-operator on blue');
+  });
+
+  test('keeps a browser signed in, and its sign-out still ends the login', async () => {
+    const { id } = (await add('team')).body;
+    const body = { code: (await signIn(DANA)).get('code'), verifier: VERIFIER };
+    const opened = await api.send('POST', 'session', { body });
+    const cookie = opened.headers['set-cookie']?.split(';')[0] ?? '';
+    const headers = { cookie, 'x-quorate-csrf': opened.body.csrfToken };
+    await setRole(id, { role: 'viewer' });
+    expect((await api.send('GET', 'whoami', { headers })).body.role).toBe('viewer');
+    expect((await api.send('POST', 'auth/token', { body })).body.code).toBe('LOGIN_FAILED');
+    await api.send('DELETE', 'session', { headers });
+    const live = await api.sql.query(
+      'SELECT FROM api_tokens WHERE subject IS NOT NULL AND revoked_at IS NULL',
+    );
+    expect(live.rowCount).toBe(0);
+  });
+});

@@ -14,7 +14,8 @@ export interface FeedEvents {
   readonly frames: (frames: readonly Frame[]) => void;
   /** Changes may have been missed, so queries must be refetched. */
   readonly gap: () => void;
-  readonly refused: (problem: ApiProblem) => void;
+  /** The user's role has changed, and with it their permissions and what they can see. */
+  readonly roleChanged: () => void;
 }
 
 /** The server sends a heartbeat every 15 s. */
@@ -173,8 +174,12 @@ export class Feed {
       notifySignedOut();
       return false;
     }
+    // A change of role ends the open stream, and the next one has the new role.
+    if (error.status === 403 && this.state.phase === 'live') {
+      this.events.roleChanged();
+      return true;
+    }
     if (error.status === 403 || error.status === 404) {
-      this.events.refused(error);
       return false;
     }
     if (error.problem.code.startsWith('RESUME_TOKEN_')) {

@@ -23,7 +23,7 @@ export function Live({ tenant, children }: { tenant: string; children: ReactNode
         again(frames.flatMap((frame) => outdatedBy(tenant, frame)));
       },
       gap: () => again([[tenant]]),
-      refused: () => undefined,
+      roleChanged: () => again([['session'], [tenant]]),
     });
   }, [queries, tenant]);
   useEffect(() => feed.start(), [feed]);

@@ -33,7 +33,7 @@ export function declareMemberCommands(program: Command): void {
   });
   leaf(member, {
     usage: 'set-role <issuer:group> <role>',
-    about: 'Change the role of a user or group. A demotion ends their logins',
+    about: 'Change the role of a user or group, and of their logins',
     summary: 'Change the role of a user or group',
     examples: [
       'quorate member set-role corp:user:bob@example.com viewer',

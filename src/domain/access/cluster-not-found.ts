@@ -2,7 +2,7 @@ import { DomainError } from '../shared/errors';
 import type { NamedCluster } from './principal';
 
 const HELP =
-  'Your role is limited to some clusters, and does not pass from a deleted one to a new one of the same name. An admin can grant it with quorate token set-role or quorate member set-role, and --cluster. A login must then be repeated.';
+  'Your role is limited to some clusters, and does not pass from a deleted one to a new one of the same name. An admin can grant it with quorate token set-role or quorate member set-role, and --cluster.';
 
 /** A cluster that the caller's token is limited to is missing only if it was deleted. */
 const deletionOf = (name: string, granted: readonly NamedCluster[] | undefined): string | undefined =>

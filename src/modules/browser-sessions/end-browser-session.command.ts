@@ -5,6 +5,7 @@ import { actorOf } from '../../platform/http/request-context';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { loginName } from '../identity/login-name';
 import { TokenRepository } from '../tenancy/token.repository';
 import { BrowserSessionRepository } from './browser-session.repository';
 
@@ -33,10 +34,8 @@ export class EndBrowserSessionHandler implements ICommandHandler<EndBrowserSessi
     await this.work.run(tenantId, async (tx) => {
       await lockAccess(tx);
       await this.sessions.end(tx, sessionId);
-      const token = tokenId === sessionId ? await this.tokens.findById(tx, tokenId) : undefined;
-      if (token !== undefined) {
-        await this.tokens.revoke(tx, token.name, new Date());
-      }
+      // A login that was made in the browser has given the session its first ID, and ends with it.
+      await this.tokens.revoke(tx, loginName(sessionId), new Date());
       // Wakes the watches, so that those of this session close.
       await this.outbox.append(tx, { kind: 'Token', objectId: tokenId, change: 'updated' });
       const by = { actor: actorOf(principal), requestId };

@@ -10,6 +10,7 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { TenantRepository } from '../tenancy/tenant.repository';
 import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
 import { loggingFailure } from './log-failed-login';
+import { loginName } from './login-name';
 import { RoleBindingRepository } from './role-binding.repository';
 import type { Granted } from './sign-in';
 
@@ -60,13 +61,14 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
       const { role, clusters } = grant;
       const created = await this.tokens.create(tx, {
         id,
-        name: `login-${id}`,
+        name: loginName(id),
         role,
         hash: hashToken(token),
         expiresAt,
         subject,
         address: granted.address ?? null,
         bindingIds,
+        isLimited: granted.cluster !== undefined,
         groups: [...(granted.groups ?? [])],
         ...(clusters && { clusters }),
       });

@@ -7,6 +7,7 @@ import { PublicUrl } from './admit-redirect';
 import { CreateLoginHandler } from './create-login.command';
 import { EndLoginHandler } from './end-login.command';
 import { IdentityController } from './identity.controller';
+import { LoginRoles } from './login-roles';
 import { LoginRepository } from './login.repository';
 import { People } from './people';
 import { RoleBindingRepository } from './role-binding.repository';
@@ -25,6 +26,7 @@ import { SignInRepository } from './sign-in.repository';
   providers: [
     RoleBindingRepository,
     LoginRepository,
+    LoginRoles,
     SignInRepository,
     provide(PublicUrl, [Config], ({ values }) => new PublicUrl(values.PUBLIC_URL)),
     People,

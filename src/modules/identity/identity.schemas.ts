@@ -264,7 +264,7 @@ export const updateRoleBinding = declareRoute({
   tag: 'Identity',
   summary: 'Changes the role or scope of a user or group',
   description:
-    'Whatever the request omits stays. A demotion ends the logins that depend on the binding, and a promotion applies from the next login. The last admin cannot be demoted.',
+    'Whatever the request omits stays. The logins that depend on the binding get the new role at once, and their kubeconfigs, talosconfigs and open connections end. The last admin cannot be demoted.',
   access: { resource: 'role-binding', verb: 'update' },
   params: BindingParams,
   body: RoleChangeBody,

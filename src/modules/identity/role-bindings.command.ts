@@ -2,7 +2,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import { OtherReleases } from '../../database/other-releases';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
-import { isDemotion, isSameGrant } from '../../domain/access/change-role';
+import { isSameGrant } from '../../domain/access/change-role';
 import { isAddress } from '../../domain/access/person';
 import { admitGrantee, granteeOf, isRoleOf, personIn } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
@@ -18,6 +18,7 @@ import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
 import { IdentityProviders, type Issuer } from './identity-providers';
+import { LoginRoles } from './login-roles';
 import { memberOf, type Member } from './member';
 import { refuseDuringUpgrade } from './refuse-during-upgrade';
 import { RoleBindingRepository } from './role-binding.repository';
@@ -127,7 +128,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
   }
 }
 
-/** A demotion ends the logins that depend on the binding. After a promotion, they keep their role until they end. */
+/** The change carries over to the logins that rest on the binding. */
 export class UpdateRoleBinding extends Command<Member> {
   constructor(
     readonly invocation: Invocation,
@@ -145,7 +146,7 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
     private readonly changes: AccessChanges,
     private readonly bindings: RoleBindingRepository,
     private readonly roles: RoleChanges,
-    private readonly outbox: Outbox,
+    private readonly logins: LoginRoles,
     private readonly audit: AuditLog,
   ) {}
 
@@ -159,15 +160,12 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
       const now = new Date();
       const row = await this.bindings.setRole(tx, id, wanted, now);
       await this.roles.refuseLastAdmin(tx, former, row);
-      const ended = isDemotion(former, row) ? await this.bindings.endLogins(tx, id, now) : [];
-      for (const objectId of ended) {
-        await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });
-      }
+      const logins = await this.logins.carryOver(tx, id, now);
       await this.audit.allowed(tx, invocation, 'role-binding.update', `role-binding/${id}`, {
         group: `${row.issuer}:${row.group}`,
         ...auditedRole(row),
         former: auditedRole(former),
-        logins: ended.length,
+        logins,
       });
       return memberOf(tx, row);
     });

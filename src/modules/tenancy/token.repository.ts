@@ -36,6 +36,7 @@ export interface NewToken {
   readonly subject?: string;
   readonly address?: string | null;
   readonly bindingIds?: string[];
+  readonly isLimited?: boolean;
   readonly groups?: string[];
   readonly clusters?: readonly NamedCluster[];
   readonly validFrom?: Date;

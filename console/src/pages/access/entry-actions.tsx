@@ -39,8 +39,8 @@ function BindingActions({ entry: { tenant, kind, id, name, role, clusters }, onR
         refused={refused('role-binding', 'update')}
         change={(body) => api.PATCH(BINDING, { params: { path }, body })}
       >
-        A demotion signs out the users who have their role from here, and ends their kubeconfigs and open
-        invitations. A promotion applies from their next sign-in.
+        The users who have their role from here get the new one at once, and their kubeconfigs and
+        talosconfigs end. A demotion also ends their open invitations.
       </ChangeRole>
       {kind === 'group' && (
         <ConfirmButton

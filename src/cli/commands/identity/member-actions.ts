@@ -101,7 +101,7 @@ export async function setRole(
   });
   await printOne(session, changed, roleBindingShape(session.now));
   session.terminal.err(
-    'A demotion ends the logins that used the former role. A promotion applies from the next login.\n',
+    'Their logins have the new role now. The kubeconfigs and talosconfigs of the former role have ended.\n',
   );
 }
 
