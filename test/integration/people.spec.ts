@@ -249,6 +249,25 @@ describe('member add for one person', () => {
     expect((await logIn({ sub: 'u-7' })).role).toBe('operator');
   });
 
+  test("refuses somebody's former address as a group too, if the issuer's groups are addresses", async () => {
+    const mail = { issuer: 'mail' };
+    await add('user:max@example.com', mail);
+    await logIn(verified('1', 'max@example.com'), mail);
+    await logIn(verified('1', 'max.new@example.com'), mail);
+    await api.sql.query('DELETE FROM role_bindings');
+    expect((await add('max@example.com', mail)).body.code).toBe('MEMBER_AMBIGUOUS');
+  });
+
+  test("knows a role by its holder's name, even if it was granted to another", async () => {
+    await add('devs', { role: 'viewer' });
+    await logIn({ sub: 'u-8', groups: ['devs'] });
+    await storeRole('ned@example.com');
+    await logIn(verified('u-8', 'ned@example.com'));
+    expect((await add('user:u-8')).body.code).toBe('ROLE_BINDING_EXISTS');
+    expect(await asAdmin('member', 'remove', 'corp:user:u-8')).toBe(0);
+    expect(await members()).toMatchObject([{ group: 'devs' }]);
+  });
+
   test("leaves a stored group's role of that name as it is", async () => {
     await storeRole('con@example.com', 'acme', false);
     expect(await logIn(verified('1', 'con@example.com'))).toMatchObject(NOT_ALLOWED);
@@ -309,6 +328,14 @@ describe('the CLI', () => {
     expect([await works(token), await contexts()]).toEqual([false, []]);
   });
 
+  test('ends the login of QUORATE_CONTEXT, and not the current one', async () => {
+    const chosen = await logInByDevice();
+    await terminal.run('login', url, '--device', '--issuer', 'corp', '--context', 'current');
+    terminal.env['QUORATE_CONTEXT'] = 'acme';
+    expect(await terminal.run('logout')).toBe(0);
+    expect([await works(chosen), await contexts()]).toMatchObject([false, [{ name: 'current' }]]);
+  });
+
   test('ends a login in a suspended tenant', async () => {
     const token = await logInByDevice();
     const operator = await api.token('platform', 'platform-admin');
@@ -353,25 +380,6 @@ describe('the CLI', () => {
     expect(await terminal.run('logout', '--context', 'acme-previous', '--local')).toBe(0);
     expect(await contexts()).toHaveLength(1);
   });
-});
-
-// This test is the last, because PostgreSQL lists a closed session for a moment longer.
-test('a role that an older server would give to somebody else waits for the end of the upgrade', async () => {
-  await signIn(verified('1', 'kim@example.com'), { purpose: 'invitation' });
-  const older = new Client({
-    connectionString: api.database.systemUrl,
-    application_name: 'quorate 0123abcd api',
-  });
-  await older.connect();
-  try {
-    expect((await add('user:lee@example.com')).body.code).toBe('SERVERS_UPGRADING');
-    expect((await invite(verified('1', 'kim.new@example.com'), 'viewer')).body.code).toBe(
-      'SERVERS_UPGRADING',
-    );
-    expect((await invite(verified('2', 'lee@example.com'), 'viewer')).body.role).toBe('viewer');
-  } finally {
-    await older.end();
-  }
 });
 
 describe('a change of a role binding', () => {
@@ -442,4 +450,23 @@ describe('a change of a role binding', () => {
     );
     expect(live.rowCount).toBe(0);
   });
+});
+
+// This test is the last, because PostgreSQL lists a closed session for a moment longer.
+test('a role that an older server would give to somebody else waits for the end of the upgrade', async () => {
+  await signIn(verified('1', 'kim@example.com'), { purpose: 'invitation' });
+  const older = new Client({
+    connectionString: api.database.systemUrl,
+    application_name: 'quorate 0123abcd api',
+  });
+  await older.connect();
+  try {
+    expect((await add('user:lee@example.com')).body.code).toBe('SERVERS_UPGRADING');
+    expect((await invite(verified('1', 'kim.new@example.com'), 'viewer')).body.code).toBe(
+      'SERVERS_UPGRADING',
+    );
+    expect((await invite(verified('2', 'lee@example.com'), 'viewer')).body.role).toBe('viewer');
+  } finally {
+    await older.end();
+  }
 });

@@ -1,10 +1,4 @@
-import {
-  Button,
-  Text,
-  SegmentedControl,
-  useMantineColorScheme,
-  type MantineColorScheme,
-} from '@mantine/core';
+import { Button, SegmentedControl, useMantineColorScheme, type MantineColorScheme } from '@mantine/core';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { signOut } from '../api/session';
 import { setPreference, usePreferences } from '../theme/preferences';
@@ -52,11 +46,6 @@ export function AccountSettings() {
       >
         Sign out
       </Button>
-      {leave.isError && (
-        <Text role="alert" size="sm" mt="xs">
-          Sign-out failed, so you are still signed in. Try again.
-        </Text>
-      )}
     </>
   );
 }

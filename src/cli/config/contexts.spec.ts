@@ -219,6 +219,23 @@ test('logins with other tokens keep each replaced token as a context', async () 
   ]);
 });
 
+test('a logout that meets a change of role fails, and keeps the login', async () => {
+  const context = {
+    name: 'acme',
+    endpoint: server.url,
+    tenant: 'acme',
+    token: 'old',
+    renewable: true,
+  } as const;
+  await writeConfigFile(terminal, { currentContext: 'acme', contexts: [context] });
+  server.on('DELETE auth/token', {
+    status: 403,
+    body: { status: 403, code: 'FORBIDDEN', title: 'Forbidden' },
+  });
+  expect(await terminal.run('logout')).not.toBe(0);
+  expect((await readConfigFile(terminal)).contexts).toEqual([context]);
+});
+
 test('a login replaces a token from an identity provider, and ends it', async () => {
   const context = {
     name: 'acme',

@@ -27,7 +27,7 @@ export interface Target extends Server {
 }
 
 const LOG_IN = 'quorate login <url> --token-stdin';
-const filled = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
+export const filled = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
 
 export function endpointOf(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;

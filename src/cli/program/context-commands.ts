@@ -62,7 +62,7 @@ export function declareContextCommands(program: Command): void {
     summary: 'End the login, and remove the current context',
     examples: ['quorate logout', 'quorate logout --context old'],
     local: 'no-output',
-    options: [option('--context <name>', 'remove this context instead'), LOCAL()],
+    options: [option('--context <name>', 'remove this context instead (QUORATE_CONTEXT)'), LOCAL()],
     run: () => load().logout,
   });
   leaf(program, {

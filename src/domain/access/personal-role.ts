@@ -5,6 +5,7 @@ import {
   isAddress,
   isSharedName,
   mayClaim,
+  nameIn,
   sameAddress,
   sameName,
   type NamedPerson,
@@ -86,5 +87,13 @@ export function admitGrantee(issuer: string, grantee: string, known: readonly Na
 /** Whether the binding already is the role of the person with this name or address. */
 export function isRoleOf(binding: Grantee, issuer: IssuerRules, grantee: string): boolean {
   const named = granteeOf(binding, issuer);
-  return named !== undefined && (sameName(named, grantee) || sameAddress(binding.address ?? null, grantee));
+  if (named === undefined) {
+    return false;
+  }
+  const { subject = null, address = null } = binding;
+  return (
+    sameName(named, grantee) ||
+    sameAddress(address, grantee) ||
+    (subject !== null && nameIn(subject) === grantee)
+  );
 }

@@ -68,16 +68,17 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     const maker = inPlatform ? 'platform' : 'tenant';
     admitTokenRole({ maker, role, forClusters: request.clusters !== undefined });
     const person = personIn(group);
+    const grantee = granteeOf({ group, personal: person !== undefined }, found);
     if (person !== undefined) {
       await refuseDuringUpgrade(this.otherReleases);
     }
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const clusters = request.clusters ? await findNamed(this.clusters, tx, request.clusters) : null;
-      if (person !== undefined) {
-        admitGrantee(issuer, person, await this.bindings.knownPeople(tx, issuer));
+      if (grantee !== undefined) {
+        admitGrantee(issuer, grantee, await this.bindings.knownPeople(tx, issuer));
       }
-      await this.refuseSecondRole(tx, found, request);
+      await this.refuseSecondRole(tx, found, request, grantee);
       const created = await this.bindings.create(tx, {
         issuer,
         group,
@@ -99,10 +100,13 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
   }
 
   /** Throws ROLE_BINDING_EXISTS, with the command that has the effect that the request asks for. */
-  private async refuseSecondRole(tx: TenantTx, issuer: Issuer, request: RoleBindingRequest): Promise<void> {
+  private async refuseSecondRole(
+    tx: TenantTx,
+    issuer: Issuer,
+    request: RoleBindingRequest,
+    grantee: string | undefined,
+  ): Promise<void> {
     const { group, role, clusters } = request;
-    const personal = personIn(group) !== undefined;
-    const grantee = granteeOf({ group, personal }, issuer);
     const existing = (await this.bindings.list(tx))
       .filter((one) => one.issuer === issuer.name)
       .find((one) => one.group === group || (grantee !== undefined && isRoleOf(one, issuer, grantee)));
@@ -114,7 +118,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
       new DomainError('already-exists', 'ROLE_BINDING_EXISTS', `${member} already has a role${reason}`, {
         help,
       });
-    if (personal && granteeOf(existing, issuer) === undefined) {
+    if (grantee !== undefined && granteeOf(existing, issuer) === undefined) {
       throw refusal(' as a group of that name', `Remove it first: quorate member remove ${member}`);
     }
     const { deletedClusters: deleted } = await memberOf(tx, existing);

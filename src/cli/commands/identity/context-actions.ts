@@ -4,7 +4,7 @@ import type { Caller } from '../../api/api-types';
 import type { Server } from '../../api/send-request';
 import { CliError, usageError } from '../../cli-error';
 import { readConfigFile, writeConfigFile, type Context } from '../../config/config-file';
-import { endpointOf } from '../../config/resolve-target';
+import { endpointOf, filled } from '../../config/resolve-target';
 import { EXIT } from '../../exit-codes';
 import { printList, printOne } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
@@ -238,7 +238,11 @@ export async function logout(
   session: Session,
   flags: DeleteFlags & { readonly context?: string },
 ): Promise<void> {
-  const name = flags.context ?? (await readConfigFile(session.terminal)).currentContext;
+  const { terminal } = session;
+  const name =
+    flags.context ??
+    filled(terminal.env['QUORATE_CONTEXT']) ??
+    (await readConfigFile(terminal)).currentContext;
   if (name === undefined) {
     throw new CliError('you are not logged in to any server', {
       exitCode: EXIT.denied,

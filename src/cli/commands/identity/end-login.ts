@@ -18,8 +18,8 @@ export async function endLogin(terminal: Terminal, context: Context): Promise<st
       throw error;
     }
     const code = error instanceof ApiError ? error.problem.code : undefined;
-    // Every login may end itself, so only a support session's token is forbidden to.
-    if (code === 'FORBIDDEN') {
+    // A support session's token may not call this. A login is refused only if its role changes during the request.
+    if (code === 'FORBIDDEN' && context.renewable !== true) {
       return STAYS_VALID;
     }
     return code === 'TOKEN_INVALID' || code === 'SUPPORT_SESSION_ENDED'

@@ -39,9 +39,10 @@ export async function add(
   }
 }
 
-/** A person's role also goes by their current address, in any case. */
-function isNamed({ id, issuer, group, personal, address }: RoleBinding, member: string): boolean {
-  if (member === id || member === `${issuer}:${group}`) {
+/** A person's role also goes by their name, and by their current address in any case. */
+function isNamed({ id, issuer, group, personal, person, address }: RoleBinding, member: string): boolean {
+  const byName = person?.replace(':', ':user:');
+  if ([id, `${issuer}:${group}`, byName].includes(member)) {
     return true;
   }
   const addresses = personal ? [group.replace(/^user:/, ''), address ?? ''] : [];
