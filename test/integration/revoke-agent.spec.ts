@@ -25,6 +25,7 @@ let directory: ProviderRepository;
 beforeAll(async () => {
   api = await createTestApi();
   token = await api.token('platform', 'platform-admin');
+  await api.app.listen(0, '127.0.0.1');
   directory = new ProviderRepository(api.app.get(SystemPrisma));
 });
 afterAll(() => api.close());
@@ -60,19 +61,25 @@ async function providerWithTokens(name: string): Promise<[string, string]> {
 const revoke = (provider: string, agent: string) =>
   api.send('DELETE', `${providers}/${provider}/agents/${agent}`, { token });
 
+async function revokeByCli(provider: string, agent: string): Promise<[exitCode: number, stderr: string]> {
+  const terminal = new FakeTerminal();
+  const { port } = api.app.getHttpServer().address() as AddressInfo;
+  Object.assign(terminal.env, { QUORATE_ENDPOINT: `http://127.0.0.1:${port}`, QUORATE_TOKEN: token });
+  const exitCode = await terminal.run('provider', 'revoke-agent', provider, agent);
+  terminal.remove();
+  return [exitCode, terminal.stderr];
+}
+
 test('revokes the join token that the agent used, and names the agents that share it', async () => {
   const [shared, other] = await providerWithTokens('rack');
   await register('stolen', shared);
   const twin = await register('twin', shared);
   await register('apart', other);
-  await api.app.listen(0, '127.0.0.1');
-  const terminal = new FakeTerminal();
-  const { port } = api.app.getHttpServer().address() as AddressInfo;
-  Object.assign(terminal.env, { QUORATE_ENDPOINT: `http://127.0.0.1:${port}`, QUORATE_TOKEN: token });
-  const exitCode = await terminal.run('provider', 'revoke-agent', 'rack', 'stolen');
-  terminal.remove();
 
-  expect([exitCode, terminal.stderr]).toEqual([0, expect.stringMatching(/need a new join token.*: twin\n/)]);
+  expect(await revokeByCli('rack', 'stolen')).toEqual([
+    0,
+    expect.stringMatching(/need a new join token.*: twin\n/),
+  ]);
   await expect(register('stolen', shared)).rejects.toMatchObject(INVALID);
   await expect(register('renamed', shared)).rejects.toMatchObject(INVALID);
   expect(await directory.findAgent(twin.providerId, twin.agentId)).toBeDefined();
@@ -94,6 +101,17 @@ test('revokes every token that it can have used, if an earlier release registere
   for (const joinToken of tokens) {
     await expect(register('old', joinToken)).rejects.toMatchObject(INVALID);
   }
+});
+
+test('does not claim to have revoked a join token that is no longer stored', async () => {
+  const [gone, other] = await providerWithTokens('shed');
+  await register('first', gone);
+  await register('second', other);
+  await revoke('shed', 'second');
+  await api.sql.query(
+    `DELETE FROM provider_join_tokens WHERE id = (SELECT join_token_id FROM provider_agents WHERE name = 'first')`,
+  );
+  expect(await revokeByCli('shed', 'first')).toEqual([0, 'Revoked the agent first of shed\n']);
 });
 
 test('a seed does not revive the revoked token, but warns of it, and a new value works', async () => {

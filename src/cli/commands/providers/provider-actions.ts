@@ -156,7 +156,7 @@ export async function revokeAgent(
   terminal.err(`Revoked the agent ${agent} of ${provider}\n`);
   const { items } = await api.get('providers/{name}/agents', { name: provider });
   const affected = items.filter(({ joinTokenRevoked }) => joinTokenRevoked);
-  if (affected.length === 0) {
+  if (!affected.some(({ name }) => name === agent)) {
     return;
   }
   const running = affected.filter(({ revokedAt }) => revokedAt === null).map(({ name }) => name);
