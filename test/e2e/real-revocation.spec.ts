@@ -134,9 +134,9 @@ test('kubectl and Helm work through both gateways, under the name and groups of 
 });
 
 test("the API server itself refuses a user's certificate, and accepts that of break-glass", async () => {
-  const [{ kubernetesEndpoint = '' } = {}] = await installation.cloudMachines('platform');
+  const [machine] = await installation.cloudMachines('platform');
   const direct = (kubeconfig: string): Promise<string> =>
-    sh(`kubectl --kubeconfig ${kubeconfig} --server https://${kubernetesEndpoint} --insecure-skip-tls-verify \\
+    sh(`kubectl --kubeconfig ${kubeconfig} --server https://${machine!.kubernetesEndpoint} --insecure-skip-tls-verify \\
           get --raw /api/v1/namespaces/default`);
   await sh('quorate cluster kubeconfig shop --break-glass --file glass');
   expect(await direct('glass')).toContain('"name":"default"');
