@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { Client } from 'pg';
 import { readConfigFile, writeConfigFile } from '../../src/cli/config/config-file';
 import { personOf } from '../../src/infrastructure/oidc/person-of';
+import { repeatRevocations } from '../../src/infrastructure/prisma/platform-backups/repeat-revocations';
 import { TokenLookupRepository } from '../../src/modules/access/token-lookup.repository';
 import { IdentityProviders } from '../../src/modules/identity/identity-providers';
 import { hashToken } from '../../src/platform/api-token';
@@ -433,6 +434,27 @@ describe('a change of a role binding', () => {
     await setRole(id, { clusters: ['blue'] });
     expect(await grantOf(limited.token)).toBe('TOKEN_INVALID');
     expect(await grantOf(whole.token)).toBe('cluster-operator on blue');
+  });
+
+  test('is repeated for a login after a database has lost it', async () => {
+    const { id } = (await add('team')).body;
+    const { token } = await logIn(DANA);
+    const readLogin = async (): Promise<string> =>
+      (await api.sql.query('SELECT to_jsonb(k)::text AS line FROM api_tokens k WHERE subject IS NOT NULL'))
+        .rows[0].line;
+    const former = await readLogin();
+    await setRole(id, { role: 'viewer' });
+    const rows = new Map([['api_tokens', [await readLogin()]]]);
+    await api.sql.query('DELETE FROM api_tokens WHERE subject IS NOT NULL');
+    await api.sql.query('INSERT INTO api_tokens SELECT * FROM jsonb_populate_record(NULL::api_tokens, $1)', [
+      former,
+    ]);
+    expect(await grantOf(token)).toBe('operator on all');
+    await repeatRevocations((statement, values) => api.sql.query(statement, [...values]), {
+      rows,
+      deleted: new Map(),
+    });
+    expect(await grantOf(token)).toBe('viewer on all');
   });
 
   test('keeps a browser signed in, and its sign-out still ends the login', async () => {

@@ -463,11 +463,13 @@ describe('a demotion', () => {
     expect(await roleOf({ token })).toBe('viewer');
   });
 
-  test('of a member ends a login that is being written', async () => {
+  test('of a member applies to a login that is being written', async () => {
     const tenant = await newTenant();
     const { binding, logIn } = await withMember(tenant);
     const end = (): Promise<Answered> => tenant.admin('PATCH', `/role-bindings/${binding}`, VIEWER);
-    expect(await survives({ end, write: logIn }, 'write')).toBe(false);
+    expect(await survives({ end, write: logIn }, 'write')).toBe(true);
+    const logins = await api.sql.query('SELECT role FROM api_tokens WHERE $1 = ANY (binding_ids)', [binding]);
+    expect(logins.rows).toEqual([VIEWER]);
   });
 
   test('of the last admin is refused, although an expired, a revoked and a recovery token have the role', async () => {
