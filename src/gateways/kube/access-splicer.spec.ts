@@ -1,6 +1,6 @@
 /** Connections to an access name hold a slot of their cluster, and give it back however they end. */
 import { once } from 'node:events';
-import { connect as connectTcp } from 'node:net';
+import { connect as connectTcp, createServer, type AddressInfo, type Socket } from 'node:net';
 import { PassThrough, Duplex } from 'node:stream';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { startIdentityApiServer, type IdentityApiServer } from '../../../test/fakes/identity-api-server';
@@ -23,6 +23,7 @@ const emptyStore = {
 } as unknown as SecretRepository;
 
 let server: IdentityApiServer;
+let endpoint: string;
 let gateway: KubeGateway;
 let tls: ConnectionOptions & { readonly port: number };
 
@@ -31,6 +32,7 @@ beforeEach(async () => {
   const pair = await CertificateAuthority.create({ kind: 'p256', organization: 'kubernetes', now });
   const clusterCa = await CertificateAuthority.load(pair);
   server = await startIdentityApiServer();
+  endpoint = server.endpoint;
   server.use(
     await clusterCa.issue({ commonName: 'api', dnsNames: [HOST], usage: 'server', now, ttlMs: 3_600_000 }),
     pair.crt,
@@ -45,7 +47,7 @@ beforeEach(async () => {
     preload: () => Promise.resolve(),
     requestProbe: () => Promise.resolve(),
     ports: () => Promise.resolve(new Map<number, string>()),
-    resolve: () => Promise.resolve([server.endpoint]),
+    resolve: () => Promise.resolve([endpoint]),
   };
   const ca = new StoredAccessCa(emptyStore, () => now);
   const warn = (): void => undefined;
@@ -113,4 +115,45 @@ test('a client that does not finish its handshake is disconnected', async () => 
   expect(socket.bytesRead).toBeGreaterThan(500);
   client.on('error', () => undefined).destroy();
   await untilSlotIsFree();
+});
+
+/** Routes the cluster to a machine that does not speak TLS, for as long as `work` takes. */
+async function withMachine(onConnection: (socket: Socket) => void, work: () => Promise<void>): Promise<void> {
+  const machine = createServer((socket) => onConnection(socket.on('error', () => undefined).resume()));
+  await once(machine.listen(0, '127.0.0.1'), 'listening');
+  endpoint = `127.0.0.1:${(machine.address() as AddressInfo).port}`;
+  await work().finally(() => machine.close());
+  endpoint = server.endpoint;
+}
+
+describe.each(['h2', 'http/1.1'])('a client of %s is disconnected, and frees its slot', (protocol) => {
+  test.each<[string, number, (socket: Socket) => void]>([
+    ['closes at once', 1_000, (socket) => socket.end()],
+    ['resets the connection', 1_000, (socket) => socket.resetAndDestroy()],
+    ['sends something other than TLS', 1_000, (socket) => socket.write('SSH-2.0-OpenSSH\r\n')],
+    ['never answers', 6_000, () => undefined],
+  ])('if the machine %s, within %d ms', async (_, limitMs, onConnection) => {
+    await withMachine(onConnection, async () => {
+      const began = performance.now();
+      const client = connect({ ...tls, ALPNProtocols: [protocol] }).on('error', () => undefined);
+      await new Promise((resolve) => client.resume().once('close', resolve));
+      expect(performance.now() - began).toBeLessThan(limitMs);
+    });
+    await untilSlotIsFree();
+  });
+});
+
+test('a client that leaves during the check for HTTP/2 leaves no connection to the machine behind', async () => {
+  const closings: Promise<unknown>[] = [];
+  await withMachine(
+    (socket) => closings.push(new Promise((resolve) => socket.once('close', resolve))),
+    async () => {
+      const client = connect({ ...tls, ALPNProtocols: ['h2'] }).on('error', () => undefined);
+      await poll('the check has begun', () => closings.length === 2, { withinMs: 60_000, everyMs: 1 });
+      const leftAt = performance.now();
+      client.destroy();
+      await Promise.all(closings);
+      expect(performance.now() - leftAt).toBeLessThan(1_000);
+    },
+  );
 });

@@ -31,6 +31,15 @@ export interface AccessConnection {
   readonly handshakeMs: number;
 }
 
+/** Only the client's connection counts against the limits, so none to a machine may outlast it. */
+function closeWith(client: Socket, machine: Socket): void {
+  if (client.destroyed) {
+    machine.destroy();
+  } else {
+    client.once('close', () => machine.destroy());
+  }
+}
+
 export class AccessSplicer {
   private readonly clients: ClientHandshakes;
   private readonly certificates: ClientCertificates;
@@ -52,7 +61,7 @@ export class AccessSplicer {
   /** Never fails. A connection that cannot be served is closed. */
   async splice(connection: AccessConnection): Promise<void> {
     const { client, machine, endpointHost } = connection;
-    client.once('close', () => machine.destroy());
+    closeWith(client, machine);
     try {
       await this.join(connection);
     } catch (error) {
@@ -102,13 +111,14 @@ export class AccessSplicer {
   }
 
   /** Asks an API server whether it serves HTTP/2. */
-  private async probe({ endpointHost, dialAnother }: AccessConnection): Promise<boolean> {
+  private async probe({ client, endpointHost, dialAnother }: AccessConnection): Promise<boolean> {
     await this.checks.refresh({ endpointHost });
     const trustedCas = await this.trustedCas(endpointHost);
     const machine = await dialAnother();
     if (machine === undefined) {
       throw new Error('no API server accepts connections');
     }
+    closeWith(client, machine);
     const request = { endpointHost, trustedCas, certificate: undefined, protocols: ['h2', 'http/1.1'] };
     const upstream = await this.upstreams.connect(machine, request);
     const hasHttp2 = upstream.alpnProtocol === 'h2';

@@ -20,6 +20,10 @@ export class UpstreamHandshakes {
 
   /** @throws Error if the API server does not complete the handshake, or its certificate is not the cluster's. */
   async connect(machine: Socket, request: UpstreamRequest): Promise<TLSSocket> {
+    // On a socket that has already closed, a handshake would fail only at its timeout.
+    if (!machine.writable) {
+      throw new Error('the API server closed the connection');
+    }
     const secured = connect({
       socket: machine,
       servername: request.endpointHost,
