@@ -47,8 +47,8 @@ export function declareClusterControlCommands(cluster: Command): void {
   });
   leaf(cluster, {
     usage: 'rotate-ca <name>',
-    about: 'Rotate the CAs and tokens, which ends all kubeconfigs and the credentials of removed workers',
-    summary: 'Rotate the CAs, invalidating all kubeconfigs',
+    about: 'Rotate the CAs and tokens, which ends break-glass access and the credentials of removed workers',
+    summary: 'Rotate the CAs, ending all earlier certificates',
     examples: [
       'quorate cluster rotate-ca shop --reason "a break-glass kubeconfig leaked" --wait',
       'quorate cluster rotate-ca shop --reason "once a year" --grace 1d',

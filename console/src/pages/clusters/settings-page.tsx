@@ -47,7 +47,7 @@ export function SettingsPage() {
         </Row>
         <Row
           title="Certificate authorities"
-          text="Rotate the CAs and tokens, for example after a kubeconfig leaks or a worker is stolen."
+          text="Rotate the CAs and tokens, for example after a break-glass kubeconfig leaks or a worker is stolen."
         >
           <RotateButton context={context} />
         </Row>
