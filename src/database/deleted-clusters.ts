@@ -18,7 +18,10 @@ export async function markDeletedClusters<G extends ClusterGrant>(
   grants: readonly G[],
 ): Promise<(G & DeletedClusters)[]> {
   const ids = grants.flatMap(({ clusters }) => clusters ?? []).map(({ id }) => id);
-  const found = await clientOf(tx).$queryRaw<{ id: string }[]>`
+  const found =
+    ids.length === 0
+      ? []
+      : await clientOf(tx).$queryRaw<{ id: string }[]>`
     SELECT id::text FROM clusters WHERE id = ANY (${ids}::uuid[])`;
   const existing = new Set(found.map(({ id }) => id));
   return grants.map((grant) => ({

@@ -1,6 +1,7 @@
 /** What ends, and what is listed, when one token, login or role is revoked or demoted. */
 import { TenantMembers, type Member } from '../support/tenant-members';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { countStatements } from '../support/count-statements';
 
 const LISTED = { prefer: 'return=representation' };
 const BOB = 'corp:bob@example.com';
@@ -12,6 +13,8 @@ let ann: Member;
 beforeAll(async () => {
   api = await createTestApi();
   operator = await api.token('platform', 'platform-admin');
+  // The handlers must record creators without the trigger, which is for servers of an older release.
+  await api.sql.query('ALTER TABLE audit_events DISABLE TRIGGER token_audited');
 });
 beforeEach(async () => {
   tenant = await TenantMembers.create(api, operator);
@@ -154,5 +157,60 @@ describe('the revocation of a token', () => {
     const child = await tenant.createToken(second, 'child');
     expect((await child('POST', 'tokens/ci:rotate', {})).status).toBe(200);
     expect(createdIn(await ann('DELETE', 'tokens/bob', undefined, LISTED))).toEqual(['child', 'ci']);
+  });
+});
+
+describe('the removal of an operator', () => {
+  const inPlatform = (path: string, body: object, token = operator): Promise<Answered> =>
+    api.send('POST', `tenants/platform/${path}`, { token, body });
+  const hire = async (name: string, by = operator): Promise<string> =>
+    (await inPlatform('tokens', { name, role: 'platform-admin' }, by)).body.token;
+
+  test('ends the first-admin link of an expired token that they created', async () => {
+    const hers = await TenantMembers.create(api, await hire('brief', await hire('vera')));
+    await api.sql.query(`UPDATE api_tokens SET expires_at = created_at WHERE name = 'brief'`);
+    await inPlatform('access:revoke', { person: 'vera' });
+    expect((await hers.accept(hers.link)).body.code).toBe('INVITATION_INVALID');
+  });
+
+  test('leaves the first-admin link of a kept token', async () => {
+    const hers = await TenantMembers.create(api, await hire('portal', await hire('wanda')));
+    await inPlatform('access:revoke', { person: 'wanda', keep: ['portal'] });
+    expect((await hers.accept(hers.link)).status).toBe(201);
+  });
+
+  test("names the recovery token that they created, and not an invitation's token", async () => {
+    const xena = await hire('xena');
+    const hers = await TenantMembers.create(api, xena);
+    await hers.join();
+    await hers.operator('POST', 'tokens', {
+      name: 'found',
+      role: 'admin',
+      recovery: 'they lost their tokens',
+    });
+    const { remaining } = (await inPlatform('access:revoke', { person: 'xena' })).body.tenants[0];
+    expect(remaining.filter(({ kind }: { kind: string }) => kind === 'tenant-token')).toMatchObject([
+      { text: expect.stringContaining(`quorate access revoke token:found --tenant ${hers.name}`) },
+    ]);
+  });
+});
+
+describe('the number of statements does not grow', () => {
+  const addTokens = (columns: string, values: string): Promise<unknown> =>
+    api.sql.query(
+      `INSERT INTO api_tokens (id, tenant_id, name, role, hash, expires_at, ${columns})
+       SELECT gen_random_uuid(), $1, 'many-' || n, 'viewer', sha256(gen_random_uuid()::text::bytea), now() + interval '1 day', ${values}
+       FROM generate_series(1, 300) n`,
+      [tenant.id],
+    );
+  const expectFew = async (act: () => Promise<unknown>): Promise<void> => {
+    expect(await countStatements(act)).toBeLessThan(150);
+    expect((await ann('GET', 'access')).body.items).toMatchObject([{ name: 'ann' }]);
+  };
+
+  test('with the tokens that a removed person created', async () => {
+    await tenant.createToken(ann, 'bob');
+    await addTokens('created_by', `'token:bob'`);
+    await expectFew(() => ann('POST', 'access:revoke', { person: 'bob' }));
   });
 });

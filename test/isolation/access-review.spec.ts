@@ -50,6 +50,14 @@ test('of the platform, only an admin lists and revokes access, and both audit lo
   );
 });
 
+test("the tenant's audit log shows a revocation by the platform that found nothing to end", async () => {
+  const ann = await tenant.join();
+  await tenant.createToken(ann, 'bob', 'viewer');
+  await ann('DELETE', 'tokens/bob');
+  expect(itemsOf(await revoke('bob'))).toEqual([]);
+  expect((await ann('GET', 'audit?action=access.revoke')).body.items).toHaveLength(1);
+});
+
 test("a tenant's admin neither sees nor ends the same person's access to another tenant", async () => {
   const other = await TenantMembers.create(api, operator);
   const ann = await tenant.join();

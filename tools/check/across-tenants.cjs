@@ -83,6 +83,7 @@ module.exports = [
   'infrastructure/secrets/stored-platform-configs.ts',
   'modules/access/token-lookup.repository.ts',
   'modules/access-review/mention.repository.ts',
+  'modules/access-review/revocation.repository.ts',
   'modules/autoscaling/pool.repository.ts',
   'modules/capacity/capacity.repository.ts',
   'modules/capacity/closures/closure.repository.ts',

@@ -9,38 +9,32 @@ ALTER TABLE provider_join_tokens ADD COLUMN created_by TEXT;
 ALTER TABLE tenants ADD COLUMN admin_revoked_at TIMESTAMPTZ(6);
 GRANT UPDATE (admin_revoked_at) ON tenants TO quorate_app;
 
--- Every command that makes a secret writes its audit entry in the same transaction, on servers of every release. This
--- copies the entry's actor to the token.
+-- A server of release 0.8.0 records no creator, so this takes the actor from its audit entry. It changes nothing where the
+-- server has recorded the actor. Drop both functions and the trigger once such a server can no longer run on the schema.
 CREATE FUNCTION record_token_creator(tenant uuid, actor text, action text, object text, detail jsonb)
 RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
   token text := substr(object, length('token/') + 1);
-  is_descendant boolean;
 BEGIN
   -- The platform's log has a copy of the entry for another tenant's token, which names that tenant.
   IF action = 'token.create' AND NOT detail ? 'tenant' THEN
-    UPDATE api_tokens SET created_by = actor, personal = actor LIKE 'platform:%' WHERE tenant_id = tenant AND name = token;
+    UPDATE api_tokens SET created_by = actor, personal = actor LIKE 'platform:%'
+    WHERE tenant_id = tenant AND name = token AND created_by IS NULL;
   ELSIF action = 'invitation.accept' AND detail ->> 'method' = 'token' THEN
     UPDATE api_tokens SET created_by = detail ->> 'invitedBy', personal = true
-    WHERE tenant_id = tenant AND name = detail ->> 'name';
-  ELSIF action = 'join-token.create' THEN
-    UPDATE provider_join_tokens SET created_by = actor WHERE tenant_id = tenant AND id = (detail ->> 'id')::uuid;
+    WHERE tenant_id = tenant AND name = detail ->> 'name' AND created_by IS NULL;
+  ELSIF action = 'join-token.create' AND actor <> 'seed' THEN
+    UPDATE provider_join_tokens SET created_by = actor
+    WHERE tenant_id = tenant AND id = (detail ->> 'id')::uuid AND created_by IS NULL;
   ELSIF action IN ('token.rotate', 'token.reissue') AND actor <> 'token:' || token THEN
-    -- Whoever knew the former secret may have made the token that rotates it now, so they stay on record.
-    WITH RECURSIVE family (member) AS (
-      SELECT 'token:' || token
-      UNION SELECT 'token:' || k.name FROM family JOIN api_tokens k
-        ON k.tenant_id = tenant AND k.subject IS NULL AND (k.created_by = member OR member = ANY (k.rotated_by)))
-    SELECT EXISTS (SELECT FROM family WHERE member = actor) INTO is_descendant;
-    UPDATE api_tokens
-    SET rotated_by = CASE WHEN is_descendant THEN array_remove(rotated_by, actor) || actor ELSE ARRAY[actor] END
-    WHERE tenant_id = tenant AND name = token;
+    UPDATE api_tokens SET rotated_by = array_remove(rotated_by, actor) || actor
+    WHERE tenant_id = tenant AND name = token AND rotated_by[cardinality(rotated_by)] IS DISTINCT FROM actor;
   END IF;
 END $$;
 
 CREATE FUNCTION token_audited() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-  -- No server may give the platform an immediate way into a tenant whose admin the platform has revoked.
+  -- Such a server would also give the platform an immediate way into a tenant whose admin the platform has revoked.
   IF NEW.action IN ('token.create', 'invitation.create') AND NEW.actor LIKE 'platform:%' AND NOT NEW.detail ? 'validFrom'
      AND EXISTS (SELECT FROM tenants WHERE id = NEW.tenant_id AND admin_revoked_at IS NOT NULL) THEN
     RAISE EXCEPTION 'the platform has revoked an admin of this tenant, so it can create only a recovery token';

@@ -5,29 +5,30 @@ DO $$
 DECLARE entry record;
 BEGIN
   FOR entry IN
-    WITH moments AS (
-      SELECT tenant_id, 'token/' || name AS object, 'token:' || name AS actor, NULL AS join_token, at, actions
-      FROM api_tokens, LATERAL (VALUES
-        (created_at, ARRAY['token.create', 'invitation.accept']),
-        (reissued_at, ARRAY['token.reissue']),
-        (rotated_at, ARRAY['token.rotate'])) moment (at, actions)
-      WHERE subject IS NULL AND at IS NOT NULL
-      UNION ALL
-      SELECT tenant_id, NULL, NULL, id::text, created_at, ARRAY['join-token.create'] FROM provider_join_tokens
-    ), windows AS (
-      SELECT moments.*, rpad(lpad(to_hex(ms - 60000), 12, '0'), 32, '0')::uuid AS first_id,
-             rpad(lpad(to_hex(ms + 60000), 12, '0'), 32, '0')::uuid AS last_id
-      FROM moments, LATERAL (SELECT (extract(epoch FROM at) * 1000)::bigint) epoch (ms)
+    WITH moments (at) AS (
+      SELECT unnest(ARRAY[created_at, reissued_at, rotated_at]) FROM api_tokens WHERE subject IS NULL
+      UNION ALL SELECT created_at FROM provider_join_tokens
+    ), windows (span) AS (
+      -- Overlapping windows are merged, so that no entry is read once for each token of a batch.
+      SELECT unnest(range_agg(int8range(ms - 60000, ms + 60000)))
+      FROM moments, LATERAL (SELECT (extract(epoch FROM at) * 1000)::bigint) epoch (ms) WHERE at IS NOT NULL
+    ), entries AS (
+      SELECT e.* FROM windows, LATERAL (
+        SELECT * FROM audit_events
+        WHERE id BETWEEN rpad(lpad(to_hex(lower(span)), 12, '0'), 32, '0')::uuid
+                     AND rpad(lpad(to_hex(upper(span)), 12, '0'), 32, '0')::uuid
+        -- OFFSET makes the planner look up each window in the primary key.
+        OFFSET 0) e
+      UNION ALL (SELECT * FROM audit_events ORDER BY id DESC LIMIT 100000)
+    ), relevant AS (
+      SELECT tenant_id, seq, actor, action, object, detail, action IN ('token.rotate', 'token.reissue') AS is_rotation
+      FROM entries WHERE outcome = 'allowed'
+        AND action IN ('token.create', 'invitation.accept', 'join-token.create', 'token.rotate', 'token.reissue')
     )
-    SELECT e.tenant_id, e.seq, e.actor, e.action, e.object, e.detail FROM windows w,
-      -- OFFSET keeps the planner from reading the tenant's whole log by its other index.
-      LATERAL (SELECT * FROM audit_events WHERE id BETWEEN w.first_id AND w.last_id AND action = ANY (w.actions) OFFSET 0) e
-    WHERE e.tenant_id = w.tenant_id AND e.outcome = 'allowed'
-      AND (e.object = w.object OR (e.action = 'invitation.accept' AND e.actor = w.actor) OR e.detail ->> 'id' = w.join_token)
-    UNION
-    SELECT tenant_id, seq, actor, action, object, detail FROM (SELECT * FROM audit_events ORDER BY id DESC LIMIT 100000) newest
-    WHERE outcome = 'allowed' AND action IN ('token.rotate', 'token.reissue')
-    ORDER BY tenant_id, seq
+    SELECT * FROM relevant WHERE NOT is_rotation
+    UNION ALL
+    (SELECT DISTINCT ON (tenant_id, object) * FROM relevant WHERE is_rotation AND actor <> replace(object, 'token/', 'token:')
+     ORDER BY tenant_id, object, seq DESC)
   LOOP
     PERFORM record_token_creator(entry.tenant_id, entry.actor, entry.action, entry.object, entry.detail);
   END LOOP;

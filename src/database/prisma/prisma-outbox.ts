@@ -4,7 +4,7 @@ import type { TenantTx } from '../tenant-unit-of-work';
 import { clientOf } from './prisma-tenant-unit-of-work';
 
 export class PrismaOutbox extends Outbox {
-  async append(tx: TenantTx, entry: OutboxEntry): Promise<void> {
-    await writeOutbox(clientOf(tx), tx.tenantId, [entry]);
+  async appendAll(tx: TenantTx, entries: readonly OutboxEntry[]): Promise<void> {
+    await writeOutbox(clientOf(tx), tx.tenantId, entries);
   }
 }

@@ -13,23 +13,56 @@ const CREATED_KINDS: ReadonlySet<AccessKind> = new Set([
   'machine-join-token',
 ]);
 
-/** The actors as which a person may have acted: their own, and those of all tokens that count as created by them. */
-export function actorsOf(person: string, tokens: readonly TokenOrigin[]): ReadonlySet<string> {
-  const made = new Map<string, string[]>();
+interface Creation {
+  readonly maker: string;
+  /** The token's actor. */
+  readonly made: string;
+}
+
+/** Who has created or rotated which tokens, by the maker's normal key. */
+export type Creations = ReadonlyMap<string, readonly Creation[]>;
+
+export function indexCreations(tokens: readonly TokenOrigin[]): Creations {
+  const creations = new Map<string, Creation[]>();
   for (const { name, createdBy, rotatedBy } of tokens.filter(({ isPersonal }) => !isPersonal)) {
     for (const maker of createdBy === null ? rotatedBy : [createdBy, ...rotatedBy]) {
-      const names = made.get(maker) ?? [];
-      names.push(name);
-      made.set(maker, names);
+      const theirs = creations.get(normalKey(maker)) ?? [];
+      theirs.push({ maker, made: `token:${name}` });
+      creations.set(normalKey(maker), theirs);
     }
   }
-  const spellings = [...made.keys()].filter((maker) => normalKey(maker) === normalKey(person));
-  const actors = new Set([person, ...spellings]);
+  return creations;
+}
+
+/** The actors as which a person may have acted: their own, and those of all tokens that count as created by them. */
+export function actorsOf(person: string, creations: Creations): ReadonlySet<string> {
+  const actors = new Set([person]);
   // A set's iterator also visits the elements that are added on the way.
   for (const actor of actors) {
-    made.get(actor)?.forEach((name) => actors.add(`token:${name}`));
+    for (const { maker, made } of creations.get(normalKey(actor)) ?? []) {
+      actors.add(maker).add(made);
+    }
   }
   return actors;
+}
+
+/**
+ * Who counts as having rotated a token after `actor` has, with the latest last. Those who knew the former secret stay on
+ * record if they could have done this rotation too: with the token itself, or with a token that descends from it.
+ */
+export function rotatorsAfter(
+  actor: string,
+  name: string,
+  tokens: readonly TokenOrigin[],
+): readonly string[] {
+  const former = tokens.find((token) => token.name === name)?.rotatedBy ?? [];
+  if (actor === `token:${name}`) {
+    return former;
+  }
+  // Here a personal token descends too, because an inviter can accept their own invitation.
+  const creations = indexCreations(tokens.map((token) => ({ ...token, isPersonal: false })));
+  const isDescendant = actorsOf(`token:${name}`, creations).has(actor);
+  return isDescendant ? [...former.filter((rotator) => rotator !== actor), actor] : [actor];
 }
 
 export function isCreatedBy(actors: ReadonlySet<string>, { kind, name, createdBy }: AccessEntry): boolean {

@@ -22,7 +22,7 @@ export interface RevocationTerms {
   readonly previewed?: readonly string[] | undefined;
 }
 
-const isNamed = (entry: AccessEntry, name: string): boolean => name === entry.id || name === keyOf(entry);
+const namesOf = (entry: AccessEntry): string[] => [entry.id, keyOf(entry)];
 
 /** The person's own access and invitations always end, so that they cannot delay that by creating something. */
 export function planRevocation<E extends AccessEntry>(
@@ -32,11 +32,13 @@ export function planRevocation<E extends AccessEntry>(
 ): RevocationItem<E>[] {
   const isOwn = ({ kind, holder, address, createdBy }: AccessEntry): boolean =>
     isSamePerson(person, holder, address) || (kind === 'invitation' && isSamePerson(person, createdBy, null));
+  const kept = new Set(keep);
+  const seen = new Set(previewed);
   const actionOn = (entry: AccessEntry): RevocationAction => {
-    if (keep.some((name) => isNamed(entry, name))) {
+    if (namesOf(entry).some((name) => kept.has(name))) {
       return 'keep';
     }
-    return previewed === undefined || previewed.includes(keyOf(entry)) ? 'end' : 'unseen';
+    return previewed === undefined || seen.has(keyOf(entry)) ? 'end' : 'unseen';
   };
   const created = entries.filter((entry) => !isOwn(entry) && isCreatedBy(actors, entry));
   const staying = new Set(
@@ -59,7 +61,8 @@ export function planRevocation<E extends AccessEntry>(
 /** A misspelled name would stop the pipeline that it should spare. Throws CANNOT_KEEP. */
 export function admitKept(keep: readonly string[], items: readonly RevocationItem[]): void {
   const keepable = items.filter(({ isKeepable }) => isKeepable).map(({ entry }) => entry);
-  const unknown = keep.find((name) => !keepable.some((entry) => isNamed(entry, name)));
+  const names = new Set(keepable.flatMap(namesOf));
+  const unknown = keep.find((name) => !names.has(name));
   if (unknown !== undefined) {
     const choices = keepable.map(({ id }) => id).join(', ') || 'none';
     throw new DomainError('invalid', 'CANNOT_KEEP', `${unknown} cannot be kept; these can: ${choices}`);
@@ -74,11 +77,11 @@ const isLastingAdmin = ({ kind, role, validFrom }: AccessEntry, now: Date): bool
 
 export function endsLastAdmin(
   entries: readonly AccessEntry[],
-  ending: readonly AccessEntry[],
+  ending: ReadonlySet<AccessEntry>,
   now: Date,
 ): boolean {
   const admins = entries.filter((entry) => isLastingAdmin(entry, now));
-  return admins.length > 0 && admins.every((entry) => ending.includes(entry));
+  return admins.length > 0 && admins.every((entry) => ending.has(entry));
 }
 
 /**

@@ -1,10 +1,12 @@
 /** Names what a revocation cannot end, or must not end without an admin's decision. */
 import type { AccessEntry } from './access-entry';
+import { revokeCommand } from './created-by';
 
 export const REMAINING_KINDS = [
   'group',
   'granted-role',
   'known-secret',
+  'tenant-token',
   'webhook',
   'backup-bucket',
   'support-consent',
@@ -27,6 +29,8 @@ export interface Traces {
   readonly hasBackupBucket: boolean;
   readonly gaveSupportConsent: boolean;
   readonly madeJoinTokens: boolean;
+  /** The first-admin and recovery tokens that an operator created in tenants, and that have not ended. */
+  readonly tenantTokens: readonly { readonly tenant: string; readonly name: string }[];
 }
 
 const ALWAYS: readonly Remaining[] = [
@@ -68,6 +72,10 @@ export function remainingAccess(
   traces: Traces,
 ): Remaining[] {
   const remaining = staying.flatMap((entry) => remainingEntry(entry, actors, traces.groups) ?? []);
+  for (const { tenant, name } of traces.tenantTokens) {
+    const text = `They saw the secret of the admin token ${name} in the tenant ${tenant}. Ask its holder to rotate it, or run ${revokeCommand(`token:${name}`, tenant)}`;
+    remaining.push({ kind: 'tenant-token', text });
+  }
   for (const name of traces.webhooks) {
     const text = `They created the webhook ${name}, which still receives events: quorate webhook delete ${name}`;
     remaining.push({ kind: 'webhook', text });

@@ -114,7 +114,10 @@ export const presentRevocation = ({ person, tenants }: Revocation): z.output<typ
   person: person.key,
   address: person.address,
   tenants: tenants.map((one) => ({
-    ...one,
+    tenant: one.tenant,
+    endsLastAdmin: one.endsLastAdmin,
+    endsCaller: one.endsCaller,
+    delaysRecovery: one.delaysRecovery,
     items: one.items.map((item) => ({ ...item, entry: presentAccessEntry(item.entry) })),
     remaining: [...one.remaining],
   })),

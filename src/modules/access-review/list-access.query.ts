@@ -9,6 +9,9 @@ import type { MarkedEntry } from '../tenancy/access-changes';
 import { AccessEntryRepository } from '../tenancy/access-entry.repository';
 import { invocationIn, type Reviewer } from './reviewer';
 
+/** Half of the default database pool, so that other requests still get a connection. */
+const TENANTS_AT_ONCE = 4;
+
 /** A page may be shorter than its size although another follows. */
 export class ListAccess extends Query<Page<MarkedEntry>> {
   constructor(
@@ -29,26 +32,44 @@ export class ListAccessHandler implements IQueryHandler<ListAccess> {
   ) {}
 
   async execute({ reviewer, page }: ListAccess): Promise<Page<MarkedEntry>> {
-    const { home, tenantId } = reviewer;
+    const { tenantId } = reviewer;
     const found =
       tenantId === undefined
         ? await this.entries.listOfAllTenants(page)
         : await this.work.run(tenantId, (tx) => this.entries.list(tx, page));
+    const tenantIds = [
+      ...new Set(tenantId === undefined ? found.items.map((one) => one.tenantId) : [tenantId]),
+    ];
     const items: MarkedEntry[] = [];
-    for (const id of new Set(tenantId === undefined ? found.items.map((one) => one.tenantId) : [tenantId])) {
-      const own = found.items.filter((entry) => entry.tenantId === id);
-      await this.work.run(id, async (tx) => {
-        items.push(...(await this.complete(tx, own)));
-        if (id !== home.tenantId) {
-          await this.audit.allowed(tx, invocationIn(reviewer, id), 'access.list', 'access');
-        }
-      });
+    for (let first = 0; first < tenantIds.length; first += TENANTS_AT_ONCE) {
+      const batch = tenantIds.slice(first, first + TENANTS_AT_ONCE);
+      const parts = await Promise.all(batch.map((id) => this.readTenant(reviewer, id, found.items)));
+      items.push(...parts.flat());
     }
     return { ...found, items };
   }
 
+  /** Completes one tenant's part of a page, and records an operator's visit. */
+  private readTenant(
+    reviewer: Reviewer,
+    tenantId: string,
+    page: readonly AccessEntry[],
+  ): Promise<MarkedEntry[]> {
+    return this.work.run(tenantId, async (tx) => {
+      const own = await this.complete(
+        tx,
+        page.filter((entry) => entry.tenantId === tenantId),
+      );
+      if (tenantId !== reviewer.home.tenantId) {
+        await this.audit.allowed(tx, invocationIn(reviewer, tenantId), 'access.list', 'access');
+      }
+      return own;
+    });
+  }
+
   private async complete(tx: TenantTx, entries: readonly AccessEntry[]): Promise<MarkedEntry[]> {
-    const lastUses = await this.entries.lastUses(tx);
+    const hasBindings = entries.some(({ kind }) => kind === 'group' || kind === 'person');
+    const lastUses = hasBindings ? await this.entries.lastUses(tx) : new Map<string, Date>();
     const completed: AccessEntry[] = [];
     for (const entry of entries) {
       if (entry.kind !== 'support-session') {

@@ -1,15 +1,31 @@
 import { Injectable } from '@nestjs/common';
+import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { AccessEntry } from '../../domain/access/access-entry';
 import type { Traces } from '../../domain/access/remaining-access';
+import { asStaff } from '../../domain/access/staff-actor';
+
+type OwnTraces = Omit<Traces, 'tenantTokens'>;
 
 @Injectable()
 export class RevocationRepository {
-  async traces(tx: TenantTx, person: string, actors: ReadonlySet<string>): Promise<Traces> {
+  constructor(private readonly system: SystemPrisma) {}
+
+  /** The tokens that these actors of the platform created in tenants. Only its holder saw an invitation's token. */
+  tenantTokens(actors: ReadonlySet<string>): Promise<Traces['tenantTokens']> {
+    return this.system.$queryRaw`
+      SELECT t.name AS tenant, k.name FROM api_tokens k JOIN tenants t ON t.id = k.tenant_id
+      WHERE k.created_by = ANY (${[...actors].map(asStaff)}::text[])
+        AND k.revoked_at IS NULL AND (k.expires_at IS NULL OR k.expires_at > now())
+        AND NOT EXISTS (SELECT FROM invitations i WHERE i.tenant_id = k.tenant_id AND i.name = k.name AND i.accepted_at IS NOT NULL)
+      ORDER BY t.name, k.name`;
+  }
+
+  async traces(tx: TenantTx, person: string, actors: ReadonlySet<string>): Promise<OwnTraces> {
     const theirs = [...actors];
     const subject = person.startsWith('user:') ? person.slice('user:'.length) : null;
-    const [traces] = await clientOf(tx).$queryRaw<[Traces]>`
+    const [traces] = await clientOf(tx).$queryRaw<[OwnTraces]>`
       SELECT
         ARRAY(SELECT b.issuer || ':' || b."group" FROM role_bindings b,
                 (SELECT * FROM api_tokens WHERE subject = ${subject} ORDER BY created_at DESC LIMIT 1) login

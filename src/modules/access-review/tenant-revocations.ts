@@ -4,7 +4,7 @@ import { markDeletedClusters } from '../../database/deleted-clusters';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import type { AccessEntry } from '../../domain/access/access-entry';
-import { actorsOf } from '../../domain/access/created-by';
+import { actorsOf, indexCreations } from '../../domain/access/created-by';
 import {
   endsLastAdmin,
   isPendingPlatformEntry,
@@ -31,6 +31,8 @@ export interface TenantRevocation {
   readonly endsCaller: boolean;
   /** The platform revokes an admin of another tenant. */
   readonly delaysRecovery: boolean;
+  /** The person's actors, apart from the tokens that stay. An expired token is among them. */
+  readonly removed: readonly string[];
 }
 
 export const endingOf = ({ items }: Pick<TenantRevocation, 'items'>): AccessEntry[] =>
@@ -82,13 +84,15 @@ export class TenantRevocations {
       if (plan.delaysRecovery) {
         await this.revocations.noteAdminRevoked(tx, now);
       }
-      for (const objectId of await this.revocations.end(tx, ending, now)) {
-        await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });
-      }
-      if (ending.length > 0) {
+      const ended = await this.revocations.end(tx, ending, now);
+      await this.outbox.appendAll(
+        tx,
+        ended.map((objectId) => ({ kind: 'Token', objectId, change: 'updated' })),
+      );
+      if (ending.length > 0 || isStaff(invocation.actor)) {
         await this.audit.allowed(tx, invocation, 'access.revoke', 'access', auditedRevocation(person, plan));
       }
-      return { result: plan, removed: [person.key] };
+      return { result: plan, removed: plan.removed };
     });
     return result;
   }
@@ -102,9 +106,11 @@ export class TenantRevocations {
     const now = new Date();
     const tenant = await this.tenants.own(tx);
     const spellings = person.mentions.map(({ key }) => key);
-    const actors = new Set([...spellings, ...actorsOf(person.key, await this.entries.origins(tx))]);
+    const creations = indexCreations(await this.tokens.origins(tx));
+    const actors = new Set([...spellings, ...actorsOf(person.key, creations)]);
     const entries = await markDeletedClusters(tx, await this.entries.all(tx));
-    const traces = await this.revocations.traces(tx, person.key, actors);
+    const tenantTokens = tenant.kind === 'platform' ? await this.revocations.tenantTokens(actors) : [];
+    const traces = { ...(await this.revocations.traces(tx, person.key, actors)), tenantTokens };
     const theirs = planRevocation({ person, actors }, entries, terms);
     // A member of an admin group may have no login at the moment.
     const isAdmin =
@@ -118,15 +124,17 @@ export class TenantRevocations {
       ...theirs.filter(({ entry }) => !voided.includes(entry)),
       ...voided.map((entry) => ({ entry, action: 'end' as const, isKeepable: false })),
     ];
-    const ending = endingOf({ items });
-    const staying = entries.filter((entry) => !ending.includes(entry));
+    const ending = new Set(endingOf({ items }));
+    const staying = entries.filter((entry) => !ending.has(entry));
+    const stayingHolders = new Set(staying.map(({ holder }) => holder));
     return {
       tenant: tenant.name,
       items,
       remaining: remainingAccess(actors, staying, traces),
       endsLastAdmin: endsLastAdmin(entries, ending, now),
-      endsCaller: ending.some(({ holder }) => holder === actor),
+      endsCaller: [...ending].some(({ holder }) => holder === actor),
       delaysRecovery,
+      removed: [...actors].filter((one) => !stayingHolders.has(one)),
     };
   }
 }

@@ -72,9 +72,17 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     return { ...accepted, token };
   }
 
-  private async createToken(tx: TenantTx, { invitation: { name, role } }: OpenInvitation): Promise<string> {
+  private async createToken(tx: TenantTx, { invitation }: OpenInvitation): Promise<string> {
+    const { name, role, createdBy } = invitation;
     const token = newApiToken();
-    const { id } = await this.tokens.create(tx, { name, role, hash: hashToken(token), expiresAt: null });
+    const { id } = await this.tokens.create(tx, {
+      name,
+      role,
+      hash: hashToken(token),
+      expiresAt: null,
+      createdBy,
+      personal: true,
+    });
     await this.quotas.admit(tx, 'tokens');
     await this.outbox.append(tx, { kind: 'Token', objectId: id, change: 'created' });
     return token;

@@ -186,11 +186,10 @@ export class TenantProviderRepository {
   async addJoinToken(
     tx: TenantTx,
     providerId: string,
-    hash: Uint8Array<ArrayBuffer>,
-    expiresAt: Date,
+    token: { readonly hash: Uint8Array<ArrayBuffer>; readonly expiresAt: Date; readonly createdBy: string },
   ): Promise<JoinTokenRow> {
     return clientOf(tx).providerJoinToken.create({
-      data: { id: newId(), tenantId: tx.tenantId, providerId, hash, expiresAt },
+      data: { id: newId(), tenantId: tx.tenantId, providerId, ...token },
     });
   }
 

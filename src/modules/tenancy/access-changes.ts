@@ -4,12 +4,13 @@ import { AuditLog } from '../../database/audit-log';
 import { markDeletedClusters, type DeletedClusters } from '../../database/deleted-clusters';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import type { AccessEntry } from '../../domain/access/access-entry';
-import { actorsOf, isCreatedBy, revokeCommand } from '../../domain/access/created-by';
+import { actorsOf, indexCreations, isCreatedBy, revokeCommand } from '../../domain/access/created-by';
 import { asStaff } from '../../domain/access/staff-actor';
 import type { Invocation } from '../../platform/http/invocation';
 import { AccessEntryRepository } from './access-entry.repository';
 import { InviterRepository, type EndedInvitation } from './inviter.repository';
 import { TenantRepository } from './tenant.repository';
+import { TokenRepository } from './token.repository';
 
 export type MarkedEntry = AccessEntry & DeletedClusters;
 
@@ -39,6 +40,7 @@ export class AccessChanges {
     private readonly inviters: InviterRepository,
     private readonly entries: AccessEntryRepository,
     private readonly tenants: TenantRepository,
+    private readonly tokens: TokenRepository,
     private readonly audit: AuditLog,
   ) {}
 
@@ -94,10 +96,19 @@ export class AccessChanges {
   }
 
   private async leftoversOf(tx: TenantTx, owners: readonly string[]): Promise<Leftovers[]> {
-    const origins = await this.entries.origins(tx);
-    const entries = await markDeletedClusters(tx, await this.entries.all(tx));
+    const creations = indexCreations(await this.tokens.origins(tx));
+    const all = await this.entries.all(tx);
+    const entries = await markDeletedClusters(
+      tx,
+      all.filter(({ kind }) => kind !== 'login'),
+    );
+    const creators = new Set(entries.map(({ createdBy }) => createdBy));
     return owners.flatMap((owner) => {
-      const actors = actorsOf(owner, origins);
+      const actors = actorsOf(owner, creations);
+      // A large group has thousands of members who have created nothing.
+      if (actors.size === 1 && !creators.has(owner)) {
+        return [];
+      }
       const items = entries.filter((entry) => isCreatedBy(actors, entry));
       const [first] = items;
       return first === undefined ? [] : [{ owner, items, command: revokeCommand(owner, first.tenant) }];

@@ -3,7 +3,6 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { ACCESS_KINDS, type AccessEntry } from '../../domain/access/access-entry';
-import type { TokenOrigin } from '../../domain/access/created-by';
 import { Prisma } from '../../generated/prisma/client';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { IdentityProviders } from '../identity/identity-providers';
@@ -74,13 +73,6 @@ export class AccessEntryRepository {
   listOfAllTenants(page: PageRequest): Promise<Page<AccessEntry>> {
     const entries = Prisma.sql`${selectEntries(this.identity)} WHERE t.kind = 'tenant' AND t.deleted_at IS NULL`;
     return readPage(this.system, entries, page);
-  }
-
-  /** All API tokens, also those that have ended. */
-  origins(tx: TenantTx): Promise<TokenOrigin[]> {
-    return clientOf(tx).$queryRaw<TokenOrigin[]>`
-      SELECT name, created_by AS "createdBy", coalesce(rotated_by, '{}') AS "rotatedBy", personal AS "isPersonal"
-      FROM api_tokens WHERE subject IS NULL`;
   }
 
   /** When a login last used each of the tenant's role bindings, by the binding's ID. */

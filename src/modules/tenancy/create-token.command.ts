@@ -70,6 +70,8 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
         role,
         hash: hashToken(token),
         expiresAt,
+        createdBy: invocation.actor,
+        personal: maker === 'visitor',
         ...(clusters && { clusters }),
         ...(validFrom && { validFrom }),
       });
@@ -90,7 +92,6 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
         this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail),
       );
     }
-    // The audit entry sets the creator, after the row was read.
-    return { row: { ...made.row, createdBy: invocation.actor }, token };
+    return { row: made.row, token };
   }
 }

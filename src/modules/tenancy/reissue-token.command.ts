@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
+import { rotatorsAfter } from '../../domain/access/created-by';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { ClusterRepository } from '../clusters/cluster.repository';
@@ -46,7 +47,8 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
       const former = await this.tokens.find(tx, name);
       const clusters = request.clusters && (await findNamed(this.clusters, tx, request.clusters));
       const terms = { role, hash: hashToken(token), expiresAt, ...(clusters && { clusters }) };
-      const row = former && (await this.tokens.reissue(tx, former.id, terms));
+      const rotatedBy = rotatorsAfter(invocation.actor, name, await this.tokens.origins(tx));
+      const row = former && (await this.tokens.reissue(tx, former.id, terms, rotatedBy));
       if (former === undefined || row === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);
       }

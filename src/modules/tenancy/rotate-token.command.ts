@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
+import { rotatorsAfter } from '../../domain/access/created-by';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
@@ -39,7 +40,9 @@ export class RotateTokenHandler implements ICommandHandler<RotateToken> {
     const formerUntil = keepFormerSeconds === 0 ? null : new Date(now.getTime() + keepFormerSeconds * 1000);
     const row = await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
-      const rotated = await this.tokens.rotate(tx, name, { hash: hashToken(token), formerUntil }, now);
+      const rotatedBy = rotatorsAfter(invocation.actor, name, await this.tokens.origins(tx));
+      const secret = { hash: hashToken(token), formerUntil, rotatedBy };
+      const rotated = await this.tokens.rotate(tx, name, secret, now);
       if (rotated === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);
       }

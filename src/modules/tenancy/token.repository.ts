@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { ScopedRole } from '../../domain/access/change-role';
+import type { TokenOrigin } from '../../domain/access/created-by';
 import type { NamedCluster } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
@@ -40,12 +41,17 @@ export interface NewToken {
   readonly groups?: string[];
   readonly clusters?: readonly NamedCluster[];
   readonly validFrom?: Date;
+  /** An actor. A login has none. */
+  readonly createdBy?: string;
+  /** A first-admin, recovery or invitation token, which belongs to its holder and not to its creator. */
+  readonly personal?: boolean;
 }
 
 export interface NewSecret {
   readonly hash: Uint8Array<ArrayBuffer>;
   /** When the previous secret expires; null for immediately. */
   readonly formerUntil: Date | null;
+  readonly rotatedBy: readonly string[];
 }
 
 @Injectable()
@@ -69,6 +75,13 @@ export class TokenRepository {
   async find(tx: TenantTx, name: string): Promise<TokenRow | undefined> {
     const row = await clientOf(tx).apiToken.findFirst({ where: { name } });
     return (row as unknown as TokenRow | null) ?? undefined;
+  }
+
+  /** All API tokens, also those that have ended. */
+  origins(tx: TenantTx): Promise<TokenOrigin[]> {
+    return clientOf(tx).$queryRaw<TokenOrigin[]>`
+      SELECT name, created_by AS "createdBy", coalesce(rotated_by, '{}') AS "rotatedBy", personal AS "isPersonal"
+      FROM api_tokens WHERE subject IS NULL`;
   }
 
   /**
@@ -115,7 +128,7 @@ export class TokenRepository {
   async rotate(
     tx: TenantTx,
     name: string,
-    { hash, formerUntil }: NewSecret,
+    { hash, formerUntil, rotatedBy }: NewSecret,
     at: Date,
   ): Promise<TokenRow | undefined> {
     const client = clientOf(tx);
@@ -128,7 +141,7 @@ export class TokenRepository {
     // Match on the token's old hash, so that the second of two concurrent rotations updates nothing.
     const [row] = await client.apiToken.updateManyAndReturn({
       where: { id: found.id, hash: found.hash, revokedAt: null },
-      data: { hash, ...former, rotatedAt: at },
+      data: { hash, ...former, rotatedAt: at, rotatedBy: [...rotatedBy] },
     });
     return row as unknown as TokenRow | undefined;
   }
@@ -141,13 +154,22 @@ export class TokenRepository {
     tx: TenantTx,
     id: string,
     { clusters, ...terms }: Pick<NewToken, 'role' | 'hash' | 'expiresAt' | 'clusters'>,
+    rotatedBy: readonly string[],
   ): Promise<TokenRow | undefined> {
     const named = clusters?.map((cluster) => ({ id: cluster.id, name: cluster.name })) ?? Prisma.DbNull;
     const now = new Date();
     const cleared = { formerHash: null, formerUntil: null, validFrom: null, lastUsedAt: null };
     const [row] = await clientOf(tx).apiToken.updateManyAndReturn({
       where: { id, revokedAt: null, subject: null },
-      data: { id: newId(), ...terms, clusters: named, ...cleared, rotatedAt: now, reissuedAt: now },
+      data: {
+        id: newId(),
+        ...terms,
+        clusters: named,
+        ...cleared,
+        rotatedAt: now,
+        reissuedAt: now,
+        rotatedBy: [...rotatedBy],
+      },
     });
     return row as unknown as TokenRow | undefined;
   }

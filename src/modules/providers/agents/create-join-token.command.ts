@@ -41,7 +41,11 @@ export class CreateJoinTokenHandler implements ICommandHandler<CreateJoinToken> 
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const provider = existingProvider(await this.providers.find(tx, name), name);
-      const { id } = await this.providers.addJoinToken(tx, provider.id, hashToken(token), expiresAt);
+      const { id } = await this.providers.addJoinToken(tx, provider.id, {
+        hash: hashToken(token),
+        expiresAt,
+        createdBy: invocation.actor,
+      });
       const detail = { id, expiresAt: expiresAt.toISOString() };
       await this.audit.allowed(tx, invocation, 'join-token.create', `provider/${name}`, detail);
       return { id, token, expiresAt };
