@@ -24,10 +24,7 @@ export interface OutboxEntry {
 
 /** Records a change in the transaction that makes it. The relay publishes entries in commit order. */
 export abstract class Outbox {
-  /** Writes the entries with one statement. */
+  abstract append(tx: TenantTx, entry: OutboxEntry): Promise<void>;
+  /** For up to thousands of entries, which take one statement. */
   abstract appendAll(tx: TenantTx, entries: readonly OutboxEntry[]): Promise<void>;
-
-  append(tx: TenantTx, entry: OutboxEntry): Promise<void> {
-    return this.appendAll(tx, [entry]);
-  }
 }

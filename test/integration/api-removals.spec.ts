@@ -195,6 +195,26 @@ describe('the removal of an operator', () => {
   });
 });
 
+test('a large group is removed within the time limit of a transaction, with its invitations', async () => {
+  const binding = await tenant.bind('admins', 'admin');
+  await api.sql.query(
+    `INSERT INTO api_tokens (id, tenant_id, name, role, hash, subject, expires_at, binding_ids)
+     SELECT gen_random_uuid(), $1, 'login-' || n, 'admin', sha256(n::text::bytea), 'corp:' || n % 2000, now(), ARRAY[$2::uuid]
+     FROM generate_series(1, 20000) n`,
+    [tenant.id, binding],
+  );
+  await api.sql.query('ANALYZE');
+  await api.sql.query(
+    `INSERT INTO invitations (id, tenant_id, name, role, method, hash, first_admin, created_by, expires_at)
+     SELECT gen_random_uuid(), $1, 'friend-' || n, 'viewer', 'token', sha256(n::text::bytea), false, 'user:corp:' || n,
+            now() + interval '1 day'
+     FROM generate_series(1, 100) n`,
+    [tenant.id],
+  );
+  const removed = await ann('DELETE', `role-bindings/${binding}`, undefined, LISTED);
+  expect(removed.body.endedInvitations).toHaveLength(100);
+}, 120_000);
+
 describe('the number of statements does not grow', () => {
   const addTokens = (columns: string, values: string): Promise<unknown> =>
     api.sql.query(
@@ -207,6 +227,21 @@ describe('the number of statements does not grow', () => {
     expect(await countStatements(act)).toBeLessThan(150);
     expect((await ann('GET', 'access')).body.items).toMatchObject([{ name: 'ann' }]);
   };
+
+  test('with the logins of a group that gets another role, and is then removed', async () => {
+    const binding = await tenant.bind('devs', 'viewer');
+    await addTokens('subject, binding_ids', `'corp:' || n, '{${binding}}'`);
+    const promote = (): Promise<Answered> => ann('PATCH', `role-bindings/${binding}`, { role: 'operator' });
+    expect(await countStatements(promote)).toBeLessThan(150);
+    const { items } = (await ann('GET', 'access?pageSize=500')).body;
+    expect(items.filter(({ role }: { role: string }) => role === 'operator')).toHaveLength(301);
+    await api.sql.query(`UPDATE api_tokens SET expires_at = created_at WHERE subject = 'corp:1'`);
+    await expectFew(() => ann('DELETE', `role-bindings/${binding}`));
+    // Expired logins are kept for months, and need no revocation.
+    expect((await ann('GET', 'audit?action=role-binding.delete')).body.items).toMatchObject([
+      { detail: { logins: 299 } },
+    ]);
+  });
 
   test('with the tokens that a removed person created', async () => {
     await tenant.createToken(ann, 'bob');

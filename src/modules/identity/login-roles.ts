@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
-import { Outbox } from '../../database/outbox';
+import { Outbox, type OutboxEntry } from '../../database/outbox';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { isSameGrant } from '../../domain/access/change-role';
 import { chooseGrant } from '../../domain/access/choose-binding';
-import { TokenRepository } from '../tenancy/token.repository';
-import { LoginRepository, type LiveLogin } from './login.repository';
+import { newId } from '../../platform/ids';
+import { LoginRepository, type LiveLogin, type LoginChange } from './login.repository';
 import { RoleBindingRepository } from './role-binding.repository';
 
 /** Keeps logins in line with the role bindings that they rest on. The transaction must hold `lockAccess`. */
@@ -13,7 +13,6 @@ export class LoginRoles {
   constructor(
     private readonly logins: LoginRepository,
     private readonly bindings: RoleBindingRepository,
-    private readonly tokens: TokenRepository,
     private readonly outbox: Outbox,
   ) {}
 
@@ -25,24 +24,28 @@ export class LoginRoles {
   async carryOver(tx: TenantTx, bindingId: string, at: Date): Promise<number> {
     const logins = await this.logins.restingOn(tx, bindingId, at);
     const inForce = await this.bindings.inForce(tx, [...new Set(logins.flatMap((one) => one.bindingIds))]);
-    let count = 0;
+    const ending: string[] = [];
+    const changes: LoginChange[] = [];
     for (const login of logins) {
       const own = inForce.filter(({ id }) => login.bindingIds.includes(id));
       const grant = chooseGrant(own, limitOf(login));
       if (grant === undefined) {
-        await this.tokens.revoke(tx, login.name, at);
-        await this.outbox.append(tx, { kind: 'Token', objectId: login.id, change: 'updated' });
-      } else if (isSameGrant(login, grant)) {
-        continue;
-      } else {
-        const { id } = await this.tokens.setRole(tx, login.id, grant);
-        await this.logins.moveBrowserSessions(tx, login.id, id);
-        await this.outbox.append(tx, { kind: 'Token', objectId: login.id, change: 'deleted' });
-        await this.outbox.append(tx, { kind: 'Token', objectId: id, change: 'created' });
+        ending.push(login.id);
+      } else if (!isSameGrant(login, grant)) {
+        changes.push({ formerId: login.id, id: newId(), role: grant.role, clusters: grant.clusters });
       }
-      count += 1;
     }
-    return count;
+    // A group may have thousands of logins, so the number of statements must not depend on them.
+    await this.logins.end(tx, ending, at);
+    await this.logins.setRoles(tx, changes, at);
+    await this.outbox.appendAll(tx, [
+      ...ending.map((objectId): OutboxEntry => ({ kind: 'Token', objectId, change: 'updated' })),
+      ...changes.flatMap(({ formerId, id }): OutboxEntry[] => [
+        { kind: 'Token', objectId: formerId, change: 'deleted' },
+        { kind: 'Token', objectId: id, change: 'created' },
+      ]),
+    ]);
+    return ending.length + changes.length;
   }
 }
 

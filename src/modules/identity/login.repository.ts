@@ -11,6 +11,11 @@ export interface LiveLogin extends ScopedRole {
   readonly isLimited: boolean | null;
 }
 
+export interface LoginChange extends ScopedRole {
+  readonly formerId: string;
+  readonly id: string;
+}
+
 @Injectable()
 export class LoginRepository {
   async restingOn(tx: TenantTx, bindingId: string, at: Date): Promise<readonly LiveLogin[]> {
@@ -18,8 +23,19 @@ export class LoginRepository {
     return (await clientOf(tx).apiToken.findMany({ where })) as unknown as LiveLogin[];
   }
 
-  async moveBrowserSessions(tx: TenantTx, formerId: string, tokenId: string): Promise<void> {
-    await clientOf(tx).browserSession.updateMany({ where: { tokenId: formerId }, data: { tokenId } });
+  /** Gives each login its new ID and role, and moves its browser sessions to that ID. */
+  async setRoles(tx: TenantTx, changes: readonly LoginChange[], at: Date): Promise<void> {
+    await clientOf(tx).$executeRaw`
+      WITH changed AS (
+        UPDATE api_tokens k SET id = c.id, role = c.role, clusters = c.clusters, rotated_at = ${at}
+        FROM jsonb_to_recordset(${JSON.stringify(changes)}::text::jsonb) c ("formerId" uuid, id uuid, role text, clusters jsonb)
+        WHERE k.id = c."formerId" RETURNING c."formerId", c.id)
+      UPDATE browser_sessions s SET token_id = changed.id FROM changed WHERE s.token_id = changed."formerId"`;
+  }
+
+  async end(tx: TenantTx, ids: readonly string[], at: Date): Promise<void> {
+    await clientOf(tx).$executeRaw`
+      UPDATE api_tokens SET revoked_at = ${at} WHERE id = ANY (${[...ids]}::uuid[]) AND revoked_at IS NULL`;
   }
 
   /** Ends the caller's login, even one that is limited to some clusters. Returns its name, or undefined for an API token. */

@@ -113,7 +113,7 @@ export class RoleBindingRepository {
   /** Ends the logins that depend on the binding, and returns their token IDs. */
   async endLogins(tx: TenantTx, id: string, at: Date): Promise<readonly string[]> {
     const ended = await clientOf(tx).apiToken.updateManyAndReturn({
-      where: { bindingIds: { has: id }, revokedAt: null },
+      where: { bindingIds: { has: id }, revokedAt: null, expiresAt: { gt: at } },
       data: { revokedAt: at },
       select: { id: true },
     });

@@ -200,9 +200,10 @@ export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBindi
       const found = await existingRoleBinding(this.bindings, tx, id);
       await this.bindings.remove(tx, id);
       const ended = await this.bindings.endLogins(tx, id, new Date());
-      for (const objectId of ended) {
-        await this.outbox.append(tx, { kind: 'Token', objectId, change: 'updated' });
-      }
+      await this.outbox.appendAll(
+        tx,
+        ended.map((objectId) => ({ kind: 'Token', objectId, change: 'updated' })),
+      );
       await this.audit.allowed(tx, invocation, 'role-binding.delete', `role-binding/${id}`, {
         group: `${found.issuer}:${found.group}`,
         role: found.role,
