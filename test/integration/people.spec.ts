@@ -453,6 +453,7 @@ describe('a change of a role binding', () => {
     await repeatRevocations((statement, values) => api.sql.query(statement, [...values]), {
       rows,
       deleted: new Map(),
+      listedAt: undefined,
     });
     expect(await grantOf(token)).toBe('viewer on all');
   });
