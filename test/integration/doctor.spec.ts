@@ -1,4 +1,5 @@
 /** The checks before a server starts, and `quorate-admin doctor`. */
+import { Client } from 'pg';
 import { awaitDatabase } from '../../src/app/await-database';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { DAY_MS } from '../../src/domain/shared/units';
@@ -45,6 +46,17 @@ it.each([
   expect(report).toMatch(expected);
   expect(report).toContain('did not pass');
   expect(report).not.toContain('hunter2');
+});
+
+it('warns while a server of another release runs', async () => {
+  const older = new Client({
+    connectionString: api.database.systemUrl,
+    application_name: 'quorate 0123abcd max 19',
+  });
+  await older.connect();
+  const report = await doctor(env).finally(() => older.end());
+  await until('its session has ended', async () => (await doctor(env)) === '');
+  expect(report).toMatch(/^warn {2}upgrade: .*new kubeconfigs cannot be revoked/);
 });
 
 it('with a server whose pools exceed max_connections it warns with both numbers', async () => {

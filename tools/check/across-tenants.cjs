@@ -5,6 +5,7 @@ module.exports = [
   'app/admin/check-authorities.ts',
   'app/admin/check-install.ts',
   'app/admin/check-journal.ts',
+  'app/admin/check-upgrade.ts',
   'app/admin/doctor-checks.ts',
   'app/admin/find-etcd-backups.ts',
   'app/admin/open-platform.ts',

@@ -31,6 +31,7 @@ import { warnOfNode } from '../../platform/node-fixes';
 import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
+import { checkUpgrade } from './check-upgrade';
 import { checkConnectionBudget } from '../connection-budget';
 import { activeExampleTokens, examplePasswords, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
@@ -105,6 +106,13 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
     fix: CONNECTION_FIX,
     warns: true,
     run: () => checkConnectionBudget(values),
+  },
+  {
+    name: 'upgrade',
+    needs: 'DATABASE_SYSTEM_URL',
+    fix: CONNECTION_FIX,
+    warns: true,
+    run: () => checkUpgrade(values),
   },
   { name: 'schema', needs: 'DATABASE_SYSTEM_URL', fix: CONNECTION_FIX, run: () => checkSchema(values) },
   { name: 'disk', needs: 'schema', fix: CONNECTION_FIX, run: () => checkDisk(values) },

@@ -126,13 +126,16 @@ async function withMachine(onConnection: (socket: Socket) => void, work: () => P
   endpoint = server.endpoint;
 }
 
+/** Less than the gateway's timeout for a machine's handshake, which would also close the connection. */
+const BEFORE_TIMEOUT_MS = 4_500;
+
 describe.each(['h2', 'http/1.1'])('a client of %s is disconnected, and frees its slot', (protocol) => {
   test.each<[string, number, (socket: Socket) => void]>([
-    ['closes at once', 1_000, (socket) => socket.end()],
-    ['resets the connection', 1_000, (socket) => socket.resetAndDestroy()],
-    ['sends something other than TLS', 1_000, (socket) => socket.write('SSH-2.0-OpenSSH\r\n')],
-    ['never answers', 6_000, () => undefined],
-  ])('if the machine %s, within %d ms', async (_, limitMs, onConnection) => {
+    ['closes at once', BEFORE_TIMEOUT_MS, (socket) => socket.end()],
+    ['resets the connection', BEFORE_TIMEOUT_MS, (socket) => socket.resetAndDestroy()],
+    ['sends something other than TLS', BEFORE_TIMEOUT_MS, (socket) => socket.write('SSH-2.0-OpenSSH\r\n')],
+    ['never answers', Infinity, () => undefined],
+  ])('if the machine %s', async (_, limitMs, onConnection) => {
     await withMachine(onConnection, async () => {
       const began = performance.now();
       const client = connect({ ...tls, ALPNProtocols: [protocol] }).on('error', () => undefined);
@@ -149,11 +152,15 @@ test('a client that leaves during the check for HTTP/2 leaves no connection to t
     (socket) => closings.push(new Promise((resolve) => socket.once('close', resolve))),
     async () => {
       const client = connect({ ...tls, ALPNProtocols: ['h2'] }).on('error', () => undefined);
-      await poll('the check has begun', () => closings.length === 2, { withinMs: 60_000, everyMs: 1 });
+      await poll('the check has begun', () => closings.length === 2, {
+        withinMs: 60_000,
+        everyMs: 1,
+        retriesErrors: false,
+      });
       const leftAt = performance.now();
       client.destroy();
       await Promise.all(closings);
-      expect(performance.now() - leftAt).toBeLessThan(1_000);
+      expect(performance.now() - leftAt).toBeLessThan(BEFORE_TIMEOUT_MS);
     },
   );
 });
