@@ -2,6 +2,7 @@
  * Two more API servers, each with its konnectivity server, on the etcd of a one-machine control plane. The simulator
  * cannot join machines on separate hosts, so Quorate does not know them, and the first machine spreads its connections.
  */
+import { dirname } from 'node:path';
 import { KONNECTIVITY_PORTS } from '../../../src/domain/konnectivity/konnectivity';
 import { CHAIN_DIRECTORY, CHAIN_FILE } from '../../../src/domain/konnectivity/serving-chain';
 import { eventually } from './eventually';
@@ -33,13 +34,15 @@ export async function startExtraMembers(first: Host, firstIndex: number): Promis
   const kubelet = await commandOf(first, 'kubelet');
   const flag = (name: string): string =>
     apiServer.find((arg) => arg.startsWith(`--${name}=`))?.split('=')[1] ?? '';
-  const etcd = new URL(flag('etcd-servers')).host;
+  const socket = new URL(flag('etcd-servers')).pathname;
+  const etcd = `unix@${socket}`;
   const files = await first.sh(`tar -czP --exclude=member --exclude='*.log' ${FILES} | base64`);
   await forward(first, 'etcd', `${first.address}:${ETCD_PORT}`, etcd);
   for (const host of hosts) {
     await host.start();
     await host.shareNat(first);
     await host.sh('base64 -d | tar -xzP', files);
+    await host.sh(`mkdir -p ${dirname(socket)}`);
     await forward(host, 'etcd', etcd, `${first.address}:${ETCD_PORT}`);
     await forward(host, 'api', `${host.address}:6443`, `127.0.0.1:${flag('secure-port')}`);
     host.daemon('kubelet', kubelet);
