@@ -12,11 +12,17 @@ export let browser: Browser;
 export const visitors: Visitor[] = [];
 
 /** etcd is modelled unless `settings` says otherwise, because a real one takes CPU time for each idle machine. */
-export function startConsole(settings: NodeJS.ProcessEnv = {}): void {
+export function startConsole(
+  settings: NodeJS.ProcessEnv | ((port: number) => Promise<NodeJS.ProcessEnv>) = {},
+): void {
   jest.setTimeout(600_000);
   beforeAll(async () => {
     [installation, browser] = await Promise.all([
-      Installation.start({ TENANT_BUCKET_NETWORKS: '127.0.0.0/8', SIMULATOR_ETCD: 'modelled', ...settings }),
+      Installation.start(async (port) => ({
+        TENANT_BUCKET_NETWORKS: '127.0.0.0/8',
+        SIMULATOR_ETCD: 'modelled',
+        ...(typeof settings === 'function' ? await settings(port) : settings),
+      })),
       launch(),
     ]);
   }, READY_MS);

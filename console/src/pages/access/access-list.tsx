@@ -13,6 +13,7 @@ import { Note } from '../../ui/lists/plain-table';
 import { Empty, Section } from '../../ui/page';
 import { Tag } from '../../ui/state';
 import { LastTime, Moment } from '../../ui/time';
+import classes from './access-list.module.css';
 import { EntryActions } from './entry-actions';
 import { KIND_NAMES } from './kinds';
 import { RemovePerson } from './remove-person';
@@ -28,7 +29,7 @@ const CELLS = {
     <span className="q-dim">{entry.role === null ? '–' : (clustersText(entry) ?? 'All')}</span>
   ),
   'Created by': ({ createdBy, rotatedBy }: Entry) => (
-    <span className="q-dim">
+    <span className={`q-dim ${classes.creator}`}>
       {createdBy ?? '–'}
       {rotatedBy !== null && <Note>Rotated by {rotatedBy}</Note>}
     </span>
