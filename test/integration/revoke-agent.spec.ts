@@ -114,6 +114,14 @@ test('does not claim to have revoked a join token that is no longer stored', asy
   expect(await revokeByCli('shed', 'first')).toEqual([0, 'Revoked the agent first of shed\n']);
 });
 
+test('tells an agent that is already revoked from one that does not exist', async () => {
+  const [joinToken] = await providerWithTokens('barn');
+  await register('lost', joinToken);
+  await revoke('barn', 'lost');
+  expect(await revokeByCli('barn', 'lost')).toEqual([4, expect.stringContaining('lost is already revoked')]);
+  expect(await revokeByCli('barn', 'last')).toEqual([4, expect.stringContaining('there is no agent last')]);
+});
+
 test('a seed does not revive the revoked token, but warns of it, and a new value works', async () => {
   const seed = (joinToken: string): Promise<string[]> =>
     seedInstallation({

@@ -26,6 +26,8 @@ interface LogEntry {
   readonly level?: unknown;
   readonly context?: string;
   readonly msg?: string;
+  /** Agents log the cause here. */
+  readonly reason?: string;
   readonly err?: { readonly message?: string };
 }
 
@@ -128,7 +130,7 @@ export class Child {
 }
 
 /** Formats a JSON log line for the terminal. Returns undefined below `level`, and for other text. */
-function formatLogLine(line: string, level = WARN): string | undefined {
+export function formatLogLine(line: string, level = WARN): string | undefined {
   let entry;
   try {
     entry = JSON.parse(line) as LogEntry | null;
@@ -143,7 +145,7 @@ function formatLogLine(line: string, level = WARN): string | undefined {
   }
   const word = entry.level >= 50 ? 'error' : entry.level >= WARN ? 'warning' : 'info';
   const context = entry.context === undefined ? '' : ` ${entry.context}:`;
-  const cause =
-    entry.err?.message === undefined || entry.err.message === entry.msg ? '' : ` (${entry.err.message})`;
+  const reason = entry.err?.message ?? entry.reason;
+  const cause = reason === undefined || reason === entry.msg ? '' : ` (${reason})`;
   return `${word}${context} ${entry.msg ?? ''}${cause}`;
 }

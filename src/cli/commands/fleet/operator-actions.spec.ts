@@ -107,6 +107,18 @@ test.each([
   expect(server.asked.at(-1)?.body).toEqual(body);
 });
 
+test.each([
+  ['viewer', 'nothing has changed'],
+  ['operator', 'former role have ended'],
+])('member set-role %s for a viewer says: %s', async (role, outcome) => {
+  const found = { id: 'b-1', issuer: 'corp', group: 'devs', role: 'viewer', clusters: null };
+  server
+    .on('GET tenants/acme/role-bindings', { body: { items: [found] } })
+    .on('PATCH tenants/acme/role-bindings/b-1', { body: { ...found, role } });
+  expect(await terminal.run('member', 'set-role', 'corp:devs', role, '-o', 'json')).toBe(0);
+  expect(terminal.stderr).toContain(outcome);
+});
+
 describe('provider declare-lost', () => {
   const DECLARE = ['provider', 'declare-lost', 'old', '--to', 'new', '--reason', 'fire'];
   const cluster = {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { RoleBinding } from '../../api/api-types';
 import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
@@ -95,14 +96,16 @@ export async function setRole(
   role: string,
   flags: ScopeFlags,
 ): Promise<void> {
-  const { id: binding } = await find(session, member);
+  const former = await find(session, member);
   const changed = await session.api.patch('role-bindings/{binding}', {
-    binding,
+    binding: former.id,
     body: roleChangeOf(role, flags),
   });
   await printOne(session, changed, roleBindingShape(session.now));
   session.terminal.err(
-    'Their logins have the new role now. The kubeconfigs and talosconfigs of the former role have ended.\n',
+    isDeepStrictEqual(changed, former)
+      ? 'They already had this role, so nothing has changed.\n'
+      : 'Their logins have the new role now. The kubeconfigs and talosconfigs of the former role have ended.\n',
   );
 }
 

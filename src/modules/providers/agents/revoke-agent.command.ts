@@ -37,7 +37,13 @@ export class RevokeAgentHandler implements ICommandHandler<RevokeAgent> {
       const now = new Date();
       const revoked = await this.providers.revokeAgent(tx, provider.id, agent, now);
       if (revoked === undefined) {
-        throw new DomainError('not-found', 'AGENT_NOT_FOUND', `there is no agent ${agent}`);
+        const agents = await this.providers.listAgents(tx, provider.id);
+        const message = agents.some((one) => one.name === agent)
+          ? `the agent ${agent} is already revoked`
+          : `there is no agent ${agent}`;
+        throw new DomainError('not-found', 'AGENT_NOT_FOUND', message, {
+          help: `List the agents and their states: quorate provider agents ${name}`,
+        });
       }
       const object = `provider/${name}/agent/${agent}`;
       await this.audit.allowed(tx, invocation, 'agent.revoke', object);
