@@ -135,6 +135,21 @@ describe('the console', () => {
     await page.getByRole('dialog').getByText('The last admin cannot be demoted').waitFor();
   });
 
+  test("an entry with an end leaves the actions in view in all tenants' access", async () => {
+    await installation.cli('token', 'create', 'a-dated-token', '--role', 'viewer');
+    await installation.sql(
+      `UPDATE api_tokens SET created_by = 'user:corp:bob@example.com', expires_at = now() + interval '30 days'
+       WHERE name = 'a-dated-token'`,
+    );
+    await installation.cli('invitation', 'create', 'guest', '--role', 'viewer');
+    const page = await enter(installation.quickstart.operatorToken);
+    await page.goto(`${installation.quickstart.url}/platform/access`);
+    await page.getByRole('rowheader', { name: 'a-dated-token' }).waitFor();
+    const table = await page.getByRole('table').boundingBox();
+    const list = await page.getByRole('region', { name: 'Who has access' }).boundingBox();
+    expect(table?.width).toBeLessThanOrEqual(list?.width ?? 0);
+  });
+
   test('lists what a revoked token created, and removes it after a preview, apart from a kept token', async () => {
     const create = async (path: string, name: string, token?: string): Promise<string> => {
       const body = JSON.stringify({ name, role: 'admin' });

@@ -37,7 +37,7 @@ const CELLS = {
   'Last used': ({ kind, lastUsedAt }: Entry) =>
     ['group', 'person', 'login', 'token'].includes(kind) ? <LastTime at={lastUsedAt} /> : '–',
   Ends: ({ expiresAt }: Entry) => (
-    <span className="q-dim">{expiresAt === null ? 'never' : <Moment at={expiresAt} />}</span>
+    <span className={`q-dim ${classes.end}`}>{expiresAt === null ? 'never' : <Moment at={expiresAt} />}</span>
   ),
 };
 
