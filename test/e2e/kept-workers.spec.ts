@@ -82,7 +82,7 @@ test('scaling back while a health check holds the removal keeps both workers, an
   await expect(machine('protect', leaving)).rejects.toThrow('quorate cluster pool scale shop db 2');
   await expect(sync(1, 'true', '--no-destroy')).rejects.toThrow(leaving);
 
-  expect(await sync(2, 'false', '--no-destroy')).toContain(`Keeps: ${leaving}`);
+  expect(await sync(2, 'false', '--no-destroy --accept revert')).toContain(`Keeps: ${leaving}`);
   await Promise.all(first.map((name) => machine('protect', name)));
   await sync(2, 'true', '--wait');
   await Promise.all(first.map((name) => machine('unprotect', name)));
