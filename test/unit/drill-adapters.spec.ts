@@ -89,6 +89,7 @@ describe("the server's source", () => {
   /** The files that can reach outside and do not ask `drillMode`, by the reason why they need not. */
   const EXEMPT: Readonly<Record<string, readonly string[]>> = {
     'uses only a socket from the machine dialer': [
+      'gateways/kube/upstream-handshakes.ts',
       'infrastructure/kubernetes/exec-in-pod.ts',
       'infrastructure/kubernetes/kubernetes-call.ts',
       'infrastructure/kubernetes/machine-agent.ts',

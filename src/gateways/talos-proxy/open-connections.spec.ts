@@ -46,7 +46,10 @@ describe(OpenConnections.name, () => {
 
   it("a revoked caller's idle connection is closed, and frees its slot", async () => {
     const connections = new OpenConnections({ perTenant: 2 });
-    const [revoked, valid, next, surplus] = [connection(), connection(), connection(), connection()];
+    const revoked = connection();
+    const valid = connection();
+    const next = connection();
+    const surplus = connection();
     [revoked, valid, next, surplus].forEach((one) => connections.greet(one));
     connections.enter(valid, 'acme', hasAccess);
     connections.enter(revoked, 'acme', () =>
