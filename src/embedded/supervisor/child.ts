@@ -145,7 +145,10 @@ export function formatLogLine(line: string, level = WARN): string | undefined {
   }
   const word = entry.level >= 50 ? 'error' : entry.level >= WARN ? 'warning' : 'info';
   const context = entry.context === undefined ? '' : ` ${entry.context}:`;
-  const reason = entry.err?.message ?? entry.reason;
-  const cause = reason === undefined || reason === entry.msg ? '' : ` (${reason})`;
-  return `${word}${context} ${entry.msg ?? ''}${cause}`;
+  return `${word}${context} ${entry.msg ?? ''}${formatCause(entry)}`;
+}
+
+function formatCause({ err, reason, msg }: LogEntry): string {
+  const cause = err?.message ?? reason;
+  return cause === undefined || cause === msg ? '' : ` (${cause})`;
 }
