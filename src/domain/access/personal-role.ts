@@ -60,8 +60,8 @@ export function bindsTo(binding: Grantee, issuer: IssuerRules, person: SignedInP
 }
 
 /**
- * Checks whom `user:GRANTEE` names. An address stands for whoever next logs in with it, and any other name for a person who
- * has logged in to the tenant. Throws MEMBER_AMBIGUOUS.
+ * Checks whom `user:GRANTEE` names. An address stands for the next person who logs in with it, and any other name
+ * for a person who has logged in to the tenant. Throws MEMBER_AMBIGUOUS.
  * @param known the issuer's people that the tenant knows
  */
 export function admitGrantee(issuer: string, grantee: string, known: readonly NamedPerson[]): void {
