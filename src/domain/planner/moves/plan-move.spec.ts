@@ -1,5 +1,6 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { WAITING } from '../../../../test/support/probe-history';
+import { allAt } from '../../kubernetes/components';
 import { MINUTE_MS } from '../../shared/units';
 import type { ClusterView } from '../model/cluster-snapshot';
 import type { MoveState, MoveView } from '../model/move-view';
@@ -78,6 +79,39 @@ describe('a move that waits', () => {
       [],
     ],
     ['does nothing during a freeze', moving('waiting').with({ freeze: { by: 'a', at: T0, reason: '' } }), []],
+  ])('%s', (_, given, steps) => {
+    expect(stepsOf(given)).toEqual(steps);
+  });
+
+  const { talosVersion, kubernetesVersion } = A_SPEC;
+  const versions = allAt('control-plane', '1.36.2');
+  const upgrading = (): SnapshotBuilder =>
+    moving('waiting').with(backedUp(NOW)).marked('b', { kubernetes: { versions } });
+  const sent = {
+    component: 'apiServer',
+    target: kubernetesVersion,
+    sentAt: T0,
+    failure: 'ComponentRefused',
+  } as const;
+  const abort = { kind: 'aborted', by: 'a', at: T0, reason: '', talosVersion, kubernetesVersion } as const;
+  const release = {
+    talosVersion,
+    at: T0,
+    generation: 1,
+    symptom: 'RolledBack',
+    cause: 'platform',
+    message: '',
+  } as const;
+
+  test.each([
+    ['waits for a Kubernetes upgrade that advances', upgrading(), []],
+    ['passes a halted one', upgrading().marked('a', { kubernetes: { versions, sent } }), ['running']],
+    ['passes an aborted one', upgrading().with({ upgradeHold: abort }), ['running']],
+    [
+      'passes one behind a halted Talos upgrade',
+      upgrading().with({ failedChanges: { release } }),
+      ['running'],
+    ],
   ])('%s', (_, given, steps) => {
     expect(stepsOf(given)).toEqual(steps);
   });

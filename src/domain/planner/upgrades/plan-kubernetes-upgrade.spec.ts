@@ -297,6 +297,13 @@ describe('a component whose upgrade was sent', () => {
     expect(waitingOf(given)).toContainEqual(expect.stringContaining(`to ${NEW}: ${why}`));
   });
 
+  test('ends its halt once the components work, whichever processes run them', () => {
+    const same = { containers: byPod({ id: 'old', restarts: 0 }), runningContainers: byPod(['old']) };
+    const given = flight({ ...together, failure: 'ComponentTimedOut' }).seen('a', { ...seen(NEW), ...same });
+    expect(stepsOf(given)).toContain('EndComponent a');
+    expect(conditionOf(given)).toBe('False Upgrading');
+  });
+
   test('a machine whose new API server does not come up is not replaced for it', () => {
     const ill = flight({ failure: 'ComponentTimedOut', sentAt: later(-60 * 60_000) })
       .seen('a', { ...seen(OLD), kubernetesReady: false, ready: false })

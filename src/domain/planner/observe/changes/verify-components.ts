@@ -61,7 +61,7 @@ function findKubeletProblem(facts: MachineFacts, { replaces }: SentComponent): s
 }
 
 /** Checks all static pods, because a new scheduler also restarts the API server, and a new kubelet may restart them all. */
-function findPodProblem(facts: MachineFacts, { baseline = {} }: SentComponent): string | undefined {
+function findPodProblem(facts: MachineFacts, sent: SentComponent): string | undefined {
   if (facts.staticPodSpecs === undefined) {
     return 'Talos reports no static pods';
   }
@@ -69,9 +69,11 @@ function findPodProblem(facts: MachineFacts, { baseline = {} }: SentComponent): 
   if (unready !== undefined) {
     return `${unready} is not ready`;
   }
+  // After a failure no restart is still to come, and a restore may have wiped the processes that the baseline names.
+  const baseline = sent.failure === undefined ? sent.baseline : undefined;
   const current = instancesOf(facts);
   const restarting = Object.keys(facts.staticPodSpecs).find((name) => {
-    const before = baseline[name];
+    const before = baseline?.[name];
     const after = current[name];
     return !runsAlone(facts, name) || (before && after && awaitsRestart(before, after));
   });
