@@ -11,7 +11,7 @@ const replaced = {
   'src/database/statements/read-cluster-records.ts': () => require('./database/cluster-records'),
   'src/infrastructure/prisma/clusters/fenced-statements.ts': () => require('./database/cluster-records'),
   'src/domain/shared/decode-stored.ts': ({ decodeStored }) => ({
-    decodeStored: require('./schema-invariant').watchDecoder(decodeStored),
+    decodeStored: require('./schema-invariant').watchDecoder(decodingOnce(decodeStored)),
   }),
   'src/domain/machine-config/render/render-machine-config.ts': ({ renderMachineConfig }) => {
     const render = remembered((input) => renderMachineConfig(JSON.parse(input)));
@@ -36,6 +36,20 @@ readTypeScript((module, name) => {
     module.exports = Object.assign(open, replaced[name]?.(module.exports));
   }
 });
+
+/** Decodes each stored object once. A table replaces a value that changes, and most values outlast many reconciles. */
+function decodingOnce(decode) {
+  const known = new WeakMap();
+  return (schema, stored) => {
+    if (!(stored instanceof Object)) {
+      return decode(schema, stored);
+    }
+    if (known.get(stored)?.schema !== schema) {
+      known.set(stored, { schema, decoded: decode(schema, stored) });
+    }
+    return known.get(stored).decoded;
+  };
+}
 
 /** Caches configs, because thousands of runs render the same few. */
 function remembered(work) {

@@ -76,7 +76,9 @@ export class Table {
         if (given !== undefined) {
           const isJson = this.isJson(name);
           next[name] =
-            isIncrement(given) && !isJson ? added(row[name], given.increment) : stored(given, isJson);
+            isIncrement(given) && !isJson
+              ? added(row[name], given.increment)
+              : stored(given, isJson, row[name]);
         }
       }
       changed.push(next);
@@ -126,10 +128,24 @@ const isIncrement = (value: unknown): value is { increment: number } =>
 const added = (value: unknown, by: number): unknown =>
   typeof value === 'bigint' ? value + BigInt(by) : (value as number) + by;
 
-/** JSON comes back as JSON: without undefined, and with texts for dates. */
-function stored(value: unknown, isJson: boolean): unknown {
+/** The text from which each stored JSON value was parsed. */
+const texts = new WeakMap<object, string>();
+
+/** JSON comes back as JSON: without undefined, and with texts for dates. An unchanged value stays the same object. */
+function stored(value: unknown, isJson: boolean, before?: unknown): unknown {
   if (value === Prisma.DbNull || value === null) {
     return null;
   }
-  return isJson ? (JSON.parse(JSON.stringify(value)) as unknown) : value;
+  if (!isJson) {
+    return value;
+  }
+  const text = JSON.stringify(value);
+  if (before instanceof Object && texts.get(before) === text) {
+    return before;
+  }
+  const parsed = JSON.parse(text) as unknown;
+  if (parsed instanceof Object) {
+    texts.set(parsed, text);
+  }
+  return parsed;
 }

@@ -1,7 +1,8 @@
 /** The invariants of moves, drains, recoveries and conversions. They judge the machines, whatever Quorate has recorded. */
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
+import { oncePer } from '../../../src/domain/shared/once-per';
 import type { Row } from '../database/match-row';
-import type { Machine } from '../universe/machine';
+import type { Config, Machine } from '../universe/machine';
 import type { Action, ActionKind } from '../universe/talos-api';
 import type { World } from '../universe/world';
 
@@ -41,8 +42,10 @@ export function checkSource(
   }
 }
 
-const isHidden = ({ config }: Machine): boolean =>
-  config?.text.includes('skipNodeRegistration: true') === true;
+const readConversion = oncePer(({ text }: Config) => ({
+  isHidden: text.includes('skipNodeRegistration: true'),
+  hasKonnectivity: text.includes('konnectivity-server'),
+}));
 
 /** No machine is hidden or registered in place, and a converted cluster has only hidden members with konnectivity. */
 function watchConversions(world: World): (cluster: Row) => void {
@@ -53,11 +56,12 @@ function watchConversions(world: World): (cluster: Row) => void {
         m.clusterId === cluster['id'] && m.exists && !m.isAbandoned && m.config?.role === 'control-plane',
     );
     for (const machine of members) {
-      if (wasHidden.get(machine.id) === !isHidden(machine)) {
+      const { isHidden, hasKonnectivity } = readConversion(machine.config!);
+      if (wasHidden.get(machine.id) === !isHidden) {
         world.break(`convertsByReplacement: the config of ${machine.ref} changed whether it registers`);
       }
-      wasHidden.set(machine.id, isHidden(machine));
-      const isSafe = isHidden(machine) && machine.config?.text.includes('konnectivity-server') === true;
+      wasHidden.set(machine.id, isHidden);
+      const isSafe = isHidden && hasKonnectivity;
       if (cluster['convertedAt'] !== null && machine.memberId !== undefined && !machine.isOff && !isSafe) {
         world.break(`leavesNothingExposed: the conversion is done, and ${machine.ref} is still exposed`);
       }

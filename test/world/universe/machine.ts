@@ -182,10 +182,11 @@ export class Machine {
 
   /** The others route its address into a tunnel that it no longer knows, unless they may bypass a peer that is down. */
   get isUnrouted(): boolean {
+    if (this.lostPeersAt === undefined) {
+      return false;
+    }
     const mayBypass = this.config?.text.includes('allowDownPeerBypass: true') === true;
-    return (
-      this.lostPeersAt !== undefined && !(mayBypass && this.clock.now - this.lostPeersAt >= PEER_DOWN_MS)
-    );
+    return !(mayBypass && this.clock.now - this.lostPeersAt >= PEER_DOWN_MS);
   }
 
   get isControlPlane(): boolean {
