@@ -29,7 +29,7 @@ export async function runFleetOutage(): Promise<Record<string, unknown>> {
         world.break(String(error)),
       ).start();
     }
-    const orders = new Orders(database);
+    const orders = new Orders(world);
     for (let index = 0; index < CLUSTERS; index += 1) {
       await orders.create(tenants[index % tenants.length]!, `c${index}`, { size: 'xs', workers: 0 }, 3600);
     }

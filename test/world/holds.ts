@@ -35,7 +35,7 @@ export const HOLDS = {
   holdUpgrade: forAWhile(
     ({ orders }, { tenant, name }) =>
       (isOn) =>
-        orders.holdUpgrade(tenant, name, isOn),
+        orders.holdUpgrade(tenant, name, isOn ? 'paused' : 'resumed'),
   ),
 
   /** One machine is locked, or excluded from replacement. */

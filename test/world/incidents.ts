@@ -144,13 +144,14 @@ export const INCIDENTS = {
   changeTalos: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: of(TALOS, luck) ?? '1.13.9' })),
   ),
-  /** Likewise. */
-  changeKubernetes: toCluster(({ orders }, { tenant, name }, luck) =>
-    orders.change(tenant, name, (spec) => ({
-      ...spec,
-      kubernetesVersion: of(KUBERNETES, luck) ?? '1.36.3',
-    })),
-  ),
+  /** Likewise. If the cluster's Talos is too old for that version, the tenant upgrades both. */
+  changeKubernetes: toCluster(async ({ orders }, { tenant, name }, luck) => {
+    const kubernetesVersion = of(KUBERNETES, luck) ?? '1.36.3';
+    await orders.change(tenant, name, (spec) => ({ ...spec, kubernetesVersion }));
+    if (orders.refusalOf(name)?.violations.some(({ code }) => code === 'KUBERNETES_UNSUPPORTED') === true) {
+      await orders.change(tenant, name, (spec) => ({ ...spec, kubernetesVersion, talosVersion: '1.13.9' }));
+    }
+  }),
   changeConfig: toCluster(({ orders }, { tenant, name }, luck) =>
     orders.change(tenant, name, (spec) => patched(spec, Math.floor(luck * 100), luck > 0.4)),
   ),

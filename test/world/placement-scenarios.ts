@@ -7,7 +7,7 @@ export const PLACEMENT_SCENARIOS: readonly NamedScenario[] = [
     scenario: {
       seed: 768,
       lagMs: 5000,
-      clusters: [{ size: 'xs', workers: 1 }],
+      clusters: [{ size: 'xs', workers: 1, talosVersion: '1.13.9' }],
       incidents: [
         { at: 171869, kind: 'changeKubernetes', luck: 0.17140815663151443 },
         { at: 190815, kind: 'changeConfig', luck: 0.2347706570290029 },
@@ -292,7 +292,8 @@ export const PLACEMENT_SCENARIOS: readonly NamedScenario[] = [
     scenario: {
       seed: 89203,
       lagMs: 60000,
-      clusters: [{ size: 'xl', workers: 0 }],
+      clusters: [{ size: 'xl', workers: 0, talosVersion: '1.13.9' }],
+      storesDowngrades: true,
       incidents: [
         { at: 100086, kind: 'slowLearners', luck: 0.03460850543342531 },
         { at: 181851, kind: 'lateParts', luck: 0.37564657093025744 },

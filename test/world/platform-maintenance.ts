@@ -60,7 +60,7 @@ export async function platformMaintenance(
       world.operatorPatch = operatorPatch(content);
     }
     const target: Partial<ClusterSpec> =
-      luck < 0.7 ? { talosVersion: '1.13.9' } : { kubernetesVersion: '1.36.3' };
+      luck < 0.7 ? { talosVersion: '1.13.9' } : { kubernetesVersion: '1.35.5' };
     void orders.change(tenant, name, (spec) => (luck < 0.4 ? spec : { ...spec, ...target }), {
       isPatch: true,
       isImmediate: false,

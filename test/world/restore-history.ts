@@ -29,8 +29,7 @@ export async function restoreOldThenLose(
   if (oldest === undefined) {
     return;
   }
-  const chosen = { id: oldest['id'] as string, takenAt: (oldest['takenAt'] as Date).toISOString() };
-  await orders.restore(tenant, name, { chosen });
+  await orders.restore(tenant, name, { chosen: oldest['id'] as string });
   const lose = (minutesLeft: number): void => {
     const machines = world.center.machines.filter(
       (m) => m.exists && m.clusterId === clusterId && m.isControlPlane,

@@ -13,7 +13,7 @@ const scenario = (name: string, kind: IncidentKind, luck: number): NamedScenario
 });
 
 export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
-  scenario("An operator's restore of a healthy cluster is withdrawn", 'staffRestore', 0.0001),
+  scenario("An operator's restore of a healthy cluster is refused", 'staffRestore', 0.0001),
   scenario("A cluster recovers at about the time of an operator's restore", 'staffRestore', 0.0005),
   scenario('An operator restores a cluster that has lost its quorum', 'staffRestore', 0.0009),
   scenario('A machine responds again before its overridden power cycle', 'overridePowerCycle', 0.0001),

@@ -53,6 +53,8 @@ export interface Scenario {
   readonly dataDisks?: boolean;
   /** No fault ends soon after a rollback, so nothing is evidence against a config, and no rollout may halt. */
   readonly forbidsHalt?: boolean;
+  /** A downgrade that the API refuses is stored all the same, so the planner must refuse it too. */
+  readonly storesDowngrades?: boolean;
   /** The clusters must recover although nobody follows any advice. */
   readonly isUnattended?: boolean;
   /** A replacement that meets a fault and a command. */
@@ -128,11 +130,7 @@ export class Simulation {
       () => this.world.withdrawals.update(),
     );
     this.commands = new MachineCommands(this.world);
-    this.orders = new Orders(
-      this.world.database,
-      (name) => this.world.requestChange(name),
-      (hostname) => this.world.replacedOnRequest.add(hostname),
-    );
+    this.orders = new Orders(this.world, scenario.storesDowngrades);
   }
 
   /** @param soleInvariant if given, the run goes on after any other violation. */
@@ -295,14 +293,16 @@ export class Simulation {
   }
 
   private get hasConverged(): boolean {
-    return this.unsettled === '';
+    // This runs after every event, so the cheap checks come first.
+    return this.busy.length === 0 && this.unsettled === '';
   }
 
-  private get unsettled(): string {
+  /** The open operations, and the clusters that are not at rest. */
+  private get busy(): readonly Row[] {
     const { database } = this.world;
     const open = database
       .table('operation')
-      .rows.filter((r) => ['Pending', 'Running'].includes(r['state'] as string));
+      .rows.filter((r) => r['state'] === 'Pending' || r['state'] === 'Running');
     const isHalted = (row: Row): boolean =>
       this.scenario.forbidsHalt === true &&
       (row['conditions'] as readonly Condition[]).some(({ reason }) => reason === 'ConfigRolledBack');
@@ -311,7 +311,11 @@ export class Simulation {
       .rows.filter(
         (r) => r['state'] !== 'Ready' || isHalted(r) || isUnfinished(r['move'] as StoredMove | null),
       );
-    return [...open, ...restless, ...this.mistaken]
+    return [...open, ...restless];
+  }
+
+  private get unsettled(): string {
+    return [...this.busy, ...this.mistaken]
       .map((r) =>
         JSON.stringify([
           r['name'] ?? r['kind'],

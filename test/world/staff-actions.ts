@@ -1,14 +1,16 @@
 /** Incidents in which a platform operator restores a cluster, overrides a refused power cycle or retries an upgrade. */
+import { HOLDS } from './holds';
 import { again, lasting, type IncidentTarget, type LivingCluster } from './incident-target';
 import { platformMaintenance } from './platform-maintenance';
 import { healthyVoters, takeDown } from './risky-repairs';
+import type { Machine } from './universe/machine';
 
 const SECOND = 1_000;
 const MINUTE = 60_000;
 
 /**
- * An operator asks for a restore, whatever the cluster's state, because it can change after the command's check.
- * Sometimes the cluster has lost its quorum, and the operator asks until etcd is back.
+ * An operator asks for a restore, whatever the cluster's state. Sometimes the cluster has lost its quorum, and the
+ * operator asks until etcd is back. Sometimes it recovers after the command's check, while a freeze delays the restore.
  */
 export function staffRestore(
   simulation: IncidentTarget,
@@ -27,25 +29,37 @@ export function staffRestore(
   const majority = voters.slice(0, Math.floor(voters.length / 2) + 1);
   for (const machine of majority) {
     world.note('fate', machine.ref);
-    if (luck < 0.65) {
-      // The cluster recovers at about the time of the request.
-      machine.reboot('fate', (2 + 4 * ((luck * 997) % 1)) * MINUTE);
-    } else {
-      Object.assign(machine, { exists: false, awayBecause: 'fate' });
-    }
-    machine.lastFaultAt = world.clock.now;
+    const fault = luck < 0.65 ? { isOff: true, isBroken: true } : { exists: false };
+    Object.assign(machine, { ...fault, awayBecause: 'fate', lastFaultAt: world.clock.now });
   }
-  const askAgain = (attemptsLeft: number): void => {
+  const askAgain = async (attemptsLeft: number): Promise<void> => {
     const isServing = world.center.machines.some(
       (m) => m.clusterId === row()?.['id'] && m.exists && world.center.etcdOf(m)?.isAvailable === true,
     );
-    if (!isServing && attemptsLeft > 0) {
-      void ask();
-      world.clock.after(10 * MINUTE, () => askAgain(attemptsLeft - 1));
+    if (isServing || attemptsLeft === 0) {
+      return;
+    }
+    world.clock.after(10 * MINUTE, () => void askAgain(attemptsLeft - 1));
+    await ask();
+    if (luck < 0.65 && majority.some(({ isBroken }) => isBroken)) {
+      await recoverInFreeze(simulation, cluster, majority);
     }
   };
-  world.clock.after(4 * MINUTE, () => askAgain(40));
+  world.clock.after(4 * MINUTE, () => void askAgain(40));
   return Promise.resolve();
+}
+
+async function recoverInFreeze(
+  simulation: IncidentTarget,
+  cluster: LivingCluster,
+  machines: readonly Machine[],
+): Promise<void> {
+  // With this luck, the freeze lasts about three minutes.
+  await HOLDS.freeze(simulation, cluster, 0.25);
+  for (const machine of machines) {
+    machine.isBroken = false;
+    machine.powerOn();
+  }
 }
 
 /**
@@ -80,7 +94,7 @@ export function overridePowerCycle(simulation: IncidentTarget, cluster: LivingCl
 export function staffRetry(simulation: IncidentTarget, cluster: LivingCluster, luck: number): Promise<void> {
   const { world, orders } = simulation;
   const { tenant, name } = cluster;
-  const retry = (): void => void orders.retryAsOperator(tenant, name);
+  const retry = (): void => void orders.retryUpgrade(tenant, name, 'operator');
   lasting(simulation, 25 * MINUTE);
   world.faultRates.rollbacks = 1;
   world.clock.after(11 * MINUTE, () => (world.faultRates.rollbacks = 0));

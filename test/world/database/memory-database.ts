@@ -119,6 +119,9 @@ class MemoryClient {
             () => work(this.isOfTenant ? new MemoryClient(this.database, true).facade : this.facade),
             !this.isOfTenant,
           );
+      // Only the search for workers of an older release sends plain text, and a run has none.
+      case '$queryRawUnsafe':
+        return async () => [];
       case '$queryRaw':
       case '$executeRaw':
         return async (sql: readonly string[] | Prisma.Sql, ...values: unknown[]) =>
@@ -159,7 +162,7 @@ class MemoryClient {
       findFirstOrThrow: async (args) => one(find(args)),
       count: async (args) => find(args).length,
       create: async ({ data }) => insert(data),
-      createMany: async ({ data }) => ({ count: (data as unknown[]).map(insert).length }),
+      createMany: async ({ data }) => ({ count: [data].flat().map(insert).length }),
       update: async (args) => one(change(args)),
       updateMany: async (args) => ({ count: change(args).length }),
       updateManyAndReturn: async (args) => change(args),

@@ -97,6 +97,7 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
         seed: 1377,
         lagMs: 60_000,
         clusters: [{ size: 'xs', workers: 1 }],
+        storesDowngrades: true,
         incidents: [
           { at: 70_127, kind: 'rebootMachine', luck: 0.3427812613081187 },
           { at: 131_711, kind: 'changeKubernetes', luck: 0.13977274880744517 },
@@ -172,9 +173,9 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
           { at: 68_774, kind: 'providerDuplicates', luck: 0.24686828162521124 },
           { at: 134_666, kind: 'providerDuplicates', luck: 0.0364113082177937 },
           { at: 238_213, kind: 'rotateCa', luck: 0.2581093499902636 },
+          { at: 240_000, kind: 'rotateCa', luck: 0.8122504132334143 },
           { at: 248_252, kind: 'changeConfig', luck: 0.8331310329958797 },
           { at: 273_285, kind: 'changeConfig', luck: 0.69363909563981 },
-          { at: 286_614, kind: 'rotateCa', luck: 0.8122504132334143 },
           { at: 295_202, kind: 'hangMachine', luck: 0.8159924906212837 },
           { at: 953_629, kind: 'loseControlPlane', luck: 0.9532719999551773 },
         ],
@@ -187,7 +188,7 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       {
         seed: 147565116,
         lagMs: 5_000,
-        clusters: [{ size: 'xl', workers: 1 }],
+        clusters: [{ size: 'xl', workers: 1, talosVersion: '1.13.9' }],
         incidents: [
           { at: 72_104, kind: 'rebootMachine', luck: 0.19739054492674768 },
           { at: 466_473, kind: 'lateParts', luck: 0.02125017950311303 },

@@ -230,7 +230,8 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       {
         seed: 299635870,
         lagMs: 60000,
-        clusters: [{ size: 'xs', workers: 0 }],
+        clusters: [{ size: 'xs', workers: 0, talosVersion: '1.13.9' }],
+        storesDowngrades: true,
         incidents: [
           { at: 48_751, kind: 'hangMachine', luck: 0.22297449852339923 },
           { at: 687_407, kind: 'changeKubernetes', luck: 0.30762796103954315 },

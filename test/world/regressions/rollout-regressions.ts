@@ -87,7 +87,8 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       {
         seed: 770_171,
         lagMs: 60_000,
-        clusters: [{ size: 'xl', workers: 0 }],
+        clusters: [{ size: 'xl', workers: 0, talosVersion: '1.13.9' }],
+        storesDowngrades: true,
         incidents: [
           { at: 23020, kind: 'freezes', luck: 0.9508554439526051 },
           { at: 70461, kind: 'changeKubernetes', luck: 0.4371728824917227 },
@@ -103,6 +104,7 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
         seed: 191,
         lagMs: 5_000,
         clusters: [{ size: 'm', workers: 0 }],
+        storesDowngrades: true,
         incidents: [
           { at: 123_628, kind: 'changeTalos', luck: 0.39 },
           { at: 156_002, kind: 'changeTalos', luck: 0.072 },
@@ -117,8 +119,8 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
         seed: 9052,
         lagMs: 30_000,
         clusters: [
-          { size: 'xs', workers: 0 },
-          { size: 'm', workers: 0 },
+          { size: 'xs', workers: 0, talosVersion: '1.13.9' },
+          { size: 'm', workers: 0, talosVersion: '1.13.9' },
         ],
         incidents: [
           { at: 34_469, kind: 'deaths', luck: 0.842 },
@@ -134,6 +136,7 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
         seed: 5,
         lagMs: 60000,
         clusters: [{ size: 'xl', workers: 0 }],
+        storesDowngrades: true,
         incidents: [
           { at: 145189, kind: 'changeTalos', luck: 0.3094136731233448 },
           { at: 185732, kind: 'changeTalos', luck: 0.0652580102905631 },
@@ -147,7 +150,8 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       {
         seed: 1,
         lagMs: 30_000,
-        clusters: [{ size: 'xs', workers: 0 }],
+        clusters: [{ size: 'xs', workers: 0, talosVersion: '1.13.9' }],
+        storesDowngrades: true,
         incidents: [
           { at: 180_000, kind: 'changeKubernetes', luck: 0.1 },
           { at: 600_000, kind: 'changeKubernetes', luck: 0.9 },
@@ -189,8 +193,8 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
         seed: 889108684,
         lagMs: 60_000,
         clusters: [
-          { size: 'm', workers: 1 },
-          { size: 'xs', workers: 1 },
+          { size: 'm', workers: 1, talosVersion: '1.13.9' },
+          { size: 'xs', workers: 1, talosVersion: '1.13.9' },
         ],
         incidents: [
           { at: 75_929, kind: 'discoveryAway', luck: 0.0403423544485122 },
@@ -218,8 +222,8 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
         clusters: [{ size: 'xs', workers: 0 }],
         incidents: [
           { at: 278_601, kind: 'hostOutage', luck: 0.07482765079475939 },
+          { at: 279_000, kind: 'rotateCa', luck: 0.6242767863441259 },
           { at: 394_192, kind: 'providerDeniesMachine', luck: 0.9531938957516104 },
-          { at: 855_871, kind: 'rotateCa', luck: 0.6242767863441259 },
         ],
       },
     ],
@@ -260,6 +264,22 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
           { at: 253_155, kind: 'scaleWorkers', luck: 0.5823471446055919 },
           { at: 263_426, kind: 'replace', luck: 0.1375712938606739 },
           { at: 297_835, kind: 'scaleWorkers', luck: 0.41582251037470996 },
+        ],
+      },
+    ],
+  },
+  {
+    name: 'A Kubernetes upgrade stayed halted after a restore had cured its member, and a move waited for it',
+    scenarios: [
+      {
+        seed: 5011371,
+        lagMs: 60_000,
+        clusters: [{ size: 'm', workers: 1 }],
+        incidents: [
+          { at: 360_000, kind: 'changeKubernetes', luck: 0.0005 },
+          { at: 430_000, kind: 'blockNode', luck: 0.3 },
+          { at: 700_000, kind: 'move', luck: 0.0009 },
+          { at: 1_260_000, kind: 'restore', luck: 0 },
         ],
       },
     ],

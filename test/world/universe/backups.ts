@@ -103,7 +103,7 @@ export class Backups {
     this.triedAt.set(clusterId, this.clock.now);
     const revision = etcd?.isAvailable === true ? etcd.revision : this.survivorOf(row, etcd)?.revision;
     if (revision !== undefined && !hasBegun && row['teardownStartedAt'] === null) {
-      const id = `backup-${this.kept.length}`;
+      const id = `00000000-0000-7000-9000-${String(this.kept.length).padStart(12, '0')}`;
       const taken = { id, clusterId, revision, parent: this.tips.get(clusterId) };
       this.kept.push(taken);
       this.tips.set(clusterId, taken);

@@ -1,10 +1,5 @@
 /** The commands on a single machine. They run through the real handlers, because their refusals are under test. */
-import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
-import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
 import { DomainError } from '../../../src/domain/shared/errors';
-import { PrismaClusterInspector } from '../../../src/infrastructure/prisma/clusters/prisma-cluster-inspector';
-import { ClusterOperations } from '../../../src/modules/clusters/cluster-operations';
-import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
 import { ForceEnd, ForceEndHandler } from '../../../src/modules/clusters/commands/force-end.command';
 import { MarkMachine, MarkMachineHandler } from '../../../src/modules/clusters/commands/mark-machine.command';
 import {
@@ -12,18 +7,12 @@ import {
   ReplaceMachineHandler,
 } from '../../../src/modules/clusters/commands/replace-machine.command';
 import type { Caller } from '../../../src/modules/clusters/machines/admit-to-machine';
-import { ClusterMachineRepository } from '../../../src/modules/clusters/machines/cluster-machine.repository';
-import { OperatorNotices } from '../../../src/modules/clusters/operator-notices';
-import { EventRepository } from '../../../src/modules/events/event.repository';
-import { OperationRepository } from '../../../src/modules/operations/operation.repository';
 import type { Invocation } from '../../../src/platform/http/invocation';
 import { hasMark, type ListedMachine } from './cluster-status';
-import { platformConfigsOf, SETTINGS } from './server';
+import { CALLERS, Handlers, invocationOf } from './handlers';
 import type { World } from './world';
 
 const ACCEPTED = 'accepted';
-const TENANT: Caller = { role: 'admin', ownTenant: true };
-const OPERATOR: Caller = { role: 'platform-admin', ownTenant: false };
 
 type Address = [Invocation, Caller, cluster: string, machine: string];
 
@@ -33,24 +22,10 @@ export class MachineCommands {
   private readonly forcedEnds: ForceEndHandler;
 
   constructor(private readonly world: World) {
-    const { database } = world;
-    const running = new OperationRepository();
-    const audit = { append: () => Promise.resolve(), allowed: () => Promise.resolve() };
-    const shared = [
-      new PrismaTenantUnitOfWork(database.app),
-      new ClusterRepository(),
-      new ClusterMachineRepository(),
-      new ClusterOperations(running, new PrismaOutbox()),
-    ] as const;
-    const inspector = new PrismaClusterInspector(database.system, SETTINGS, platformConfigsOf(world));
-    this.marks = new MarkMachineHandler(...shared, inspector, audit);
-    this.replacements = new ReplaceMachineHandler(
-      ...shared,
-      running,
-      new OperatorNotices(new EventRepository()),
-      audit,
-    );
-    this.forcedEnds = new ForceEndHandler(...shared, audit);
+    const handlers = new Handlers(world);
+    this.marks = handlers.get(MarkMachineHandler);
+    this.replacements = handlers.get(ReplaceMachineHandler);
+    this.forcedEnds = handlers.get(ForceEndHandler);
   }
 
   async mark(machine: ListedMachine, kind: MarkMachine['kind'], isSet: boolean): Promise<void> {
@@ -100,12 +75,7 @@ export class MachineCommands {
     const actor = managed ? 'operator' : 'tenant';
     let answer = ACCEPTED;
     try {
-      await execute(
-        { tenantId, actor, requestId: 'world' },
-        managed ? OPERATOR : TENANT,
-        this.clusterNameOf(clusterId),
-        name,
-      );
+      await execute(invocationOf(tenantId, actor), CALLERS[actor], this.clusterNameOf(clusterId), name);
     } catch (error) {
       if (!(error instanceof DomainError)) {
         throw error;

@@ -1,13 +1,12 @@
-/** What tenants and operators ask for, written as the commands write it. */
+/**
+ * What tenants and operators ask for. Syncs, retries, holds, rotations and restores run through the real handlers, which
+ * may refuse them. The other orders are written as their commands write them.
+ */
 import { autoscaledSource } from '../../../src/domain/clusters/autoscale-range';
 import type { AutoscaleRange, ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
 import { listMachineSets } from '../../../src/domain/clusters/list-machine-sets';
 import { listTenantPatches } from '../../../src/domain/clusters/list-tenant-patches';
-import {
-  changesMachines,
-  recordChange,
-  type PlatformUpgrade,
-} from '../../../src/domain/maintenance/maintenance-record';
+import { changesMachines, type PlatformUpgrade } from '../../../src/domain/maintenance/maintenance-record';
 import type { RequestedRepair } from '../../../src/domain/machines/repair';
 import { lacksBackupsToMove } from '../../../src/domain/moves/preview-move';
 import { isUnfinished, type StoredMove } from '../../../src/domain/planner/model/move-view';
@@ -15,17 +14,31 @@ import { NEWEST_CONFIG_REVISION } from '../../../src/domain/platform-config/conf
 import { ClusterRepository } from '../../../src/modules/clusters/cluster.repository';
 import { ClusterMachineRepository } from '../../../src/modules/clusters/machines/cluster-machine.repository';
 import type { ClusterRow } from '../../../src/modules/clusters/cluster-rows';
-import type { OperationKind } from '../../../src/domain/operations/step-table';
 import { OperationRepository } from '../../../src/modules/operations/operation.repository';
-import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
-import { PrismaTenantUnitOfWork } from '../../../src/database/prisma/prisma-tenant-unit-of-work';
 import { ClusterOperations } from '../../../src/modules/clusters/cluster-operations';
-import { openUpgrades } from '../../../src/modules/clusters/upgrade-run';
-import { refuseRepair, refuseUpgradeRetry } from '../../../src/modules/clusters/evaluate-cluster-actions';
-import type { TenantTx } from '../../../src/database/tenant-unit-of-work';
+import { refuseRepair } from '../../../src/modules/clusters/evaluate-cluster-actions';
+import { TenantUnitOfWork, type TenantTx } from '../../../src/database/tenant-unit-of-work';
+import { DomainError } from '../../../src/domain/shared/errors';
+import { compareVersions } from '../../../src/domain/versions/parse-version';
+import {
+  RestoreCluster,
+  RestoreClusterHandler,
+} from '../../../src/modules/clusters/commands/restore-cluster.command';
+import { RotateCa, RotateCaHandler } from '../../../src/modules/clusters/commands/rotate-ca.command';
+import {
+  SyncTemplate,
+  SyncTemplateHandler,
+} from '../../../src/modules/templates/commands/sync-template.command';
+import { RetryUpgrade, RetryUpgradeHandler } from '../../../src/modules/upgrades/retry-upgrade.command';
+import {
+  SetUpgradeHold,
+  SetUpgradeHoldHandler,
+} from '../../../src/modules/upgrades/set-upgrade-hold.command';
+import type { Invocation } from '../../../src/platform/http/invocation';
 import { A_SPEC } from '../../support/a-cluster';
-import type { MemoryDatabase } from '../database/memory-database';
-import type { Tenant } from './world';
+import { CALLERS, Handlers, invocationOf, type Sender } from './handlers';
+import { templateOf } from './spec-templates';
+import type { Tenant, World } from './world';
 
 const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, annotations: {} } as const;
 
@@ -38,20 +51,29 @@ export interface NewCluster {
 }
 
 export class Orders {
-  private readonly work: PrismaTenantUnitOfWork;
+  private readonly handlers: Handlers;
+  private readonly work: TenantUnitOfWork;
+  private readonly operations: ClusterOperations;
   private readonly clusters = new ClusterRepository();
   private readonly machines = new ClusterMachineRepository();
   private readonly running = new OperationRepository();
-  private readonly operations = new ClusterOperations(this.running, new PrismaOutbox());
+  /** By cluster name, why its latest command was refused. */
+  private readonly refusals = new Map<string, DomainError>();
+  /** A command reads the cluster that the previous one has left. */
+  private lastCommand: Promise<unknown> = Promise.resolve();
 
   constructor(
-    private readonly database: MemoryDatabase,
-    /** Is told when a tenant asks for a cluster's machines to be upgraded or reconfigured. */
-    private readonly asked: (name: string) => unknown = () => undefined,
-    /** Is told the hostname of a machine whose replacement is requested. */
-    private readonly replaced: (hostname: string) => unknown = () => undefined,
+    private readonly world: World,
+    private readonly storesDowngrades = false,
   ) {
-    this.work = new PrismaTenantUnitOfWork(database.app);
+    this.handlers = new Handlers(world);
+    this.work = this.handlers.get(TenantUnitOfWork);
+    this.operations = this.handlers.get(ClusterOperations);
+  }
+
+  /** Undefined if the latest command for the cluster was accepted. */
+  refusalOf(name: string): DomainError | undefined {
+    return this.refusals.get(name);
   }
 
   create(
@@ -76,32 +98,45 @@ export class Orders {
     });
   }
 
-  /** Nothing when the cluster is being deleted. */
   change(
     tenant: Tenant,
     name: string,
     revise: (spec: ClusterSpec) => ClusterSpec,
     platform?: PlatformUpgrade,
   ): Promise<void> {
-    return this.on(tenant, name, async (tx, cluster) => {
+    return this.send(tenant, name, platform ? 'operator' : 'tenant', 'sync', async (invocation, cluster) => {
       const spec = revise(cluster.spec);
-      const changed = await this.clusters.update(tx, cluster.id, {
-        ...writeOf(spec),
-        maintenance: recordChange(cluster.maintenance, [cluster.spec, spec], platform, new Date()),
-        upgradeHold: null,
-      });
+      this.publish(spec.talosVersion);
+      await (this.storesDowngrades && isDowngrade(cluster.spec, spec)
+        ? this.store(tenant, cluster, spec)
+        : this.sync(invocation, spec, platform));
       if (platform === undefined && changesMachines(cluster.spec, spec)) {
-        this.asked(name);
-        await this.clusters.requestChanges(tx, cluster.id, true);
+        this.world.requestChange(name);
       }
-      await this.startUnprotected(tx, changed, 'update');
     });
   }
 
-  /** Starts an operation as a tenant who passes `--allow-unprotected`. */
-  private async startUnprotected(tx: TenantTx, cluster: ClusterRow, kind: OperationKind): Promise<void> {
-    const { id } = await this.operations.start(tx, cluster, kind, 'tenant');
-    await this.running.waiveBackup(tx, id);
+  /** Syncs with `--allow-unprotected`. If the spec is unchanged, that waives the backup for the work under way. */
+  private async sync(invocation: Invocation, spec: ClusterSpec, platform?: PlatformUpgrade): Promise<void> {
+    const terms = { allowDowngrade: false, allowUnprotected: true, platform };
+    await this.handlers
+      .get(SyncTemplateHandler)
+      .execute(new SyncTemplate(invocation, templateOf(spec), terms));
+  }
+
+  private store(tenant: Tenant, { id }: ClusterRow, spec: ClusterSpec): Promise<void> {
+    return this.work.run(tenant.id, async (tx) => {
+      const stored = await this.clusters.update(tx, id, { ...writeOf(spec), upgradeHold: null });
+      await this.operations.start(tx, stored, 'update', 'tenant');
+    });
+  }
+
+  /** The Image Factory has every release that a run names. */
+  private publish(version: string): void {
+    const releases = this.world.database.table('talosRelease');
+    if (releases.find({ where: { version } }).length === 0) {
+      releases.insert({ tenantId: this.world.platformId, version, discoveredAt: new Date() });
+    }
   }
 
   autoscale(tenant: Tenant, name: string, range: AutoscaleRange): Promise<void> {
@@ -116,20 +151,13 @@ export class Orders {
     });
   }
 
-  retryUpgrade(tenant: Tenant, name: string): Promise<void> {
-    return this.on(tenant, name, async (tx, cluster) => {
-      this.asked(name);
-      await this.clusters.retryUpgrade(tx, cluster.id, new Date());
-      await this.startUnprotected(tx, cluster, 'update');
-    });
-  }
-
-  /** A platform admin's retry, unless it is refused. It is no request of the tenant, so the window still binds. */
-  retryAsOperator(tenant: Tenant, name: string): Promise<void> {
-    return this.on(tenant, name, async (tx, cluster) => {
-      if (refuseUpgradeRetry(cluster, 'platform-admin') === undefined) {
-        await this.clusters.liftHalts(tx, cluster.id, new Date());
-        await this.operations.restartUpgrade(tx, cluster, openUpgrades(cluster), 'operator');
+  /** An operator's retry is no request of the tenant, so the window still binds. */
+  retryUpgrade(tenant: Tenant, name: string, by: Sender = 'tenant'): Promise<void> {
+    return this.send(tenant, name, by, 'retry', async (invocation) => {
+      await this.handlers.get(RetryUpgradeHandler).execute(new RetryUpgrade(invocation, CALLERS[by], name));
+      if (by === 'tenant') {
+        this.world.requestChange(name);
+        await this.sync(invocation, this.world.clusterNamed(name)?.['spec'] as ClusterSpec);
       }
     });
   }
@@ -137,7 +165,7 @@ export class Orders {
   /** Starts the work that waits for a window or was blocked by a disruption budget. */
   startMaintenance(tenant: Tenant, name: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
-      this.asked(name);
+      this.world.requestChange(name);
       await this.clusters.requestChanges(tx, cluster.id);
       await this.clusters.setMaintenance(tx, cluster.id, {
         ...cluster.maintenance,
@@ -147,41 +175,29 @@ export class Orders {
     });
   }
 
-  /** What people do when a control plane does not come back. */
+  /** Restores the chosen backup, by default the newest. Nothing if the cluster has none. */
   restore(
     tenant: Tenant,
     name: string,
-    { chosen, by = 'tenant' }: { chosen?: { id: string; takenAt: string }; by?: 'tenant' | 'operator' } = {},
+    { chosen, by = 'tenant' }: { chosen?: string; by?: Sender } = {},
   ): Promise<void> {
-    return this.on(tenant, name, async (tx, cluster) => {
-      const newest = chosen ?? cluster.backup?.newest;
-      if (
-        newest !== undefined &&
-        cluster.restore?.by !== 'tenant' &&
-        (by === 'tenant' || cluster.restore === null)
-      ) {
-        const from = { backupId: newest.id, clusterId: cluster.id, takenAt: newest.takenAt, formerNodes: [] };
-        const word = { by, at: new Date().toISOString(), reason: 'lost' };
-        const terms = by === 'operator' && { onlyIfDown: true as const };
-        await this.clusters.restore(tx, cluster.id, { ...from, ...word, ...terms });
-        await this.operations.start(tx, cluster, 'restore', by);
+    return this.send(tenant, name, by, 'restore', async (invocation, cluster) => {
+      const backup = chosen ?? cluster.backup?.newest?.id;
+      if (backup !== undefined) {
+        const target = { tenant: tenant.name, cluster: name };
+        const home = by === 'tenant' ? tenant.id : this.world.platformId;
+        const command = new RestoreCluster(invocation, CALLERS[by], home, target, { backup, reason: 'lost' });
+        await this.handlers.get(RestoreClusterHandler).execute(command);
       }
     });
   }
 
   rotateCa(tenant: Tenant, name: string, replaceDiscoveryIdentity = false): Promise<void> {
-    return this.on(tenant, name, async (tx, cluster) => {
-      if (cluster.caRotation === null && cluster.bootstrappedAt !== null) {
-        const word = {
-          by: 'tenant',
-          at: new Date().toISOString(),
-          reason: 'leaked',
-          replaceDiscoveryIdentity,
-        };
-        this.asked(name);
-        await this.clusters.rotateCa(tx, cluster.id, word);
-        await this.startUnprotected(tx, cluster, 'rotate-ca');
-      }
+    return this.send(tenant, name, 'tenant', 'rotate-ca', async (invocation, { spec }) => {
+      const input = { reason: 'leaked', graceSeconds: 0, replaceDiscoveryIdentity };
+      await this.handlers.get(RotateCaHandler).execute(new RotateCa(invocation, name, input));
+      this.world.requestChange(name);
+      await this.sync(invocation, spec);
     });
   }
 
@@ -193,7 +209,7 @@ export class Orders {
         hostname === undefined ? m.role === 'control-plane' : m.name === hostname,
       );
       if (machine !== undefined) {
-        this.replaced(machine.name);
+        this.world.replacedOnRequest.add(machine.name);
         await this.machines.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
         await this.operations.start(tx, cluster, 'remediate', 'tenant');
       }
@@ -229,7 +245,7 @@ export class Orders {
   /** Nothing if the provider has been declared lost. */
   move(tenant: Tenant, name: string, providerId: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
-      const [target] = this.database.table('provider').find({ where: { id: providerId } });
+      const [target] = this.world.database.table('provider').find({ where: { id: providerId } });
       if (target?.['loss'] !== null) {
         return;
       }
@@ -252,14 +268,16 @@ export class Orders {
   /** Nothing when the cluster has an open move, or may not be moved. */
   convert(tenant: Tenant, name: string): Promise<void> {
     return this.on(tenant, name, async (tx, cluster) => {
-      const [{ move } = {}] = this.database.table('cluster').find({ where: { id: cluster.id } });
-      const [set] = this.database
+      const [{ move } = {}] = this.world.database.table('cluster').find({ where: { id: cluster.id } });
+      const [set] = this.world.database
         .table('machineSet')
         .find({ where: { clusterId: cluster.id, sourceKind: 'managed' } });
-      const [placement] = this.database
+      const [placement] = this.world.database
         .table('machineRequestSet')
         .find({ where: { machineSetId: set?.['id'] } });
-      const [provider] = this.database.table('provider').find({ where: { id: placement?.['providerId'] } });
+      const [provider] = this.world.database
+        .table('provider')
+        .find({ where: { id: placement?.['providerId'] } });
       if (
         provider === undefined ||
         isUnfinished(move as StoredMove | null) ||
@@ -289,11 +307,10 @@ export class Orders {
     return this.on(tenant, name, set, !isPaused);
   }
 
-  holdUpgrade(tenant: Tenant, name: string, isHeld: boolean): Promise<void> {
-    return this.on(tenant, name, async (tx, { id, spec: { talosVersion, kubernetesVersion } }) => {
-      const hold = { ...askedByTenant(), kind: 'paused', talosVersion, kubernetesVersion } as const;
-      await this.clusters.setUpgradeHold(tx, id, isHeld ? hold : null);
-      await this.operations.announce(tx, id);
+  holdUpgrade(tenant: Tenant, name: string, kind: 'paused' | 'aborted' | 'resumed'): Promise<void> {
+    return this.send(tenant, name, 'tenant', `rollout ${kind}`, async (invocation) => {
+      const input = kind === 'resumed' ? undefined : { kind, reason: 'asked' };
+      await this.handlers.get(SetUpgradeHoldHandler).execute(new SetUpgradeHold(invocation, name, input));
     });
   }
 
@@ -305,6 +322,32 @@ export class Orders {
         await this.operations.start(tx, cluster, 'defragment', 'operator');
       }
     });
+  }
+
+  /** Sends a command, unless the cluster is gone. A refusal is a normal outcome. */
+  private send(
+    tenant: Tenant,
+    name: string,
+    by: Sender,
+    verb: string,
+    execute: (invocation: Invocation, cluster: ClusterRow) => Promise<void>,
+  ): Promise<void> {
+    const run = async (): Promise<void> => {
+      const cluster = await this.work.run(tenant.id, (tx) => this.clusters.find(tx, name));
+      this.refusals.delete(name);
+      try {
+        await (cluster && execute(invocationOf(tenant.id, by), cluster));
+      } catch (error) {
+        if (!(error instanceof DomainError)) {
+          throw error;
+        }
+        this.refusals.set(name, error);
+        this.world.note(by, verb, name, 'refused', error.code, ...error.violations.map(({ code }) => code));
+      }
+    };
+    const sent = this.lastCommand.then(run);
+    this.lastCommand = sent.catch(() => undefined);
+    return sent;
   }
 
   private on(
@@ -321,6 +364,10 @@ export class Orders {
     });
   }
 }
+
+const isDowngrade = (before: ClusterSpec, after: ClusterSpec): boolean =>
+  compareVersions(after.talosVersion, before.talosVersion) < 0 ||
+  compareVersions(after.kubernetesVersion, before.kubernetesVersion) < 0;
 
 const askedByTenant = () => ({ by: 'tenant', at: new Date().toISOString(), reason: 'asked' });
 

@@ -35,9 +35,9 @@ const INTERRUPTIONS: Readonly<Record<string, Interruption>> = {
   'the reboot is postponed, and the rollout is paused for a while': (simulation, machine, cluster) => {
     const { orders, world } = simulation;
     losePeer(simulation, machine, cluster);
-    void orders.holdUpgrade(cluster.tenant, cluster.name, true);
+    void orders.holdUpgrade(cluster.tenant, cluster.name, 'paused');
     lasting(simulation, 11 * MINUTE);
-    world.clock.after(10 * MINUTE, () => void orders.holdUpgrade(cluster.tenant, cluster.name, false));
+    world.clock.after(10 * MINUTE, () => void orders.holdUpgrade(cluster.tenant, cluster.name, 'resumed'));
   },
   'the answer is lost, and the machine reboots by itself': (simulation, machine, cluster) => {
     loseAnswer(simulation, machine, cluster);
