@@ -96,6 +96,7 @@ const COMMANDS = {
   restoreSize: 'size restore',
   retireSize: 'size retire',
   remediateMachine: 'cluster machine replace',
+  cancelRestore: 'backup cancel-restore',
   restoreCluster: 'backup restore',
   restoreRelease: 'release restore',
   resumeCluster: 'cluster resume',

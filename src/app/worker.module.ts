@@ -109,8 +109,21 @@ const providers = [
       StoredPlatformConfigs,
       SecretRepository,
       BulkLimit,
+      ReconcileLog,
     ],
-    ({ values }, prisma, secrets, identities, talos, backups, journal, platformConfigs, stored, bulk) => {
+    (
+      { values },
+      prisma,
+      secrets,
+      identities,
+      talos,
+      backups,
+      journal,
+      platformConfigs,
+      stored,
+      bulk,
+      log,
+    ) => {
       const { DISCOVERY_URL } = values;
       const tools = {
         store: new PrismaClusterStateRepository(prisma, new PrismaFencedWrites(prisma)),
@@ -126,6 +139,7 @@ const providers = [
         schematics: new HttpSchematics(imageFactoryOptions(values)),
         settings: reconcileSettings(values),
         now,
+        log,
         ...(backups && { backups, journal }),
       };
       return new ClusterReconciler(tools, new GrpcMachineWatches(identities), bulk);

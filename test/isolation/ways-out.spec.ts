@@ -11,6 +11,9 @@ import type { SnapshotBuilder } from '../support/a-cluster';
 import { eventually } from '../support/reconcile-fixture';
 import { ago, failing, living, word } from '../support/a-running-control-plane';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { rowsOf } from '../../src/database/statements/read-cluster-state';
+import { beginRestore } from '../../src/database/statements/write-restore';
 
 const reason = 'ticket 7';
 const newest = newId();
@@ -250,4 +253,65 @@ test('each role reads advice for itself in the list of stuck objects', async () 
     'quorate cluster platform restore demo --tenant acme',
     `The tenant must act, and has this advice: ${action}`,
   ]);
+});
+
+describe('the cancellation of a restore', () => {
+  const cancel = (token: string): Promise<Answered> => post(':cancel-restore', {}, token);
+  const stored = (): Promise<unknown[]> => column('SELECT restore FROM clusters');
+  const change = (fields: object): Promise<unknown> =>
+    api.sql.query('UPDATE clusters SET restore = restore || $1', [JSON.stringify(fields)]);
+
+  test("fails the restore's operation, is audited, and makes room for another restore", async () => {
+    const { body } = await restore(admin, older);
+    const cluster = await api.send('GET', 'tenants/acme/clusters/demo', { token: admin });
+    expect(cluster.body.allowedActions).toContain('cancel-restore');
+    expect([outcomeOf(await cancel(admin)), await stored()]).toEqual([200, [null]]);
+    const operation = await api.send('GET', `tenants/acme/operations/${String(body.id)}`, { token: admin });
+    expect(operation.body).toMatchObject({ state: 'Failed', error: { code: 'RESTORE_CANCELLED' } });
+    expect(await column("SELECT detail FROM audit_events WHERE action = 'cluster.cancel-restore'")).toEqual([
+      { backup: older, reason },
+    ]);
+    expect([await cancel(admin), await restore(admin)].map(outcomeOf)).toEqual(['NOTHING_TO_CANCEL', 202]);
+  });
+
+  test("is not for a viewer, and a platform admin cancels only an operator's restore", async () => {
+    await restore(admin);
+    const refused = [await cancel(await api.token('acme', 'viewer')), await cancel(staff)];
+    await change({ onlyIfDown: true });
+    expect([...refused, await cancel(staff)].map(outcomeOf)).toEqual(['FORBIDDEN', 'FORBIDDEN', 200]);
+  });
+
+  test('works for a paused cluster of a suspended tenant', async () => {
+    await restore(admin);
+    await api.sql.query('UPDATE clusters SET pause = $1', [JSON.stringify(word)]);
+    await api.sql.query("UPDATE tenants SET suspension = $1 WHERE name = 'acme'", [JSON.stringify(word)]);
+    expect(outcomeOf(await cancel(admin))).toBe(200);
+  });
+
+  test('resumes the rebuild that the restore replaced, which cannot be cancelled', async () => {
+    await restore(admin);
+    await change({ by: 'platform', replaces: 'lost' });
+    const rebuild = await stored();
+    await restore(admin, older);
+    expect([await cancel(admin), await cancel(admin)].map(outcomeOf)).toEqual([200, 'NOTHING_TO_CANCEL']);
+    expect(await stored()).toEqual(rebuild);
+  });
+
+  test('and the start of the wipe exclude each other', async () => {
+    const prisma = api.app.get(SystemPrisma);
+    const plan = async (): Promise<() => Promise<void>> => {
+      await restore(admin);
+      const [id] = await column('SELECT id FROM clusters');
+      const rows = rowsOf((await readClusterRecords(prisma, String(id)))!);
+      return () => prisma.$transaction((tx) => beginRestore(tx, rows, new Date(), []));
+    };
+    const tooLate = await plan();
+    expect(outcomeOf(await cancel(admin))).toBe(200);
+    await expect(tooLate()).rejects.toMatchObject({ kind: 'stale' });
+    expect(await column('SELECT bootstrapped_at IS NOT NULL FROM clusters')).toEqual([true]);
+
+    const inTime = await plan();
+    await inTime();
+    expect(outcomeOf(await cancel(admin))).toBe('NOTHING_TO_CANCEL');
+  });
 });

@@ -48,8 +48,7 @@ test('a lost one-machine control plane is rebuilt from its newest intact backup'
   );
   expect(await world.machines(id)).toEqual([first]);
   expect(await world.cloud.memberOf(first).store.get('/lost')).toBeDefined();
-  // The refused restore took a backup of its own.
-  newer.push((await world.backups(id))[0]?.id ?? '');
+  newer.push(await world.backUp(id));
   spoil(id, newer[1] ?? '');
 
   await world.lose(id, first);

@@ -153,13 +153,16 @@ describe('in the backup worker', () => {
     await world.sql.query(`UPDATE machine_sets SET source_kind = 'machines' WHERE cluster_id = ANY ($1)`, [
       ids,
     ]);
+    await setBucket(tenant, endpoint);
+    return ids;
+  }
+  async function setBucket(tenant: string, endpoint = place.endpoint): Promise<void> {
     const { rows } = await world.sql.query<{ id: string }>(
       `INSERT INTO backup_buckets (id, tenant_id, endpoint, region, bucket, access_key_id, since)
        SELECT gen_random_uuid(), id, $2, 'us-east-1', 'acme-etcd', 'S3RVER', now() FROM tenants WHERE name = $1 RETURNING id`,
       [tenant, endpoint],
     );
     await buckets.keepSecret(rows[0]?.id ?? '', 'S3RVER');
-    return ids;
   }
   const tools = () => world.tools(new PlacedBackupStore(world.store, buckets));
   async function backUp(clusterId: string): Promise<string> {
@@ -199,7 +202,71 @@ describe('in the backup worker', () => {
     expect(await left()).toHaveLength(1);
     await archive.delete(name);
     expect(await left()).toEqual([]);
-    await until('it is gone from the bucket', async () => inBucket(own).length === 0);
+    expect(inBucket(own)).toEqual([]);
+  });
+
+  /** The bucket rejects the key with which it was set. */
+  const revokeKey = (): Promise<unknown> =>
+    world.sql.query(`UPDATE backup_buckets SET access_key_id = 'old'`);
+
+  test('the newest key of a bucket reads its older backups, also after the bucket is removed', async () => {
+    const [own = ''] = await addAway('rotates', 1);
+    await backUp(own);
+    const { archive, keys } = tools();
+    const name = { clusterId: own, id: await newest(own) };
+    const read = async (): Promise<string> => archive.verify(name, await keys.load(own));
+    await revokeKey();
+    await expect(read()).rejects.toMatchObject({
+      code: 'BUCKET_FAILED',
+      message: 'the bucket rejected the request: InvalidAccessKeyId',
+    });
+
+    await world.sql.query('UPDATE backup_buckets SET left_at = now()');
+    await setBucket('rotates', `${place.endpoint}/`);
+    await expect(read()).resolves.toHaveLength(64);
+    await world.sql.query('UPDATE backup_buckets SET left_at = now() WHERE left_at IS NULL');
+    await buckets.forgetLeft();
+    await expect(read()).resolves.toHaveLength(64);
+    await archive.delete(name);
+    expect(await left()).toEqual([]);
+  });
+
+  test('a backup that the bucket does not delete is reported once, and deleted with a new key', async () => {
+    const [own = ''] = await addAway('undeleted', 1);
+    await backUp(own);
+    await revokeKey();
+    await world.repository.retire([await newest(own)], world.now());
+    const worker = new BackupWorker({ ...tools(), log, ended: () => undefined });
+    await worker.deleteExpired();
+    world.pass(2 * HOUR);
+    await worker.deleteExpired();
+    const { rows } = await world.sql.query(
+      `SELECT message, count FROM events WHERE cluster_id = $1 AND reason = 'BackupNotDeleted'`,
+      [own],
+    );
+    expect(rows).toEqual([{ message: expect.stringContaining('InvalidAccessKeyId'), count: 1 }]);
+
+    await world.sql.query('UPDATE backup_buckets SET left_at = now()');
+    await setBucket('undeleted');
+    world.pass(2 * HOUR);
+    await worker.deleteExpired();
+    expect([inBucket(own), await taken([own])]).toEqual([[], 0]);
+  });
+
+  test('after 30 days, a backup that the bucket does not delete is left to the tenant', async () => {
+    const [own = ''] = await addAway('left-over', 1);
+    await backUp(own);
+    await revokeKey();
+    await world.repository.retire([await newest(own)], world.now());
+    const worker = new BackupWorker({ ...tools(), log, ended: () => undefined });
+    await worker.deleteExpired();
+    world.pass(30 * 24 * HOUR);
+    await worker.deleteExpired();
+    const { rows } = await world.sql.query(
+      `SELECT FROM events WHERE cluster_id = $1 AND reason = 'BackupLeftInBucket'`,
+      [own],
+    );
+    expect([rows.length, await taken([own])]).toEqual([1, 0]);
   });
 
   test('a snapshot that fails on one member is taken again from the next', async () => {

@@ -14,7 +14,7 @@ export const SETTINGS: ConfigSettings = {
 };
 
 /** These are given whole, or not at all. */
-type Whole = 'now' | 'backups' | 'journal' | 'embeddedDiscovery';
+type Whole = 'now' | 'log' | 'backups' | 'journal' | 'embeddedDiscovery';
 type ToolValues = {
   readonly [K in keyof StepTools]?: K extends Whole ? StepTools[K] : Partial<StepTools[K]>;
 };

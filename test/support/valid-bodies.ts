@@ -51,6 +51,7 @@ const FIXED_BODIES: Readonly<Record<string, Body>> = {
   remediateMachine: { reason },
   removeWorkerPool: { name },
   restartKubelet: { reason },
+  cancelRestore: { reason },
   restoreCluster: { backup: name, reason },
   revokeAccess: { person: name },
   revokeAllAccess: { person: name },

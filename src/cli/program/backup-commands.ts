@@ -35,6 +35,13 @@ export function declareBackupCommands(program: Command): void {
     run: () => load().restore,
   });
   leaf(backup, {
+    usage: 'cancel-restore <cluster>',
+    about: 'Cancel a restore that has not begun to wipe the control plane',
+    examples: ['quorate backup cancel-restore shop --reason "wrong backup"'],
+    options: [REASON()],
+    run: () => load().cancelRestore,
+  });
+  leaf(backup, {
     usage: 'download <backup>',
     about: "Download a backup's etcd snapshot (for a managed control plane, use cluster export)",
     examples: [

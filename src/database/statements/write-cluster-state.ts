@@ -17,6 +17,8 @@ import { retireLink } from './retire-link';
 import { MACHINE_COLUMNS } from '../../domain/planner/model/stored/columns';
 import { Removal } from '../../domain/planner/model/stored/machine-removal';
 import { Strays } from '../../domain/planner/model/stored/etcd';
+import { RestoreView } from '../../domain/planner/model/stored/backups';
+import { isEtcdGivenUp } from '../../domain/planner/observe/etcd/waiting-restore';
 
 type Tx = Prisma.TransactionClient;
 
@@ -161,7 +163,7 @@ async function refuseFormerMember(
     return;
   }
   const cluster = await tx.cluster.findUniqueOrThrow({ where: { id: clusterId } });
-  if (cluster.restore === null) {
+  if (!isEtcdGivenUp(readNullable(cluster, 'restore', RestoreView))) {
     const before = readNullable(cluster, 'abandoned', AbandonedMachines);
     const abandoned = json({ ...before, nodeIds: [...(before?.nodeIds ?? []), nodeId] });
     await tx.cluster.update({ where: { id: clusterId }, data: { abandoned }, select: { id: true } });

@@ -5,6 +5,7 @@ import { Prisma } from '../../generated/prisma/client';
 import { hasDataDisk } from './has-data-disk';
 import { readNullable } from './json-columns';
 import { RestoreView } from '../../domain/planner/model/stored/backups';
+import { isEtcdGivenUp } from '../../domain/planner/observe/etcd/waiting-restore';
 
 type Tx = Prisma.TransactionClient;
 
@@ -71,9 +72,10 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
     where: { id: clusterId },
     select: { restore: true, deleteRequestedAt: true },
   });
+  const stored = readNullable({ restore }, 'restore', RestoreView);
   const cluster = {
     isDeleting: deleteRequestedAt !== null,
-    restore: readNullable({ restore }, 'restore', RestoreView),
+    restore: isEtcdGivenUp(stored) ? stored : undefined,
   };
   const sets = await tx.machineSet.findMany({ where: { clusterId, role: 'control-plane' } });
   const controlPlane = await tx.machineRequestSet.findMany({

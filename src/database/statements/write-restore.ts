@@ -7,6 +7,7 @@ import type {
   BackupTerms,
   EndedRestore,
   KnownBackup,
+  RestoreError,
   RestoreRefusal,
 } from '../../reconcile/cluster/cluster-state.repository';
 import { abandonHistory, mergeBackupStatus, recountNewest } from './backup-status';
@@ -50,10 +51,10 @@ export async function askForBackup(
   }
 }
 
-/** Updates a cluster's restore record. Throws `stale` if another restore was requested since the step was planned. */
+/** Updates a cluster's restore record. Throws `stale` if the restore was cancelled or another was requested since the step was planned. */
 export async function replaceRestore(
   tx: Tx,
-  { id, restore }: ClusterRow,
+  { id, restore }: Pick<ClusterRow, 'id' | 'restore'>,
   next: object | undefined,
 ): Promise<void> {
   // This update changes nothing; it locks the cluster's row.
@@ -64,7 +65,7 @@ export async function replaceRestore(
   });
   const stored = readNullable(row, 'restore', RestoreView);
   if (stored?.at.getTime() !== restore?.at.getTime()) {
-    throw new DomainError('stale', 'SPEC_CHANGED', 'another restore was requested meanwhile');
+    throw new DomainError('stale', 'SPEC_CHANGED', 'the restore was cancelled or superseded meanwhile');
   }
   await tx.cluster.update({
     where: { id },
@@ -90,6 +91,10 @@ export async function beginRestore(
     where: { clusterId: id },
     data: { claimedBy: null, claimedUntil: null },
   });
+  const former = await tx.etcdBackup.findMany({
+    where: { clusterId: id, abandoned: false, retiredAt: null },
+    select: { id: true },
+  });
   await abandonHistory(tx, id, restore.backupId);
   for (const requestId of keptRequestIds) {
     await cancelRemoval(tx, id, requestId);
@@ -99,6 +104,7 @@ export async function beginRestore(
   await replaceRestore(tx, cluster, {
     ...restore,
     begunAt,
+    formerBackupIds: former.map((backup) => backup.id),
     formerNodes: [...new Set([...restore.formerNodes, ...names])],
   });
   await tx.cluster.update({
@@ -114,6 +120,46 @@ export async function beginRestore(
       bootstrapManifests: Prisma.DbNull,
     },
   });
+}
+
+export async function postponeRestore(tx: Tx, cluster: ClusterRow, at: Date): Promise<void> {
+  const { id, restore } = cluster;
+  if (restore === undefined) {
+    return;
+  }
+  const { preparingSince: _since, checkedAt: _checked, readFailure: _failure, ...prepared } = restore;
+  const { begunAt, formerBackupIds, ...requested } = prepared;
+  await replaceRestore(tx, cluster, requested);
+  if (begunAt === undefined) {
+    return;
+  }
+  await tx.cluster.update({ where: { id }, data: { bootstrappedAt: at }, select: { id: true } });
+  // Release 0.8.0 did not record the backups, so only the next one makes a rebuild use the current history again.
+  await askForBackup(tx, cluster, 'schedule', at);
+  if (formerBackupIds !== undefined) {
+    await tx.etcdBackup.updateMany({ where: { clusterId: id }, data: { abandoned: true } });
+    await tx.etcdBackup.updateMany({
+      where: { id: { in: [...formerBackupIds] } },
+      data: { abandoned: false },
+    });
+    await recountNewest(tx, id);
+  }
+}
+
+/** Ends a restore that restored nothing, and fails its operation. A rebuild that it superseded before its wipe resumes. */
+export async function dropRestore(
+  tx: Tx,
+  cluster: Pick<ClusterRow, 'id' | 'tenantId' | 'restore'>,
+  error: RestoreError,
+): Promise<void> {
+  const { superseded, begunAt, mayHaveEnded } = cluster.restore ?? {};
+  const resumes = superseded !== undefined && begunAt === undefined;
+  await replaceRestore(
+    tx,
+    cluster,
+    resumes ? { ...superseded, ...(mayHaveEnded && { mayHaveEnded }) } : undefined,
+  );
+  await failOperations(tx, cluster, 'restore', error);
 }
 
 /** Takes back a machine that has not been handed to its provider. Its remediation is deleted, so that it can have another. */
@@ -160,8 +206,7 @@ export async function refuseRestore(
 ): Promise<void> {
   await markBroken(tx, cluster, broken);
   await recordEvent(tx, cluster, { type: 'Warning', reason: 'BackupBroken', message });
-  await replaceRestore(tx, cluster, cluster.restore?.superseded);
-  await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
+  await dropRestore(tx, cluster, { code: 'RESTORE_REFUSED', message });
 }
 
 export async function restoreOlder(
@@ -176,7 +221,7 @@ export async function restoreOlder(
   }
   await markBroken(tx, cluster, broken);
   await abandonHistory(tx, cluster.id, backupId);
-  await replaceRestore(tx, cluster, { ...restore, backupId, takenAt });
+  await replaceRestore(tx, cluster, { ...restore, backupId, takenAt, readFailure: undefined });
   const manifests = json(manifestsAt(cluster.manifests, takenAt));
   await tx.cluster.update({ where: { id: cluster.id }, data: { manifests } });
   const message = `the backup from ${formatTime(restore.takenAt)} cannot be restored: ${broken}; using the one from ${formatTime(takenAt)} instead`;
@@ -189,7 +234,6 @@ export async function abandonRestore(
   message: string,
   bootstrappedAt: Date,
 ): Promise<void> {
-  await replaceRestore(tx, cluster, undefined);
+  await dropRestore(tx, cluster, { code: 'RESTORE_REFUSED', message });
   await tx.cluster.update({ where: { id: cluster.id }, data: { bootstrappedAt }, select: { id: true } });
-  await failOperations(tx, cluster, 'restore', { code: 'RESTORE_REFUSED', message });
 }

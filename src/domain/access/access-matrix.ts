@@ -184,6 +184,13 @@ export const ACCESS_MATRIX = [
     reach: clusterOperators,
     managed: { ...clusterOperators, ...managedAdmins },
   },
+  // Platform admins cancel only a restore that one of them requested.
+  {
+    resource: 'backup',
+    verb: 'cancel-restore',
+    reach: clusterOperators,
+    managed: { ...clusterOperators, ...managedAdmins },
+  },
   // A snapshot bypasses Kubernetes RBAC. Those of managed control planes leave only in an export.
   { resource: 'backup', verb: 'download', reach: admins, managed: {} },
   // It also needs the operator's consent: see export-policy.ts.

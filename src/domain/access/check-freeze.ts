@@ -20,6 +20,7 @@ const GOES_ON: ReadonlySet<string> = new Set([
   'support-talosconfig.create',
   'sign-in-link.create',
   'backup.download',
+  'backup.cancel-restore',
   'cluster.export',
   'access.revoke',
   'access.revoke-all',
@@ -41,7 +42,11 @@ export const isHeldByFreeze = (role: AccessRole, { resource, verb }: AccessKey):
   !isPlatformRole(role) && !GOES_ON.has(`${resource}.${verb}`);
 
 /** These go on in a freeze, but the restore that may follow a database's loss would discard their effect. */
-const DISCARDED: ReadonlySet<string> = new Set(['operation.acknowledge', 'support-consent.give']);
+const DISCARDED: ReadonlySet<string> = new Set([
+  'operation.acknowledge',
+  'support-consent.give',
+  'backup.cancel-restore',
+]);
 
 /** A database that has lost changes blocks the operators' changes too (docs/adr/0044). */
 export function isHeldByLoss({ resource, verb }: AccessKey): boolean {

@@ -23,9 +23,10 @@ const READS: ReadonlySet<string> = new Set([
   'plan-upgrade',
 ]);
 
-/** A suspended tenant can still take its data with it, and withdraw access. */
+/** A suspended tenant can still take its data with it, keep a restore from wiping it, and withdraw access. */
 const WHILE_SUSPENDED: ReadonlySet<string> = new Set([
   'backup.download',
+  'backup.cancel-restore',
   'operation.acknowledge',
   'sign-in-link.create',
   'access.revoke',

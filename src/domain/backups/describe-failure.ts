@@ -10,8 +10,11 @@ const BY_CODE: Readonly<Record<string, string>> = {
   SNAPSHOT_EMPTY: 'Kubernetes has not written any data to etcd yet',
   BACKUP_CHANGED: 'the backup store returned other data than was written',
   BACKUP_MISSING: 'the backup store did not keep the backup',
+  BACKUPS_OFF: 'no backup store is configured',
   BUCKET_REFUSED: 'the bucket is outside the networks allowed for tenant buckets',
 };
+
+const FILE_ERRORS = /^(EIO|ENOENT|ENOTDIR|EEXIST|ESTALE)$/;
 
 /** Errors of the file system by `code`, and those of S3 by `name`. */
 const BY_STORE_ERROR: readonly (readonly [RegExp, string])[] = [
@@ -23,12 +26,24 @@ const BY_STORE_ERROR: readonly (readonly [RegExp, string])[] = [
     /^(ECONNREFUSED|ECONNRESET|ENOTFOUND|EAI_AGAIN|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EPIPE|TimeoutError)$/,
     'the backup store is unreachable',
   ],
-  [/^(EIO|ENOENT|ENOTDIR|EEXIST|ESTALE)$/, 'the backup store cannot be written'],
+  [FILE_ERRORS, 'the backup store cannot be written'],
 ];
 
 export const TIMED_OUT = 'the backup did not finish in time';
 
+export const isBucketError = (error: unknown): boolean =>
+  error instanceof DomainError && ['BUCKET_FAILED', 'BUCKET_REFUSED'].includes(error.code);
+
+/** Says why a backup could not be read, although it may be intact. */
+export function describeReadFailure(error: unknown): string {
+  const { code } = (error ?? {}) as { code?: unknown };
+  return FILE_ERRORS.test(String(code)) ? 'the backup store cannot be read' : describeBackupFailure(error);
+}
+
 export function describeBackupFailure(error: unknown): string {
+  if (error instanceof DomainError && error.code === 'BUCKET_FAILED') {
+    return error.message; // it has only the name of S3's error
+  }
   const { code, name, $metadata } = (error ?? {}) as { code?: unknown; name?: unknown; $metadata?: unknown };
   const known =
     error instanceof DomainError

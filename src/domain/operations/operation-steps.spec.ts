@@ -134,12 +134,13 @@ describe("with the planner's progress", () => {
     const steps = stepsOf(
       'restore',
       serving().with({ restore }),
-      serving().with({ restore, backup: { ...backup, askedAt: T0 } }),
+      serving().with({ restore: { ...restore, checkedAt: T0 } }),
+      serving().with({ restore: { ...restore, checkedAt: T0 }, backup: { ...backup, askedAt: T0 } }),
       serving().with({ restore: { ...restore, begunAt: T0 }, bootstrappedAt: undefined }),
     );
     expect(steps).toEqual([
-      `safetyBackup ${state} 0 1`,
-      'checkBackup done 1 2',
+      'checkBackup done 0 1',
+      `safetyBackup ${state} 1 2`,
       'wipeControlPlane running 2',
       'bootstrap pending',
       'api pending',

@@ -74,7 +74,7 @@ const STEPS: Readonly<Record<OperationKind, readonly StepRule[]>> = {
   repair: always(STEP.repair),
   defragment: always(STEP.defragment),
   restore: [
-    ...always(STEP.safetyBackup, STEP.checkBackup, STEP.wipeControlPlane),
+    ...always(STEP.checkBackup, STEP.safetyBackup, STEP.wipeControlPlane),
     ...ifAwaited(STEP.provision, STEP.configure),
     ...always(STEP.bootstrap),
     ...ifAwaited(STEP.members),

@@ -28,6 +28,8 @@ const SHOWN_ERRORS: readonly string[] = [
   'COMPONENT_TIMED_OUT',
   'COMPONENT_REFUSED',
   'RESTORE_REFUSED',
+  'RESTORE_FAILED',
+  'RESTORE_CANCELLED',
 ];
 
 /** Only operators request these, and a step ends them with a message of its own. */

@@ -21,7 +21,7 @@ const WISHES: readonly Wish[] = [
     wants: (given) =>
       given.with({
         backup: { failures: 0, askedAt: word.at, newest: { id: 'undo', takenAt: word.at } },
-        restore: { ...word, backupId: 'b', clusterId: 'c', takenAt: T0, formerNodes: [] },
+        restore: { ...word, backupId: 'b', clusterId: 'c', takenAt: T0, checkedAt: NOW, formerNodes: [] },
       }),
     step: 'BeginRestore demo',
   },

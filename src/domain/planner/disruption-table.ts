@@ -17,7 +17,7 @@ import { planControlPlaneRemoval } from './membership/plan-control-plane-removal
 import { planMembershipRepair } from './membership/plan-membership-repair';
 import { planUnwipedMachines } from './remediation/plan-unwiped-machines';
 import { planRemediation } from './remediation/plan-remediation';
-import { planRestoreStart, planRestoreWipe } from './backups/plan-restore';
+import { holdForRestore, planRestoreStart, planRestoreWipe } from './backups/plan-restore';
 import { planTalosUpgrade } from './upgrades/plan-talos-upgrade';
 import { holdForQuota } from './etcd/hold-for-quota';
 import { planDefragmentation } from './etcd/plan-defragmentation';
@@ -25,24 +25,32 @@ import { planSpaceRecovery } from './etcd/plan-space-recovery';
 import { planPairRecovery } from './remediation/plan-pair-recovery';
 import { planReplacementEnd } from './upgrades/plan-upgrade-replacement';
 import { planSuccessorFailure } from './disruption/plan-successor-failure';
+import { withoutWaitingRestore } from './observe/etcd/waiting-restore';
+
+/** A repair goes on while a person's restore waits, by the same rules as without one. */
+const asRepair =
+  (decide: DisruptionRow['decide']): DisruptionRow['decide'] =>
+  (snapshot) =>
+    decide(withoutWaitingRestore(snapshot));
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'RestoreStart', decide: planRestoreStart },
   // Recovery from etcd's NOSPACE alarm has priority over membership changes, because the alarm blocks them.
-  { name: 'EtcdSpaceRecovery', decide: planSpaceRecovery },
+  { name: 'EtcdSpaceRecovery', decide: asRepair(planSpaceRecovery) },
   { name: 'UpgradeReplacement', decide: planReplacementEnd },
-  { name: 'SuccessorFailure', decide: planSuccessorFailure },
-  { name: 'PairRecovery', decide: planPairRecovery },
-  { name: 'MembershipRepair', decide: planMembershipRepair },
-  { name: 'MachineRemoval', decide: planControlPlaneRemoval },
-  { name: 'Remediation', decide: planRemediation },
+  { name: 'SuccessorFailure', decide: asRepair(planSuccessorFailure) },
+  { name: 'PairRecovery', decide: asRepair(planPairRecovery) },
+  { name: 'MembershipRepair', decide: asRepair(planMembershipRepair) },
+  { name: 'MachineRemoval', decide: asRepair(planControlPlaneRemoval) },
+  { name: 'Remediation', decide: asRepair(planRemediation) },
   // A restore has lower priority than the planners that add and replace the machines it needs.
   { name: 'Restore', decide: planRestoreWipe },
-  { name: 'EtcdQuota', decide: holdForQuota },
-  { name: 'Join', decide: planJoins },
+  { name: 'EtcdQuota', decide: asRepair(holdForQuota) },
+  { name: 'Join', decide: asRepair(planJoins) },
   // A voter that waits for its replacement must not block the planners that supply one.
-  { name: 'Replacement', decide: holdForReplacement },
-  { name: 'UnwipedMachine', decide: planUnwipedMachines },
+  { name: 'Replacement', decide: asRepair(holdForReplacement) },
+  { name: 'UnwipedMachine', decide: asRepair(planUnwipedMachines) },
+  { name: 'WaitingRestore', decide: holdForRestore },
   { name: 'ConfigRollout', decide: planConfigRollout },
   {
     name: 'TalosUpgrade',

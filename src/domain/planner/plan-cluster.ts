@@ -10,6 +10,8 @@ import { abandonLostMachines, sparingLostSite } from './moves/plan-abandonment';
 import { awaitJournal } from './backups/await-journal';
 import { withdrawOperatorRestore } from './backups/operator-restore';
 import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
+import { limitRestore } from './backups/restore-limits';
+import { withoutWaitingRestore } from './observe/etcd/waiting-restore';
 import { withoutDataLoss } from './observe/etcd/last-copy';
 import { planAffiliateCleanup } from './membership/plan-affiliate-cleanup';
 import { awaitFinalBackup } from './disruption/await-backup';
@@ -109,7 +111,7 @@ function planFeatures(snapshot: ClusterSnapshot): Contribution {
     planManifests(snapshot),
     planBootstrapManifests(snapshot),
     planCaRotation(snapshot),
-    planPoolNodes(snapshot),
+    planPoolNodes(withoutWaitingRestore(snapshot)),
     planShrinkChecks(snapshot),
     planServingCertificates(snapshot),
     chooseDisruption(snapshot, snapshot.cluster.standby && snapshot.cluster.wasReady ? [] : DISRUPTIONS),
@@ -124,6 +126,7 @@ function findOverridingStep(snapshot: ClusterSnapshot): ClusterStep | undefined 
     dropEndedRestore(snapshot) ??
     withdrawOperatorRestore(snapshot) ??
     withdrawSurvivorRestore(snapshot) ??
+    limitRestore(snapshot) ??
     abandonLostMachines(snapshot)
   );
 }

@@ -24,10 +24,9 @@ export class PlacedBackupStore extends BackupStore {
     return this.home.list(folder);
   }
 
-  /** Deletes from tenant buckets are best effort. Leftovers stay encrypted until the bucket's lifecycle rule removes them. */
   async delete(name: string): Promise<void> {
     const bucket = await this.buckets.find(idOf(name)).catch((error: unknown) => {
-      if (error instanceof DomainError) {
+      if (error instanceof DomainError && error.code === 'BACKUP_MISSING') {
         return 'lost' as const;
       }
       throw error;
@@ -36,7 +35,7 @@ export class PlacedBackupStore extends BackupStore {
       return this.home.delete(name);
     }
     if (bucket !== 'lost') {
-      bucket.delete(name).catch(() => undefined);
+      await bucket.delete(name);
     }
     await this.buckets.release(idOf(name));
   }

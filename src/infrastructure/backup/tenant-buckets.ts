@@ -8,8 +8,11 @@ import { within } from '../../platform/within';
 import type { BackupStore } from '../../reconcile/ports/backup-store';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import type { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { ProxyError, type HttpProxy } from '../../platform/network/proxy/http-proxy';
+import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
 import { S3BackupStore } from './s3-backup-store';
+import { asBucketError, TenantBucketStore } from './tenant-bucket-store';
+import { describeBackupFailure } from '../../domain/backups/describe-failure';
+import { Prisma } from '../../generated/prisma/client';
 
 /** Idle timeout, because a hanging backup holds a slot. */
 const IDLE_MS = 15_000;
@@ -21,6 +24,13 @@ const refuse = (host: string): DomainError =>
   new DomainError('refused', 'BUCKET_REFUSED', `${host} is outside the networks allowed for tenant buckets`);
 
 const secretOf = (bucketId: string): string => `backup-bucket:${bucketId}`;
+
+/** Each setting of a bucket is a row. This selects the newest one of the same bucket as the row `used`. */
+const NEWEST_SETTING = Prisma.sql`(
+  SELECT n.id FROM backup_buckets n
+  WHERE n.tenant_id = used.tenant_id AND n.bucket = used.bucket
+    AND lower(rtrim(n.endpoint, '/')) = lower(rtrim(used.endpoint, '/'))
+  ORDER BY n.left_at DESC NULLS FIRST, n.since DESC LIMIT 1)`;
 
 /** Tracks which backups are in tenant buckets, and connects to them. Works across tenants. */
 export class TenantBuckets extends BackupBuckets implements AuditBuckets {
@@ -45,7 +55,10 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
       await store.delete(name);
     })();
     await within(PROBE_MS, tried).catch((error: unknown) => {
-      throw error instanceof DomainError ? error : new DomainError('refused', 'BUCKET_REFUSED', whyOf(error));
+      const failure = asBucketError(error);
+      throw failure.code === 'BUCKET_FAILED'
+        ? new DomainError('refused', 'BUCKET_REFUSED', failure.message)
+        : failure;
     });
   }
 
@@ -53,10 +66,14 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
     await this.secrets.putIfAbsent(secretOf(bucketId), Buffer.from(secretAccessKey));
   }
 
+  /** A bucket's newest key stays for as long as the bucket has a backup, even one that an older key wrote. */
   async forgetLeft(): Promise<void> {
     const left = await this.prisma.$queryRaw<{ id: string }[]>`
       SELECT id::text FROM backup_buckets b
-      WHERE left_at IS NOT NULL AND NOT EXISTS (SELECT FROM backup_places WHERE bucket_id = b.id)`;
+      WHERE left_at IS NOT NULL AND NOT EXISTS (
+        SELECT FROM backup_buckets used
+        WHERE used.tenant_id = b.tenant_id AND b.id IN (used.id, ${NEWEST_SETTING})
+          AND EXISTS (SELECT FROM backup_places WHERE bucket_id = used.id))`;
     for (const { id } of left) {
       await this.secrets.delete(secretOf(id));
       await this.prisma.backupBucket.deleteMany({ where: { id } });
@@ -84,9 +101,12 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
     if (place === null) {
       return undefined;
     }
-    const bucket = await this.prisma.backupBucket.findUnique({ where: { id: place.bucketId } });
-    const secret = await this.secrets.get(secretOf(place.bucketId));
-    if (bucket === null || secret === undefined) {
+    const [bucket] = await this.prisma.$queryRaw<(BucketPlace & { id: string })[]>`
+      SELECT b.id::text, b.endpoint, b.region, b.bucket, b.access_key_id AS "accessKeyId"
+      FROM backup_buckets used JOIN backup_buckets b ON b.id = ${NEWEST_SETTING}
+      WHERE used.id = ${place.bucketId}::uuid`;
+    const secret = bucket && (await this.secrets.get(secretOf(bucket.id)));
+    if (bucket === undefined || secret === undefined) {
       throw new DomainError('not-found', 'BACKUP_MISSING', "the backup's bucket is no longer configured");
     }
     return this.open(bucket, Buffer.from(secret).toString('utf8'));
@@ -108,7 +128,7 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
       );
       return undefined;
     } catch (error) {
-      return whyOf(error);
+      return describeBackupFailure(asBucketError(error));
     }
   }
 
@@ -119,26 +139,11 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
 
   private open({ endpoint, region, bucket, accessKeyId }: BucketPlace, secretAccessKey: string): BackupStore {
     const agents = guardedAgents(new URL(endpoint), { networks: this.networks, refuse, proxy: this.proxy });
-    return new S3BackupStore(
-      { endpoint, region, bucket, accessKeyId, secretAccessKey },
-      { agents, maxAttempts: 2, idleMs: this.idleMs },
-    );
+    const place = { endpoint, region, bucket, accessKeyId, secretAccessKey };
+    return new TenantBucketStore(new S3BackupStore(place, { agents, maxAttempts: 2, idleMs: this.idleMs }));
   }
 }
 
 async function* one(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
-}
-
-/** Reports only the S3 error name, so that a tenant cannot read responses of other services. */
-function whyOf(error: unknown): string {
-  if (error instanceof ProxyError) {
-    return `the bucket is unreachable: ${error.message}`;
-  }
-  const { name, $metadata } = error as {
-    readonly name?: string;
-    readonly $metadata?: { httpStatusCode?: number };
-  };
-  const isS3 = $metadata?.httpStatusCode !== undefined && /^[A-Z][A-Za-z]{3,40}$/.test(name ?? '');
-  return isS3 ? `the bucket rejected the request: ${name ?? ''}` : 'the bucket is unreachable';
 }

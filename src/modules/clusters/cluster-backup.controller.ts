@@ -7,11 +7,13 @@ import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { callerOf } from './machines/admit-to-machine';
-import { backUpCluster, restoreCluster } from './cluster-backup.schemas';
+import { backUpCluster, cancelRestore, restoreCluster } from './cluster-backup.schemas';
 import { BackUpCluster } from './commands/back-up-cluster.command';
 import { RestoreCluster } from './commands/restore-cluster.command';
 import { presentDryRun } from './dry-run.schemas';
 import { PreviewRestore } from './queries/preview-restore.query';
+import { CancelRestore } from './commands/cancel-restore.command';
+import { presentCluster } from './clusters.schemas';
 
 @Controller()
 export class ClusterBackupController {
@@ -46,5 +48,21 @@ export class ClusterBackupController {
     return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
+  }
+
+  @Route(cancelRestore)
+  async cancelRestore(
+    @Checked() call: Call<typeof cancelRestore>,
+  ): Promise<ResponseOf<typeof cancelRestore>> {
+    const { tenant, principal, params, body } = call;
+    const target = { tenant: tenant.name, cluster: params.cluster };
+    const command = new CancelRestore(
+      invocationOf(call),
+      callerOf(call),
+      principal.tenantId,
+      target,
+      body.reason,
+    );
+    return presentCluster(await this.commands.execute(command), call);
   }
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { OperationView } from '../operations/operations.schemas';
-import { ClusterParams } from './clusters.schemas';
+import { ClusterParams, ClusterView } from './clusters.schemas';
 import { DryRun, DryRunView } from './dry-run.schemas';
 import { Reason } from '../../platform/http/reason.schemas';
 
@@ -36,4 +36,19 @@ export const restoreCluster = declareRoute({
   status: 202,
   response: OperationView,
   alternatives: { 200: DryRunView },
+});
+
+export const cancelRestore = declareRoute({
+  id: 'cancelRestore',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}:cancel-restore',
+  tag: 'Backups',
+  summary: 'Cancels a restore that has not begun to wipe the control plane',
+  description:
+    'Its operation fails with RESTORE_CANCELLED, and an automatic rebuild that it had replaced resumes. A platform admin can cancel only a restore that a platform admin requested.',
+  access: { resource: 'backup', verb: 'cancel-restore' },
+  params: ClusterParams,
+  body: z.strictObject({ reason: Reason }),
+  status: 200,
+  response: ClusterView,
 });

@@ -33,6 +33,9 @@ import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/state
 import type { WriterRecord } from '../../domain/templates/writers/writer-record';
 import type { SetTargets } from '../../domain/clusters/autoscale-range';
 import type { ManifestSpec } from '../../domain/manifest/manifest-spec';
+import { readNullable } from '../../database/statements/json-columns';
+import { dropRestore } from '../../database/statements/write-restore';
+import { RestoreView } from '../../domain/planner/model/stored/backups';
 
 export interface SpecWrite {
   readonly spec: ClusterSpec;
@@ -189,6 +192,14 @@ export class ClusterRepository {
 
   restore(tx: TenantTx, id: string, restore: StoredRestore): Promise<ClusterRow> {
     return updateRow(tx, id, { restore: { ...restore, formerNodes: [...restore.formerNodes] } });
+  }
+
+  async cancelRestore(tx: TenantTx, cluster: ClusterRow, message: string): Promise<ClusterRow> {
+    const { id } = cluster;
+    const restore = readNullable(cluster, 'restore', RestoreView);
+    const error = { code: 'RESTORE_CANCELLED', message };
+    await dropRestore(clientOf(tx), { id, tenantId: tx.tenantId, restore }, error);
+    return updateRow(tx, id, {});
   }
 
   requestDelete(tx: TenantTx, id: string, deleteRequestedAt: Date): Promise<ClusterRow> {

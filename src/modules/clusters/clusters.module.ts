@@ -47,6 +47,7 @@ import { BackupAvailability } from './backup-availability';
 import { BackupStoreRepository } from './backup-store.repository';
 import { RestoreChecks } from './restore-checks';
 import { WindowOverrides } from './window-overrides';
+import { CancelRestoreHandler } from './commands/cancel-restore.command';
 
 @Module({
   imports: [EventsModule, OperationsModule, TenancyModule],
@@ -72,6 +73,7 @@ import { WindowOverrides } from './window-overrides';
     BackUpClusterHandler,
     RestoreChecks,
     RestoreClusterHandler,
+    CancelRestoreHandler,
     PreviewRestoreHandler,
     ForceEndHandler,
     MarkMachineHandler,

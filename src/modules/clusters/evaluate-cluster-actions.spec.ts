@@ -118,7 +118,10 @@ test.each([
     },
   },
 ])('$name is refused the actions $refused', ({ row, by, refused }) => {
-  expect(codes(evaluateClusterActions(row, by))).toEqual(refused);
+  expect(codes(evaluateClusterActions(row, by))).toEqual({
+    ...refused,
+    'cancel-restore': 'NOTHING_TO_CANCEL',
+  });
 });
 
 test('a viewer is refused every action but a kubeconfig, with a reason', () => {

@@ -16,6 +16,7 @@ import { isHalted, isUpgradeOpen, upgradeHoldOf } from './upgrade-run';
 import type { Refusal } from '../../domain/shared/refusal';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
 import { refuseReplacement } from '../../domain/planner/status/refuse-replacement';
+import { refuseRestoreCancel } from './refuse-restore-cancel';
 
 export interface Viewer {
   readonly principal: Principal;
@@ -164,6 +165,7 @@ const ofCluster = {
 } as const;
 export const CLUSTER_ACTIONS = [
   ...(Object.keys(ofCluster) as (keyof typeof ofCluster)[]),
+  'cancel-restore',
   'kubeconfig',
 ] as const;
 export type ClusterAction = (typeof CLUSTER_ACTIONS)[number];
@@ -173,11 +175,14 @@ export function evaluateClusterActions(
   viewer: Viewer,
 ): EvaluatedActions<ClusterAction> {
   const role = roleOn(viewer.principal, row);
-  return judged(CLUSTER_ACTIONS, (action) =>
-    action === 'kubeconfig'
+  return judged(CLUSTER_ACTIONS, (action) => {
+    if (action === 'cancel-restore') {
+      return refuseRole(viewer, role, { resource: 'backup', verb: action }) ?? refuseRestoreCancel(row, role);
+    }
+    return action === 'kubeconfig'
       ? (refuseRole(viewer, role, { resource: 'kubeconfig', verb: 'create' }) ?? refuseKubeconfig(row))
-      : (refuseRole(viewer, role, { resource: 'cluster', verb: action }) ?? ofCluster[action](row, role)),
-  );
+      : (refuseRole(viewer, role, { resource: 'cluster', verb: action }) ?? ofCluster[action](row, role));
+  });
 }
 
 const ofMachine = {

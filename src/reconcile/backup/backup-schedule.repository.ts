@@ -104,6 +104,8 @@ export abstract class BackupScheduleRepository {
   /** Backups due for deletion that no restore needs. */
   abstract listRetired(now: Date): Promise<BackupName[]>;
   abstract forget(backupId: string): Promise<void>;
+  /** Reports that a tenant's bucket keeps these backups of one cluster from being deleted. `why` is for the tenant. */
+  abstract recordUndeleted(backupIds: readonly string[], why: string, at: Date): Promise<void>;
   /** Keeps a long gap since the last call, which is downtime or a step of the clock, from counting as retention. */
   abstract watchRetention(now: Date): Promise<void>;
   /** Deleted clusters whose retention has ended and that no restore needs. */

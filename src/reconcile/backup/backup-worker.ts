@@ -6,6 +6,7 @@ import {
   type BackupLimits,
   type RunningBackup,
 } from '../../domain/backups/choose-backups';
+import { describeBackupFailure, isBucketError } from '../../domain/backups/describe-failure';
 import { KEPT_AFTER_DELETION_MS } from '../../domain/backups/retain-backups';
 import { thinBackups } from '../../domain/backups/thin-backups';
 import { withTimeout } from '../../platform/with-timeout';
@@ -156,7 +157,7 @@ export class BackupWorker {
 
   /** Deletes each backup's stored object before its database row, so that none is left untracked. */
   async deleteExpired(signal?: AbortSignal): Promise<void> {
-    const { repository, archive, keys, now, log } = this.parts;
+    const { repository, keys, now } = this.parts;
     const checkedAt = now();
     await repository.watchRetention(checkedAt);
     const goneBefore = new Date(checkedAt.getTime() - KEPT_AFTER_DELETION_MS);
@@ -169,26 +170,41 @@ export class BackupWorker {
       await keys.destroy(clusterId);
       await repository.forgetCluster(clusterId);
     }
+    await this.deleteRetired(signal);
+  }
+
+  private async deleteRetired(signal: AbortSignal | undefined): Promise<void> {
+    const { repository, archive, now, log } = this.parts;
     const again = new Date(now().getTime() + DELETED_AGAIN_MS);
     let retired = await repository.listRetired(now());
     for (let [name] = retired; name !== undefined && signal?.aborted !== true; [name] = retired) {
-      await repository.retire([name.id], again);
+      const { id, clusterId } = name;
+      await repository.retire([id], again);
       try {
         await archive.delete(name);
       } catch (error) {
-        // Postpone the cluster's other deletions too, and stop: the store may be down for all clusters.
-        const others = retired.filter(({ clusterId }) => clusterId === name.clusterId);
+        // Postpone the cluster's other deletions too.
+        const others = retired.filter((other) => other.clusterId === clusterId);
         await repository.retire(
-          others.map(({ id }) => id),
+          others.map((other) => other.id),
           again,
         );
         log.warn(
-          { cluster: name.clusterId, error: reasonOf(error) },
+          { cluster: clusterId, error: reasonOf(error) },
           'cannot delete a backup; retrying in an hour',
         );
-        return;
+        if (!isBucketError(error)) {
+          return; // the platform's store may be down for all clusters
+        }
+        await repository.recordUndeleted(
+          others.map((other) => other.id),
+          describeBackupFailure(error),
+          now(),
+        );
+        retired = await repository.listRetired(now());
+        continue;
       }
-      await repository.forget(name.id);
+      await repository.forget(id);
       retired = retired.length > 1 ? retired.slice(1) : await repository.listRetired(now());
     }
   }

@@ -38,6 +38,7 @@ import type { ResetAttempts } from '../../domain/planner/model/stored/machine-re
 import type { ManifestRecord } from '../../domain/planner/model/stored/manifests';
 import type { ChangeOf } from '../../domain/shared/stored';
 import type { CLUSTER_COLUMNS, MACHINE_COLUMNS } from '../../domain/planner/model/stored/columns';
+import type { RestoreView } from '../../domain/planner/model/stored/backups';
 
 export interface Reissue {
   readonly requestId: string;
@@ -121,6 +122,11 @@ export interface RemediationStart {
 export type KnownBackup = NonNullable<BackupView['newest']>;
 
 export type EndedRestore = Readonly<Record<'from' | 'until' | 'endedAt', Date>>;
+
+export interface RestoreError {
+  readonly code: string;
+  readonly message: string;
+}
 
 export interface RestoreRefusal {
   readonly broken: string;
@@ -268,6 +274,12 @@ export abstract class ClusterStateRepository {
     at: Date,
     terms?: BackupTerms,
   ): Promise<void>;
+  /** @throws DomainError `stale` if the restore was cancelled or superseded. So does every other write of a restore. */
+  abstract recordRestore(lease: Lease, cluster: ClusterRow, restore: RestoreView): Promise<void>;
+  /** Returns a restore that has wiped nothing to the state in which it was requested. */
+  abstract postponeRestore(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
+  /** Ends a restore that has not begun, and fails its operation. */
+  abstract dropRestore(lease: Lease, cluster: ClusterRow, error: RestoreError): Promise<void>;
   /** Begins a restore by marking the cluster's etcd as not bootstrapped. The kept requests' removal is cancelled. */
   abstract beginRestore(
     lease: Lease,

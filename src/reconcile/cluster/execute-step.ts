@@ -34,14 +34,14 @@ import {
 import { applyManifest, removeManifest } from './manifests/execute-manifest';
 import { restoreNodeLocalDns } from './manifests/restore-node-local-dns';
 import { recordBootstrapped, syncBootstrapManifests } from './manifests/execute-bootstrap-manifests';
+import { createSecrets, abandonRestore, endRestore, recover } from './backups/execute-restore';
 import {
   beginRestore,
-  createSecrets,
-  abandonRestore,
-  endRestore,
-  recover,
+  checkRestoreBackup,
+  failRestore,
+  postponeRestore,
   withdrawRestore,
-} from './backups/execute-restore';
+} from './backups/prepare-restore';
 import {
   endRequest,
   probeBeforeReboot,
@@ -147,6 +147,12 @@ export async function executeStep(
       return recover(tools, step, rows, lease);
     case 'AskForBackup':
       return store.askForBackup(lease, cluster, step.occasion, now(), step);
+    case 'CheckRestoreBackup':
+      return checkRestoreBackup(tools, rows, lease);
+    case 'PostponeRestore':
+      return postponeRestore(tools, step, rows, lease);
+    case 'FailRestore':
+      return failRestore(tools, step, rows, lease);
     case 'BeginRestore':
       return beginRestore(tools, step, rows, lease);
     case 'EndRestore':

@@ -15,6 +15,7 @@ import type { ClusterStateRepository } from './cluster-state.repository';
 import type { ConfigSettings } from './config/machine-config-inputs';
 import type { EtcdMaintenance } from '../ports/etcd-maintenance';
 import type { AutoscalerCertificates } from '../ports/autoscaler-certificates';
+import type { ReconcileLog } from '../runtime/reconcile-metrics';
 
 export interface RestoreTools {
   /** Access to etcd backups; absent if the installation has no backup store. */
@@ -42,4 +43,6 @@ export interface StepTools extends RestoreTools {
   readonly kubernetes: KubernetesObjects;
   readonly settings: ConfigSettings;
   readonly now: () => Date;
+  /** For an error whose text tenants must not read. */
+  readonly log?: ReconcileLog;
 }

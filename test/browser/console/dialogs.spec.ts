@@ -290,7 +290,7 @@ test("no dialog of a tenant's rare states shows an error", async () => {
   await pretend(page, '/tenants/demo/clusters/shop/upgrade', (body) => ({ ...body, state: 'Running' }));
   await pretend(page, '/tenants/demo/clusters/shop', ({ allowedActions = [], ...body }) => ({
     ...body,
-    allowedActions: [...allowedActions, 'pause-upgrade'],
+    allowedActions: [...allowedActions, 'pause-upgrade', 'cancel-restore'],
   }));
   await page.reload();
   for (const path of ['/t/demo/access', '/t/demo/backups', '/t/demo/machines', `${SHOP}/upgrades`]) {

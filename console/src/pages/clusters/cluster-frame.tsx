@@ -8,6 +8,7 @@ import { Notice } from '../../ui/notice';
 import { Empty, Loading, Page } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age } from '../../ui/time';
+import { WaitingRestore } from '../backups/waiting-restore';
 import { CheckButton } from '../checks/cluster-check';
 import { BundleButton } from '../support-bundles/bundle-button';
 import type { ClusterContext } from './cluster-context';
@@ -70,6 +71,7 @@ export function ClusterFrame() {
       )}
       {context !== undefined && (
         <>
+          <WaitingRestore context={context} />
           <Tabs
             cluster={cluster}
             tabs={Object.fromEntries(Object.entries(TABS).filter(([path]) => isOffered(NEEDS[path])))}

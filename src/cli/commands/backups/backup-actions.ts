@@ -122,6 +122,16 @@ export async function restore(
   return finishOperation(session, await session.api.post('clusters/{cluster}:restore', input), flags);
 }
 
+export async function cancelRestore(
+  session: Session,
+  cluster: string,
+  { reason }: { readonly reason: string },
+): Promise<void> {
+  const found = await session.api.post('clusters/{cluster}:cancel-restore', { cluster, body: { reason } });
+  session.terminal.err(`Cancelled the restore of ${cluster}. It has wiped nothing.\n`);
+  return printForPrograms(session, found);
+}
+
 /** A platform admin's restore, which is always of the newest verified backup. */
 export async function restoreNewest(session: Session, cluster: string, flags: RestoreFlags): Promise<void> {
   const plane = await session.api.get('clusters/{cluster}/control-plane', { cluster });

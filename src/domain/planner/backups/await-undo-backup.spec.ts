@@ -12,7 +12,8 @@ const restore = {
   takenAt: old.takenAt,
   formerNodes: [],
   by: 'token:ci',
-  at: ago(12),
+  at: ago(40),
+  checkedAt: ago(20),
   reason: '',
 };
 const failed = { at: ago(1), message: 'the backup store is full' };
@@ -41,6 +42,21 @@ test.each<[string, string[], Partial<BackupView>]>([
     { askedAt: ago(2), failures: 5, lastFailure: { ...failed, at: ago(20) } },
   ],
   ['its backup exists', ['BeginRestore'], { askedAt: ago(2), newest: { id: 'new', takenAt: ago(1) } }],
+  [
+    'its backup was finished 5 minutes ago',
+    ['AskForBackup'],
+    { askedAt: ago(7), newest: { id: 'new', takenAt: ago(6) }, verifiedAt: ago(5) },
+  ],
+  [
+    'its slow backup has just been finished',
+    ['BeginRestore'],
+    { askedAt: ago(7), newest: { id: 'new', takenAt: ago(6) }, verifiedAt: ago(1) },
+  ],
+  [
+    'backups failed only while the backup to restore could not be read',
+    ['AskForBackup'],
+    { askedAt: ago(40), failures: 5, lastFailure: { ...failed, at: ago(21) } },
+  ],
   ['its backup failed twice', ['BeginRestore'], { askedAt: ago(2), failures: 2, lastFailure: failed }],
   ['its backup has taken 10 minutes', ['BeginRestore'], { askedAt: ago(10) }],
 ])('a restore of a healthy etcd for which %s takes the steps %j', (_, steps, backup) => {

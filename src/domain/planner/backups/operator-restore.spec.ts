@@ -48,6 +48,7 @@ test.each<[string, string | undefined, SnapshotBuilder]>([
 const tenants: RestoreView = {
   ...word,
   at: ago(MINUTE),
+  checkedAt: ago(MINUTE),
   backupId: 'newest',
   clusterId: 'cluster',
   takenAt,

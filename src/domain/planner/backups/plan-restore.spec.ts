@@ -95,6 +95,7 @@ describe('a restore', () => {
     clusterId: 'cluster',
     takenAt: ago(90),
     at: ago(10),
+    checkedAt: ago(10),
     by: 'admin',
     reason: 'asked for',
     formerNodes: ['a', 'old'],

@@ -3,56 +3,46 @@
  * one. One machine is then bootstrapped from the snapshot.
  */
 import { announceWipe } from '../disruption/announce-wipe';
-import { confirmedPower } from '../../machines/machine-presence';
 import { formatTime } from '../../shared/format-time';
 import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { stayingControlPlane } from '../observe/etcd/control-plane-removals';
 import { nodeNameOf } from '../../machines/reported-names';
-import { findRevivedSurvivor } from '../observe/etcd/broken-pair';
-import { findUnfenced, unwipedMachines } from '../observe/etcd/observe-restore';
+import { unwipedMachines } from '../observe/etcd/observe-restore';
 import { detectQuorumLoss, LOST_AFTER_MS } from '../observe/etcd/quorum-loss';
 import { needsNodeSync } from '../observe/changes/observe-rotation';
 import { awaitsExtensionCas } from '../observe/changes/observe-extension-cas';
 import { CURRENT_CA_LIMIT_MS, whoLacksCurrentCa } from './await-current-ca';
-import { awaitUndoBackup } from './await-undo-backup';
+import { undoBackupState } from './await-undo-backup';
 import { chooseKeptForRestore } from './keep-for-restore';
+import { findRestoreObstacle } from './restore-obstacles';
+import { isEtcdGivenUp, isWaitingRestore } from '../observe/etcd/waiting-restore';
 
 /** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
 
+const NOT_BEGUN = 'a restore is waiting to begin';
+
 /** Starting a restore has top priority: it makes all plans for the old etcd obsolete. */
 export function planRestoreStart(snapshot: ClusterSnapshot): Decision {
-  const { restore, name } = snapshot.cluster;
+  const { restore, name, backup } = snapshot.cluster;
   if (restore === undefined || restore.begunAt !== undefined) {
     return NOTHING;
   }
-  const lost = findUnfenced(snapshot);
-  if (lost !== undefined) {
-    return awaitFence(snapshot, lost);
+  const obstacle = findRestoreObstacle(snapshot, restore);
+  if (obstacle !== undefined) {
+    return isEtcdGivenUp(restore) ? { holds: NOT_BEGUN, ...obstacle } : obstacle;
   }
   const because = `restoring etcd to the backup from ${formatTime(restore.takenAt)}`;
-  const keptRequestIds = chooseKeptForRestore(snapshot);
-  const begin = { ...step('BeginRestore', name, because, { keptRequestIds }), disruptive: true };
-  return awaitUndoBackup(snapshot, restore) ?? { steps: [begin], waiting: [] };
+  const undo = undoBackupState(snapshot, restore) === 'Taken' ? backup?.newest : undefined;
+  const fields = { keptRequestIds: chooseKeptForRestore(snapshot), ...(undo && { undoBackupId: undo.id }) };
+  return { steps: [{ ...step('BeginRestore', name, because, fields), disruptive: true }], waiting: [] };
 }
 
-/**
- * Waits for the provider to destroy a lost machine before its cluster is rebuilt. Until then the rebuild can be
- * cancelled.
- */
-function awaitFence(snapshot: ClusterSnapshot, lost: MachineView): Decision {
-  const { hostname, history } = lost;
-  const isBack = history.silentSince === undefined || confirmedPower(lost) === 'running';
-  const back = isBack ? lost : findRevivedSurvivor(snapshot);
-  return {
-    steps: [],
-    followUps: back ? [step('CancelRebuild', back.hostname, 'the machine is running again', {})] : [],
-    holds: `${hostname} is being fenced for a rebuild`,
-    waiting: [{ on: hostname, cause: 'Fencing' }],
-  };
-}
+/** A restore that waits lets repairs go on, but no rollout or upgrade. */
+export const holdForRestore = ({ cluster }: ClusterSnapshot): Decision =>
+  isWaitingRestore(cluster.restore) ? { ...NOTHING, holds: NOT_BEGUN } : NOTHING;
 
 /** Wipes the control plane for a restore, except for machines that are already being removed. */
 export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {

@@ -124,7 +124,7 @@ describe('an etcd restore from a platform backup', () => {
     [
       'goes ahead if etcd is down',
       released({ restore, bootstrappedAt: T0 }).seen('a', { etcd: undefined }),
-      ['AskForBackup'],
+      ['CheckRestoreBackup'],
     ],
     [
       'ends as usual once the snapshot is restored',
@@ -134,7 +134,7 @@ describe('an etcd restore from a platform backup', () => {
     [
       'does not stop a restore that is requested later',
       released({ restore: requested, bootstrappedAt: T0 }),
-      ['AskForBackup'],
+      ['CheckRestoreBackup'],
     ],
   ])('%s', (_, given, steps) => {
     expect(typesOf(given).filter((type) => /Restore|Reset|Backup/.test(type))).toEqual(steps);

@@ -3,8 +3,15 @@ import { STEP, type Work } from '../../operations/operation-step';
 import { counted } from '../../shared/counted';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
-import { awaitUndoBackup, mayEtcdBeHealthy } from './await-undo-backup';
-import type { RestoreView } from '../model/stored/backups';
+import { undoBackupState } from './await-undo-backup';
+
+const SAFETY_BACKUP = {
+  Due: { state: 'due', message: '' },
+  Running: { state: 'due', message: '' },
+  Taken: { state: 'done', message: '' },
+  Failed: { state: 'skipped', message: 'the backup failed or took too long' },
+  Skipped: { state: 'skipped', message: 'etcd is unavailable' },
+} as const;
 
 export function restoreProgress(snapshot: ClusterSnapshot): Work[] {
   const { restore } = snapshot.cluster;
@@ -13,25 +20,16 @@ export function restoreProgress(snapshot: ClusterSnapshot): Work[] {
   }
   if (restore.begunAt === undefined) {
     return [
-      safetyBackup(snapshot, restore),
-      { name: STEP.checkBackup, state: 'due', message: '' },
+      {
+        name: STEP.checkBackup,
+        state: restore.checkedAt === undefined ? 'due' : 'done',
+        message: restore.readFailure?.message ?? '',
+      },
+      { name: STEP.safetyBackup, ...SAFETY_BACKUP[undoBackupState(snapshot, restore)] },
       { name: STEP.wipeControlPlane, state: 'due', message: '' },
     ];
   }
   const left = unwipedMachines(snapshot).length;
   const message = `${counted(left, 'machine')} left`;
   return [{ name: STEP.wipeControlPlane, state: left === 0 ? 'done' : 'due', message, machines: { left } }];
-}
-
-function safetyBackup(snapshot: ClusterSnapshot, restore: RestoreView): Work {
-  const name = STEP.safetyBackup;
-  if (awaitUndoBackup(snapshot, restore) !== undefined) {
-    return { name, state: 'due', message: '' };
-  }
-  const takenAt = snapshot.cluster.backup?.newest?.takenAt;
-  if (takenAt !== undefined && takenAt >= restore.at) {
-    return { name, state: 'done', message: '' };
-  }
-  const message = mayEtcdBeHealthy(snapshot) ? 'the backup failed or took too long' : 'etcd is unavailable';
-  return { name, state: 'skipped', message };
 }

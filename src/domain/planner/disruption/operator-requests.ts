@@ -5,6 +5,7 @@ import type { Hold } from '../../shared/hold';
 import { type Decision, NOTHING } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step, type StepOf } from '../model/cluster-step';
+import { isEtcdGivenUp } from '../observe/etcd/waiting-restore';
 
 /** A request that cannot start within this time is refused, so that it does not run unexpectedly hours later. */
 export const REQUEST_LIMIT_MS = 10 * 60_000;
@@ -34,7 +35,7 @@ export function refuseOutOfService({ cluster }: ClusterSnapshot): Objection | un
   if (cluster.deleteRequestedAt !== undefined) {
     return { reason: 'Deleting', message: 'the cluster is being deleted' };
   }
-  if (cluster.restore !== undefined) {
+  if (isEtcdGivenUp(cluster.restore)) {
     return { reason: 'RestoreRunning', message: 'the cluster is being restored' };
   }
   return cluster.bootstrappedAt === undefined

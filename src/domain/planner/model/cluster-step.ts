@@ -165,12 +165,16 @@ export type ClusterStep =
         readonly survivorId?: string;
       }
     >
+  /** Verifies the whole backup that a restore is to use, and records the result. */
+  | Of<'CheckRestoreBackup'>
   /** Starts a restore, and clears the recorded state of the etcd that it replaces. */
   | Of<
       'BeginRestore',
       {
         /** The requests of leaving machines that the restore needs, and takes back. */
         readonly keptRequestIds: readonly string[];
+        /** The backup that undoes the restore. */
+        readonly undoBackupId?: string;
       }
     >
   | Of<
@@ -186,6 +190,10 @@ export type ClusterStep =
   | Of<'AbandonRestore', { readonly isLost?: true }>
   /** Ends a platform operator's restore that has wiped nothing yet. It changes only records, so no hold stops it. */
   | Of<'WithdrawRestore'>
+  /** Returns a restore that has wiped nothing to its start, so that it takes a new safety backup. */
+  | Of<'PostponeRestore'>
+  /** Ends a person's restore that could not begin in time. */
+  | Of<'FailRestore'>
   /** Starts a CA rotation and records its number of phases and what it replaces. */
   | Of<'BeginCaRotation', { readonly scope: RotationScope }>
   /** Lets the control plane drop the old trustd token and discovery identity. */

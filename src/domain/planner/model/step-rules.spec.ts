@@ -8,8 +8,9 @@ const stepsWhere = (holds: (rules: StepRules) => boolean) =>
 const needsGuard = ({ effect, secrets, awaitsHealthChecks, wipeWarning }: StepRules) =>
   effect !== 'none' || secrets !== 'none' || awaitsHealthChecks || wipeWarning !== null;
 
-test('only the steps that end a restore, stop the clock of a move or record a departure run during a hold', () => {
+test('only the steps that end or postpone a restore, stop the clock of a move or record a departure run during a hold', () => {
   expect(stepsWhere(({ runsDuring }) => runsDuring === 'everyHold')).toEqual([
+    'PostponeRestore',
     'RecordDeparture',
     'TimeMove',
     'WithdrawRemoval',

@@ -117,10 +117,16 @@ export const STEP_RULES = {
 
   // Backups and restores
   AskForBackup: { ...ROUTINE, deadlineMs: 10 * SECOND_MS, isParallel: false },
-  // Before a restore begins, the whole backup is read and verified.
-  BeginRestore: {
+  CheckRestoreBackup: {
     ...UNGUARDED,
     deadlineMs: 30 * MINUTE_MS,
+    isParallel: false,
+    wipeWarning: 'all control-plane machines are then wiped',
+  },
+  // The step first reads the start of the backup.
+  BeginRestore: {
+    ...UNGUARDED,
+    deadlineMs: 5 * MINUTE_MS,
     isParallel: false,
     wipeWarning: 'all control-plane machines are then wiped',
   },
@@ -134,6 +140,8 @@ export const STEP_RULES = {
     runsDuring: 'platformRestore',
   },
   WithdrawRestore: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false, runsDuring: 'everyHold' },
+  PostponeRestore: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false, runsDuring: 'everyHold' },
+  FailRestore: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
 
   // Moves and lost sites
   AdvanceMove: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },

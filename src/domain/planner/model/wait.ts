@@ -13,6 +13,7 @@ import type { NodeDrain } from './stored/machine-removal';
 import type { ConfigRejection } from './stored/machine-config';
 import type { SentUpgrade, ComponentFailure } from './stored/machine-upgrade';
 import type { UpgradeHold, BlockedDrain } from './stored/rollout';
+import type { ReadFailure } from './stored/backups';
 
 export type Wait = {
   /** The cluster, a machine, or another subject. It must be safe to show to the tenant. */
@@ -126,6 +127,8 @@ export type RestoreWait = Readonly<
   | { cause: 'Backup' | 'BackupFailing'; before: string }
   | { cause: 'BackupAwaitsEtcd' | 'BackupRunning' | 'BackupStore' }
   | { cause: 'Fencing' | 'RestoreWipe' | 'RestoreRunning' | 'ProtectedFromRestore' }
+  | { cause: 'RestoreCheck' }
+  | { cause: 'RestoreCannotRead'; failure: ReadFailure }
   | { cause: 'RestoreCleanup'; stale: 'bootstrap tokens' | 'client CAs' }
   | { cause: 'RestoreAwaitsCa'; lacking: string }
   | { cause: 'Restore'; voters: number; lost: number; quorum: number; since: Date }

@@ -71,7 +71,8 @@ const restore = { ...word, backupId: 'backup', clusterId: 'cluster', takenAt: ag
 
 test.each<[string, (given: SnapshotBuilder) => SnapshotBuilder, boolean]>([
   ['no planned work', (given) => given, true],
-  ['a restore', (given) => given.with({ restore }), false],
+  ['a restore that has begun', (given) => given.with({ restore: { ...restore, begunAt: ago(0) } }), false],
+  ['a restore that waits', (given) => given.with({ restore }), true],
   ['a config change', (given) => given.marked('a', { configChange: A_CONFIG_CHANGE }), false],
   ['a requested reboot', (given) => given.marked('c', { repairAsked: { ...word, kind: 'reboot' } }), false],
   [

@@ -29,6 +29,7 @@ export const TENANT_COMMANDS = {
   listBackups: (cluster: string) => tenant(`backup list --cluster ${cluster}`),
   restore: (cluster: string, backup: string) =>
     tenant(`backup restore ${cluster} ${backup} --reason rebuild`),
+  cancelRestore: (cluster: string) => tenant(`backup cancel-restore ${cluster} ${WHY}`),
   kernelLog: (machineId: string) => tenant(`machine logs ${machineId}`),
   replace: (cluster: string, machine: string) =>
     tenant(`cluster machine replace ${cluster} ${machine} ${WHY}`),

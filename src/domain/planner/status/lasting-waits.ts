@@ -60,10 +60,15 @@ function withoutQuorum(snapshot: ClusterSnapshot): Wait[] {
     : [{ on: snapshot.cluster.name, cause: 'Restore', ...loss }];
 }
 
-const restoring = ({ cluster: { name, restore, deleteRequestedAt } }: ClusterSnapshot): Wait[] =>
-  restore === undefined || deleteRequestedAt !== undefined
-    ? []
-    : [{ on: name, cause: 'RestoreRunning', since: restore.at }];
+function restoring({ cluster: { name: on, restore, deleteRequestedAt } }: ClusterSnapshot): Wait[] {
+  if (restore === undefined || deleteRequestedAt !== undefined) {
+    return [];
+  }
+  const { readFailure: failure, at } = restore;
+  return failure === undefined
+    ? [{ on, cause: 'RestoreRunning', since: at }]
+    : [{ on, cause: 'RestoreCannotRead', since: failure.since, failure }];
+}
 
 function blocked(snapshot: ClusterSnapshot): Wait[] {
   const hold = snapshot.cluster.deleteRequestedAt === undefined ? blockedWork(snapshot) : undefined;

@@ -340,6 +340,7 @@ describe('one of two voters is lost:', () => {
       by: 'platform',
       reason: 'lost',
       at: ago(30_000),
+      checkedAt: ago(15_000),
       replaces: 'request-b',
       isFromSurvivor: true,
     } as const;

@@ -34,6 +34,7 @@ import { announceBackup } from './announce-backup';
 import { ChangedRows } from './changed-rows';
 import { keepSchedules } from './keep-schedules';
 import { recordDrill } from './record-drill';
+import { recordUndeleted } from './record-undeleted';
 import { readColumn } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
@@ -185,6 +186,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       });
       await mergeBackupStatus(tx, clusterId, {
         newest: { id, takenAt },
+        verifiedAt,
         failures: 0,
         lastFailure: null,
         minIntervalSeconds,
@@ -285,6 +287,12 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
 
   async forget(id: string): Promise<void> {
     await this.prisma.etcdBackup.deleteMany({ where: { id, retiredAt: { not: null } } });
+  }
+
+  async recordUndeleted(ids: readonly string[], why: string, at: Date): Promise<void> {
+    for (const id of ids) {
+      await this.prisma.$transaction((tx) => recordUndeleted(tx, id, why, at));
+    }
   }
 
   /** Earlier releases recorded no gaps, so the clusters that they deleted keep their backups for at least another day. */

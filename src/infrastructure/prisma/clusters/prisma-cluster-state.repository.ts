@@ -21,6 +21,7 @@ import type {
   Reissue,
   RemediationStart,
   RequestEnd,
+  RestoreError,
   RestoreRefusal,
   SeenFacts,
   StatusWrite,
@@ -64,8 +65,11 @@ import {
   abandonRestore,
   askForBackup,
   beginRestore,
+  dropRestore,
   endRestore,
+  postponeRestore,
   refuseRestore,
+  replaceRestore,
   restoreOlder,
 } from '../../../database/statements/write-restore';
 import {
@@ -85,6 +89,7 @@ import type { NodeTask } from '../../../domain/planner/model/stored/nodes';
 import type { WorkloadRestart } from '../../../domain/planner/model/stored/secrets';
 import type { SentUpgrade } from '../../../domain/planner/model/stored/machine-upgrade';
 import type { ManifestRecord } from '../../../domain/planner/model/stored/manifests';
+import type { RestoreView } from '../../../domain/planner/model/stored/backups';
 
 export class PrismaClusterStateRepository extends MachineRemovalWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
@@ -192,6 +197,18 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     terms?: BackupTerms,
   ): Promise<void> {
     return this.write(lease, (tx) => askForBackup(tx, cluster, reason, at, terms));
+  }
+
+  recordRestore(lease: Lease, cluster: ClusterRow, restore: RestoreView): Promise<void> {
+    return this.write(lease, (tx) => replaceRestore(tx, cluster, restore));
+  }
+
+  postponeRestore(lease: Lease, cluster: ClusterRow, at: Date): Promise<void> {
+    return this.write(lease, (tx) => postponeRestore(tx, cluster, at));
+  }
+
+  dropRestore(lease: Lease, cluster: ClusterRow, error: RestoreError): Promise<void> {
+    return this.write(lease, (tx) => dropRestore(tx, cluster, error));
   }
 
   beginRestore(lease: Lease, rows: ClusterRows, at: Date, keptRequestIds: readonly string[]): Promise<void> {

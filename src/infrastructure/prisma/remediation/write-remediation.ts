@@ -13,6 +13,7 @@ import { replaceRestore } from '../../../database/statements/write-restore';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
+import { isWaitingRestore } from '../../../domain/planner/observe/etcd/waiting-restore';
 
 type Tx = Prisma.TransactionClient;
 
@@ -103,7 +104,7 @@ export async function remediate(
   });
   if (restoreFrom !== undefined) {
     const restore = restoreOf(cluster, { ...start, restoreFrom, at });
-    await replaceRestore(tx, cluster, { ...restore, ...(isFenced && { replaces: requestId }) });
+    await recordRebuild(tx, cluster, { ...restore, ...(isFenced && { replaces: requestId }) });
   }
   await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
 }
@@ -112,7 +113,16 @@ export async function rebuildFromSurvivor(tx: Tx, cluster: ClusterRow, rebuild: 
   const { requestId: id, at } = rebuild;
   await requestDeprovision(tx, cluster.id, id, at);
   await openGate(tx, cluster.id, id, 'MachineGone', at);
-  await replaceRestore(tx, cluster, { ...restoreOf(cluster, rebuild), replaces: id, isFromSurvivor: true });
+  await recordRebuild(tx, cluster, { ...restoreOf(cluster, rebuild), replaces: id, isFromSurvivor: true });
+}
+
+/** A person's restore that is waiting keeps its precedence. The rebuild runs only if that one ends before its wipe. */
+function recordRebuild(tx: Tx, cluster: ClusterRow, rebuild: RestoreView): Promise<void> {
+  const { restore } = cluster;
+  const next = isWaitingRestore(restore)
+    ? { ...restore, superseded: rebuild, formerNodes: rebuild.formerNodes }
+    : rebuild;
+  return replaceRestore(tx, cluster, next);
 }
 
 const restoreOf = (

@@ -16,6 +16,11 @@ export const BACKUP_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The bucket cannot be used for backups',
     help: 'Check the endpoint, region, name and keys. The keys need permission to write, read and delete objects.',
   },
+  BUCKET_FAILED: {
+    status: 409,
+    title: "The tenant's bucket cannot be read",
+    help: 'Check the bucket. If its key has changed, set the same bucket with the new key: quorate backup bucket set.',
+  },
   BACKUP_DOWNLOAD_OVER: {
     status: 404,
     title: 'The backup link has expired or was already used',
@@ -36,6 +41,12 @@ export const BACKUP_CODES: Readonly<Record<string, ProblemCode>> = {
     status: 409,
     title: 'A restore is already in progress',
     retryable: true,
-    help: 'Wait until it is ready: quorate cluster explain NAME.',
+    help: 'Wait until it is ready: quorate cluster explain NAME. Until its wipe, you can cancel it: quorate backup cancel-restore NAME.',
+  },
+  NOTHING_TO_CANCEL: {
+    status: 409,
+    title: 'No restore can be cancelled',
+    retryable: false,
+    help: 'Only a restore that a person requested can be cancelled, until it begins to wipe the control plane. To undo a later one, restore the backup that its Restoring event names.',
   },
 };

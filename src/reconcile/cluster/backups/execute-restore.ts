@@ -3,7 +3,6 @@ import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { isMachineHostname } from '../../../domain/clusters/machine-hostname';
 import { damageOf } from '../../../domain/backups/evaluate-damage';
-import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
 import { formatTime } from '../../../domain/shared/format-time';
 import { bumpRevision } from '../../backup/bump-revision';
@@ -19,55 +18,8 @@ import type { StepTools, RestoreTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { bootstrap } from '../provision/execute-bootstrap';
-import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
-
-/** Begins a restore. The whole backup is verified before any machine is wiped. */
-export async function beginRestore(
-  { store, now, ...tools }: StepTools,
-  { keptRequestIds }: StepOf<'BeginRestore'>,
-  rows: ClusterRows,
-  lease: Lease,
-): Promise<void> {
-  const { restore } = rows.cluster;
-  if (restore === undefined) {
-    return; // the restore has already ended
-  }
-  const { archive, keys } = requireBackups(tools.backups);
-  try {
-    const name = { clusterId: restore.clusterId, id: restore.backupId };
-    // The rebuild of an only member skips verifying the backup: it has no data left to lose, and can use an older one.
-    if (restore.by !== REBUILD_ACTOR || restore.isFromSurvivor === true) {
-      await archive.verify(name, await keys.load(restore.clusterId));
-    }
-  } catch (error) {
-    const broken = damageOf(error);
-    // A new cluster keeps retrying the restore, because without its backup it would start empty.
-    if (broken === undefined || (rows.cluster.bootstrappedAt ?? restore.superseded) === undefined) {
-      throw error;
-    }
-    const message = `the backup from ${formatTime(restore.takenAt)} cannot be restored: ${broken}; nothing was changed`;
-    await store
-      .withEvent({ type: 'Warning', reason: 'RestoreRefused', message })
-      .refuseRestore(lease, rows.cluster, { broken, message });
-    return;
-  }
-  const message = `wiping the control plane and restoring etcd to the backup from ${formatTime(restore.takenAt)}${describeUndo(rows)}`;
-  await store
-    .withEvent({ type: 'Warning', reason: 'Restoring', message })
-    .beginRestore(lease, rows, now(), keptRequestIds);
-}
-
-function describeUndo({ cluster: { restore, backup } }: ClusterRows): string {
-  if (restore === undefined || restore.by === REBUILD_ACTOR) {
-    return '';
-  }
-  const { newest, lastFailure } = backup ?? {};
-  const why = lastFailure !== undefined && lastFailure.at >= restore.at ? `: ${lastFailure.message}` : '';
-  return newest !== undefined && newest.takenAt >= restore.at
-    ? `; to undo this, restore backup ${newest.id}`
-    : `; etcd could not be backed up first${why}`;
-}
+import { recordReadFailure, requireBackups } from './read-backup';
 
 export async function createSecrets(
   { secrets, backups }: StepTools,
@@ -84,16 +36,6 @@ export async function createSecrets(
   );
 }
 
-function requireBackups(backups: RestoreTools['backups']): NonNullable<RestoreTools['backups']> {
-  if (backups === undefined) {
-    const message = 'cannot restore the cluster: no backup store is configured';
-    throw new DomainError('refused', 'BACKUPS_OFF', message, {
-      help: 'Set BACKUP_DIR or BACKUP_BUCKET to its previous value.',
-    });
-  }
-  return backups;
-}
-
 /** Uploads and verifies a backup's snapshot, then bootstraps etcd from it. The call is recorded before it is sent. */
 export async function recover(
   tools: StepTools,
@@ -105,27 +47,36 @@ export async function recover(
   if (restore === undefined) {
     return; // the restore has already ended
   }
-  const backups = requireBackups(tools.backups);
   const target = await targetOf(tools, rows, findMachine(rows, machineId));
-  const key = await backups.keys.load(restore.clusterId);
-  const name = { clusterId: restore.clusterId, id: restore.backupId };
+  const source = { hasFailed: false };
+  async function* read({ clusterId, backupId: id }: RestoreView): AsyncGenerator<Uint8Array> {
+    try {
+      const { archive, keys } = requireBackups(tools.backups);
+      yield* archive.read({ clusterId, id }, await keys.load(clusterId));
+    } catch (error) {
+      source.hasFailed = true;
+      throw error;
+    }
+  }
   let skipped: string | undefined;
   try {
-    const prepared = await bumpRevision(
-      () => backups.archive.read(name, key),
-      tools.now(),
-      withoutOldTokens(rows, target),
-    );
+    const prepared = await bumpRevision(() => read(restore), tools.now(), withoutOldTokens(rows, target));
     skipped = prepared.skipped;
-    await backups.snapshots.upload(target, prepared.snapshot);
+    await requireBackups(tools.backups).snapshots.upload(target, prepared.snapshot);
   } catch (error) {
     const broken = damageOf(error);
-    const older = broken === undefined ? undefined : await findOlder(backups, restore, key);
-    if (broken === undefined || older === undefined) {
+    if (broken === undefined && !source.hasFailed) {
       throw error;
+    }
+    const older = broken === undefined ? undefined : await findOlder(requireBackups(tools.backups), restore);
+    if (broken === undefined || older === undefined) {
+      throw await recordReadFailure(tools, lease, rows.cluster, restore, error);
     }
     // Switch the restore to an older backup, which the next reconcile uploads.
     return tools.store.restoreOlder(lease, rows.cluster, broken, older);
+  }
+  if (restore.readFailure !== undefined) {
+    await tools.store.recordRestore(lease, rows.cluster, { ...restore, readFailure: undefined });
   }
   if (skipped !== undefined) {
     await tools.store.recordEvent(lease, notBumped(skipped));
@@ -148,20 +99,19 @@ const notBumped = (why: string): ClusterEvent => ({
 
 /** Finds an older readable backup. During a store outage none is readable, so the restore waits for the newest. */
 async function findOlder(
-  { archive, repository }: NonNullable<RestoreTools['backups']>,
+  { archive, keys, repository }: NonNullable<RestoreTools['backups']>,
   { clusterId, takenAt }: RestoreView,
-  key: Uint8Array,
 ): Promise<KnownBackup | undefined> {
   const older = (await repository.listKept(clusterId)).filter(
     (b) => b.verified && !b.abandoned && b.takenAt < takenAt,
   );
   for (const backup of older.sort((a, b) => b.takenAt.getTime() - a.takenAt.getTime())) {
     try {
-      await archive.verify({ clusterId, id: backup.id }, key);
+      await archive.verify({ clusterId, id: backup.id }, await keys.load(clusterId));
       return backup;
     } catch (error) {
       if (damageOf(error) === undefined) {
-        throw error;
+        return undefined;
       }
     }
   }
@@ -240,17 +190,4 @@ export async function abandonRestore(
   await store
     .withEvent({ type: 'Warning', reason: 'RestoreAbandoned', message })
     .abandonRestore(lease, cluster, message, now());
-}
-
-/** Ends an operator's restore before its wipe. */
-export async function withdrawRestore(
-  { store, now }: StepTools,
-  { because }: StepOf<'WithdrawRestore'>,
-  { cluster }: ClusterRows,
-  lease: Lease,
-): Promise<void> {
-  const message = `the restore was withdrawn before anything was wiped: ${because}`;
-  await store
-    .withEvent({ type: 'Normal', reason: 'RestoreWithdrawn', message })
-    .abandonRestore(lease, cluster, message, cluster.bootstrappedAt ?? now());
 }

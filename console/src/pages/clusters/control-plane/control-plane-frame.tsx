@@ -11,6 +11,7 @@ import { Notice } from '../../../ui/notice';
 import { Empty, Loading, Page } from '../../../ui/page';
 import { ProblemNotice } from '../../../ui/problem-notice';
 import { Age } from '../../../ui/time';
+import { WaitingRestore } from '../../backups/waiting-restore';
 import { BundleButton } from '../../support-bundles/bundle-button';
 import type { ClusterContext } from '../cluster-context';
 import { Lead, Tabs } from '../cluster-heading';
@@ -94,6 +95,7 @@ export function ControlPlaneFrame() {
       )}
       {plane && (
         <>
+          <WaitingRestore context={{ tenant, cluster, found: plane.cluster }} />
           <PlaneWaysOut plane={plane} />
           <HaltNotices
             advice={plane.explain.advice}

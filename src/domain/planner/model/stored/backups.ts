@@ -6,6 +6,8 @@ import type { Stored } from '../../../shared/stored';
 export const BackupStatus = z.object({
   /** The newest verified backup of etcd's current history. Right after a restore, that is the restored one. */
   newest: z.object({ id: z.string(), takenAt: z.date() }).optional(),
+  /** When the latest backup was finished. */
+  verifiedAt: z.date().optional(),
   /** The number of failed backup attempts since the newest backup. */
   failures: z.number().optional(),
   /** When the latest attempt began and why it failed. A backup clears it. */
@@ -30,20 +32,38 @@ export interface BackupView extends Stored<typeof BackupStatus> {
   readonly runningSince?: Date;
 }
 
+/** Why a restore cannot read its backup, in words for tenants. */
+const ReadFailure = z.object({
+  since: z.date(),
+  /** When the latest attempt ended. */
+  at: z.date(),
+  message: z.string(),
+  /** The tenant's bucket, the platform's store, or the backup itself. */
+  source: z.enum(['bucket', 'store', 'backup']),
+});
+export type ReadFailure = Stored<typeof ReadFailure>;
+
 export const RestoreView = Hold.extend({
   backupId: z.string(),
   clusterId: z.string(),
   /** When the backup being restored was taken. Later writes to etcd are lost. */
   takenAt: z.date(),
-  /** When the restore began. Machine state from before then is ignored. */
+  /** When its backup was first read. The time limit of a restore that has not begun counts from then. */
+  preparingSince: z.date().optional(),
+  /** When the whole backup was verified. */
+  checkedAt: z.date().optional(),
+  readFailure: ReadFailure.optional(),
+  /** When the restore began to wipe the control plane. Machine state from before then is ignored. */
   begunAt: z.date().optional(),
+  /** The backups that were not abandoned when the restore began. */
+  formerBackupIds: z.array(z.string()).optional(),
   /** Hostnames of the control-plane machines from before the restore, whose Nodes are still in the backup. */
   formerNodes: z.array(z.string()),
   /** In an automatic rebuild, the request ID of the lost machine, which must be destroyed before the restore begins. */
   replaces: z.string().optional(),
   /** The backup was made by the one voter that is left of two, so its machine still has the data too. */
   isFromSurvivor: z.literal(true).optional(),
-  /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore is refused. */
+  /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore ends before its wipe. */
   superseded: z.custom<object>().optional(),
   /** The restore comes from a platform backup, so it may have run already. */
   mayHaveEnded: z.literal(true).optional(),

@@ -22,6 +22,7 @@ import {
 } from './observe-components';
 import { isWorking } from './observe-node';
 import { isOverloaded } from './observe-overload';
+import { isEtcdGivenUp } from '../etcd/waiting-restore';
 
 /**
  * Explains why the machine's set needs it; undefined if it may be given up.
@@ -98,7 +99,8 @@ function leavesBeforeSuccessor(
 ): boolean {
   const { requestId, replacementAsked, drainSkipAsked } = machine;
   return (
-    (cluster.restore ?? replacementAsked ?? drainSkipAsked) !== undefined ||
+    isEtcdGivenUp(cluster.restore) ||
+    (replacementAsked ?? drainSkipAsked) !== undefined ||
     remediations.some((one) => one.requestId === requestId && one.isRequested) ||
     requests.some(({ id, isAtLostSite }) => id === requestId && isAtLostSite) ||
     hasOutage(machine, 'machine')

@@ -9,12 +9,18 @@ import { tellTenant, tellOperators } from '../remedies';
 import { adviseOnControlPlane, adviseOnLoss } from '../stuck-advice';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
 import { PROVIDER_LIMIT_MS } from './supply-causes';
+import { MINUTE_MS } from '../../../shared/units';
+import type { ReadFailure } from '../../model/stored/backups';
+import { isWaitingRestore } from '../../observe/etcd/waiting-restore';
+import { adviseOnUnreadBackup } from '../advise-on-unread-backup';
 
 const DEFERRED_WORK = {
   upgrade: 'upgrades are',
   config: "the platform's config change is",
   move: `${MOVE_FOR_TENANTS} is`,
 } as const;
+
+const describeUnread = ({ message }: ReadFailure): string => `the restore cannot read its backup: ${message}`;
 
 export const RESTORE_CAUSES: CauseRules<RestoreWait> = {
   Backup: {
@@ -62,6 +68,30 @@ export const RESTORE_CAUSES: CauseRules<RestoreWait> = {
       return managed ? tellOperators(remedy, see, OPERATOR_COMMANDS.inspect(name)) : remedy;
     },
     stuck: { kind: 'Cluster', after: PROVIDER_LIMIT_MS },
+    notifyAfterMs: 0,
+  },
+  RestoreCheck: {
+    summary: 'verifying the backup before the restore',
+    text: (_, { cluster: { restore } }) =>
+      restore?.readFailure === undefined
+        ? 'verifying the backup before the restore'
+        : describeUnread(restore.readFailure),
+    actor: 'nobody',
+  },
+  RestoreCannotRead: {
+    summary: 'the restore cannot read its backup',
+    text: ({ failure }) => describeUnread(failure),
+    actor: 'either',
+    remedy: "Fix the backup store or the tenant's bucket, or cancel the restore.",
+    advise: ({ failure }, snapshot) => {
+      const { actor, next } = adviseOnUnreadBackup(snapshot, failure);
+      const { name, restore } = snapshot.cluster;
+      const remedy = isWaitingRestore(restore)
+        ? tellTenant(actor, `${next} To cancel it now:`, TENANT_COMMANDS.cancelRestore(name))
+        : tellTenant(actor, next);
+      return actor === 'platform' ? tellOperators(remedy, `${next} The worker's log has the error.`) : remedy;
+    },
+    stuck: { kind: 'Cluster', after: MINUTE_MS },
     notifyAfterMs: 0,
   },
   Fencing: { summary: 'waiting for the provider to remove the machine before the rebuild', actor: 'nobody' },

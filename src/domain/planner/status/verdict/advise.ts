@@ -11,6 +11,7 @@ import { controlPlaneRequests } from '../../observe/supply/observe-move';
 import { isProviderOffline } from '../../observe/supply/observe-requests';
 import { isRunByPlatform } from '../../observe/supply/is-run-by-platform';
 import { rebuildsFromSurvivor } from '../../remediation/plan-pair-recovery';
+import { adviseOnUnreadBackup } from '../advise-on-unread-backup';
 
 const platform = (next: string): Advice => ({ actor: 'platform', next });
 const tenant = (next: string): Advice => ({ actor: 'tenant', next });
@@ -41,6 +42,11 @@ export function adviseOnMachines(snapshot: ClusterSnapshot, failed: readonly Mac
 }
 
 export function adviseOnRestore(snapshot: ClusterSnapshot): Advice {
+  const failure = snapshot.cluster.restore?.readFailure;
+  if (failure !== undefined) {
+    const { actor, next } = adviseOnUnreadBackup(snapshot, failure);
+    return { actor, next: `The backup cannot be read: ${failure.message}. ${next}` };
+  }
   const isRefused = (request: MachineRequestView): boolean =>
     request.machineId === undefined && (request.lastError !== undefined || isProviderOffline(request));
   if (!controlPlaneRequests(snapshot).every(isRefused) || controlPlaneRequests(snapshot).length === 0) {
