@@ -179,7 +179,7 @@ export const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
   hasSettled(cluster, now) &&
   cluster.state === 'Degraded' &&
   !isStoppedByKill(cluster, now) &&
-  now.getTime() - Date.parse(readyOf(cluster)?.lastTransitionTime ?? '') >= DEGRADED_LIMIT_MS;
+  unheldSince(cluster, readyOf(cluster)?.lastTransitionTime, now) >= DEGRADED_LIMIT_MS;
 
 export const unfinishedUpgrades = ({ conditions }: MemberCluster): Condition[] =>
   conditions.filter(({ type, status }) => UPGRADES.includes(type) && status !== 'True');

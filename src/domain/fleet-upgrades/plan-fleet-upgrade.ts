@@ -8,6 +8,7 @@ import { compareVersions } from '../versions/parse-version';
 import {
   countTenants,
   degraded,
+  hasRecentKill,
   isLongDegraded,
   type FleetMember,
   type MemberChange,
@@ -129,8 +130,12 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     return { ...stands, state: 'Succeeded', isOver };
   }
   const { number, count, limit, until } = stageOf(run, members, now);
+  const suspects = run.rollout.kind === 'config' ? killedByConfig(upgrading, of('Done').length, now) : [];
   const active = upgrading.filter(
-    (member) => member.cluster === undefined || !rules.isParked(member.cluster, now, member),
+    (member) =>
+      member.cluster === undefined ||
+      suspects.includes(member) ||
+      !rules.isParked(member.cluster, now, member),
   );
   const parked = upgrading.length - active.length;
   const begun = members.length - of('Skipped').length - waiting.length;
@@ -154,6 +159,15 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
       .slice(0, run.isFrozen === true ? 0 : room)
       .map(({ clusterId }) => clusterId),
   };
+}
+
+/** Kills of konnectivity at this many tenants, and in most clusters that got a config, point to its memory limit. */
+const KILLED_TENANTS = 3;
+
+/** These clusters keep their places, so that the config reaches no further ones until the kills end. */
+function killedByConfig(upgrading: readonly FleetMember[], done: number, now: Date): readonly FleetMember[] {
+  const killed = upgrading.filter(({ cluster }) => cluster !== undefined && hasRecentKill(cluster, now));
+  return countTenants(killed) >= KILLED_TENANTS && killed.length > done ? killed : [];
 }
 
 /** Counts the failures since the last resume. Those of tenants count once for each tenant, and never for one alone. */

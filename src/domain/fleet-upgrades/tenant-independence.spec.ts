@@ -246,3 +246,22 @@ test.each([
     expect(plan([member], { automatic: false, overridesWindow }).begin).toEqual(begin);
   },
 );
+
+test.each([
+  [['a', 'b'], ['good/a']],
+  [['a', 'b', 'c'], []],
+])('with kills of konnectivity at the tenants %j, a config goes on to %j', (tenants, next) => {
+  const killed = {
+    conditions: [lacks('KonnectivityReady', 'NotAvailable', 80)],
+    konnectivityKilledAt: ago(1).toISOString(),
+  };
+  const members = tenants.map((tenant) => begun(`${tenant}/shop`, killed, 90));
+  expect(plan(members, { platformConfigId: 'config' })).toMatchObject({ state: 'Running', begin: next });
+});
+
+test('a finished cluster whose repair its tenant has paused halts no rollout', () => {
+  const paused = { ...degraded('MembersUnhealthy'), heldPeriods: [{ from: ago(5).toISOString() }] };
+  const finished = (cluster: Partial<MemberCluster>): string =>
+    plan([{ ...begun('bad/a', cluster), state: 'Done', endedAt: ago(8) }]).state;
+  expect([finished(degraded('MembersUnhealthy')), finished(paused)]).toEqual(['Halted', 'Running']);
+});

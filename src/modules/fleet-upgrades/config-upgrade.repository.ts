@@ -10,6 +10,7 @@ import type { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { rolloutColumns } from '../../database/statements/rollout-row';
 import { newId } from '../../platform/ids';
+import { forgivenAfterRetry } from '../../domain/fleet-upgrades/forgiven-after-retry';
 
 /** The fleet upgrades that roll out platform configs. */
 @Injectable()
@@ -88,7 +89,7 @@ export class ConfigUpgradeRepository {
   }
 }
 
-/** A cluster that is tried again takes a new place. No more failures stay acknowledged than are left. */
+/** A cluster that is tried again takes a new place. Its failure is no longer acknowledged. */
 async function addMembers(
   tx: Prisma.TransactionClient,
   run: { readonly tenantId: string; readonly fleetUpgradeId: string },
@@ -100,18 +101,16 @@ async function addMembers(
     _max: { position: true },
   });
   const earlier = { fleetUpgradeId, clusterId: { in: clusters.map(({ clusterId }) => clusterId) } };
-  const retried = await tx.fleetUpgradeCluster.findMany({
-    select: { tenantFailure: true },
-    where: { ...earlier, state: 'Failed' },
+  const failed = await tx.fleetUpgradeCluster.findMany({
+    select: { clusterId: true, name: true, tenantFailure: true },
+    where: { fleetUpgradeId, state: 'Failed' },
+    orderBy: [{ endedAt: 'asc' }, { position: 'asc' }],
   });
-  const ofPlatform = retried.filter(({ tenantFailure }) => tenantFailure !== true).length;
+  const where = { id: fleetUpgradeId };
+  const before = await tx.fleetUpgrade.findUniqueOrThrow({ where });
+  const retriedIds = clusters.map(({ clusterId }) => clusterId);
   await tx.fleetUpgradeCluster.deleteMany({ where: earlier });
-  await tx.$executeRaw`
-    UPDATE fleet_upgrades u SET forgiven = greatest(0, forgiven - ${ofPlatform}),
-      forgiven_tenants = least(coalesce(forgiven_tenants, 0), (
-        SELECT count(DISTINCT split_part(m.name, '/', 1)) FROM fleet_upgrade_clusters m
-        WHERE m.fleet_upgrade_id = u.id AND m.state = 'Failed' AND m.tenant_failure))
-    WHERE id = ${fleetUpgradeId}::uuid`;
+  await tx.fleetUpgrade.updateMany({ where, data: forgivenAfterRetry(before, failed, retriedIds) });
   await tx.fleetUpgradeCluster.createMany({
     // Tenants are not told: they do not see the platform's config.
     data: clusters.map(({ clusterId, name }, index) => ({
