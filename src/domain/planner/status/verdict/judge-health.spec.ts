@@ -139,6 +139,13 @@ test.each([
   expect(planCluster(given.build()).verdict.isDown).toBe(isDown);
 });
 
+test('a dead successor is counted beside the healthy machine that it was to replace', () => {
+  const given = cluster(OK).machine('b', 'gone');
+  expect(planCluster(given.build()).verdict.message).toBe(
+    'The Kubernetes API is serving, but 1 of 2 control-plane machines is unhealthy.',
+  );
+});
+
 test('the verdict counts the unhealthy machines, and names the backup to restore', () => {
   expect(planCluster(cluster(OK, [HUNG, 60], [HUNG, 60]).build()).verdict.message).toBe(
     'The Kubernetes API is serving, but 2 of 3 control-plane machines are unhealthy.',
@@ -161,6 +168,6 @@ test.each([
 
 test('after an alarm, a new machine is called starting and not unhealthy', () => {
   expect(planCluster(joining().with({ alarm: 'unavailable' }).build()).verdict.message).toBe(
-    'The Kubernetes API is serving, but 1 of 2 control-plane machines is still starting.',
+    'The Kubernetes API is serving, but 1 of 3 control-plane machines is still starting.',
   );
 });

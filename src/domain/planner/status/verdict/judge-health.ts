@@ -120,7 +120,7 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   const failed = machines.filter((machine) => hasFailed(snapshot, machine));
   const missing = unfinishedReplacements(snapshot, failed);
   if (missing > 0 || !failed.every(isOverloaded)) {
-    return judgeMachines(snapshot, failed, missing);
+    return judgeMachines(snapshot, failed, missing, machines.length);
   }
   const isOverloading = machines.some(isOverloaded);
   if (isOverloading || haltedRelease(snapshot.cluster)?.symptom === 'Overloaded') {
@@ -143,9 +143,15 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
   );
 }
 
-function judgeMachines(snapshot: ClusterSnapshot, failed: readonly MachineView[], missing: number): Verdict {
+function judgeMachines(
+  snapshot: ClusterSnapshot,
+  failed: readonly MachineView[],
+  missing: number,
+  present: number,
+): Verdict {
   const count = failed.length + missing;
-  const total = Math.max(controlPlaneSet(snapshot)?.replicas ?? 0, count);
+  // A successor runs beside the machine that it is to replace.
+  const total = Math.max(controlPlaneSet(snapshot)?.replicas ?? 0, present, count);
   const subject = `${count} of ${counted(total, 'control-plane machine')} ${count === 1 ? 'is' : 'are'}`;
   const isRecovering =
     missing === 0 && failed.every((machine) => !machine.gone && isStarting(snapshot, machine));
