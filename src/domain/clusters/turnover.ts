@@ -45,6 +45,14 @@ export const Turnover = z.object({
 });
 export type Turnover = Stored<typeof Turnover>;
 
+/** The stand-ins of a pool in which a failed worker is replaced. */
+export interface StandInTerms {
+  /** The names of those that stay. */
+  readonly others: readonly string[];
+  /** The failed worker is one, and its successor takes its place. */
+  readonly isStandIn: boolean;
+}
+
 export interface StoredPool {
   readonly name: string;
   readonly replicas: number;

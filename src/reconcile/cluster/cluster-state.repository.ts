@@ -39,6 +39,7 @@ import type { ManifestRecord } from '../../domain/planner/model/stored/manifests
 import type { ChangeOf } from '../../domain/shared/stored';
 import type { CLUSTER_COLUMNS, MACHINE_COLUMNS } from '../../domain/planner/model/stored/columns';
 import type { RestoreView } from '../../domain/planner/model/stored/backups';
+import type { StandInTerms } from '../../domain/clusters/turnover';
 
 export interface Reissue {
   readonly requestId: string;
@@ -117,6 +118,7 @@ export interface RemediationStart {
   readonly keepsDataDisk?: true;
   /** Set for a worker. */
   readonly departure?: Departure;
+  readonly standIns?: StandInTerms;
 }
 
 export type KnownBackup = NonNullable<BackupView['newest']>;

@@ -17,6 +17,7 @@ import type { BlockedDrain } from './stored/rollout';
 import type { EtcdUpkeep } from './stored/etcd';
 import type { ComponentFailure } from './stored/machine-upgrade';
 import type { ConfigRejection } from './stored/machine-config';
+import type { StandInTerms } from '../../clusters/turnover';
 
 /** Only a step that has an entry in `STEP_RULES` compiles. */
 type Of<T extends ClusterStepType, Fields = unknown> = Step & { readonly type: T } & Fields;
@@ -274,6 +275,7 @@ export type ClusterStep =
         readonly keepsDataDisk?: true;
         /** The state in which a worker's removal begins. It is stored together with the request for its successor. */
         readonly departure?: Departure;
+        readonly standIns?: StandInTerms;
       } & Wiping
     >
   /** Gives up the lost one of two voters, and restores the backup that the other has made since. */

@@ -48,3 +48,19 @@ test('a change of class that outdates every worker gets a first successor', () =
 test('protecting such a worker is refused, because the one that is down would have to leave', () => {
   expect(decideProtection(given().build(), 'request-z').refusal?.code).toBe('MACHINE_LEAVING');
 });
+
+test.each([
+  ['a recorded stand-in', down(given(STANDS_IN), 'x'), 'x', { others: [], isStandIn: true }],
+  ['a worker that a scale-down has kept', down(given(), 'z'), 'z', { others: [], isStandIn: true }],
+  ['another worker of the pool', down(given(STANDS_IN), 'z'), 'z', { others: ['x'], isStandIn: false }],
+])('%s is replaced when it fails, and the pool keeps a stand-in', (_title, failed, target, standIns) => {
+  const steps = planCluster(failed.build()).steps.filter(({ type }) => type !== 'SyncPoolNodes');
+  expect(steps).toMatchObject([{ type: 'Remediate', target, standIns }]);
+});
+
+test('the successor of a failed stand-in stays while it starts', () => {
+  const starting = down(given({ first: ['new'], standIns: ['new'] }), 'x')
+    .leaving('x')
+    .request('new', { setId: 'w' });
+  expect(stepsOf(starting)).not.toContain('RequestDeprovision new');
+});

@@ -34,7 +34,12 @@ import {
   needsRestartForWipe,
   type HealthProblem,
 } from '../observe/health/unhealthy-machines';
-import { awaitsSuccessor, mayAwaitSuccessor } from '../observe/supply/observe-turnover';
+import {
+  awaitsSuccessor,
+  coveredByStandIns,
+  mayAwaitSuccessor,
+  standInTerms,
+} from '../observe/supply/observe-turnover';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { findBrokenPair } from '../observe/etcd/broken-pair';
 import { runsUnprovenRelease } from '../observe/changes/observe-release';
@@ -149,9 +154,11 @@ function countUnhealthy(
   const affectsQuorum = (a: HealthProblem): boolean =>
     hasVote(membership, a) &&
     !(isVoter(membership, a.machine.id) && runsUnprovenRelease(snapshot, a.machine));
-  return problems.filter(
-    (a) => a.overdue && !a.isTenantControlled && (set.role === 'worker' || affectsQuorum(a)),
-  ).length;
+  // A protected worker may stay down for days, and must not keep its own stand-in from being replaced.
+  const covered = coveredByStandIns(snapshot, set);
+  const counts = (a: HealthProblem): boolean =>
+    set.role === 'worker' ? !covered.includes(a.machine) : affectsQuorum(a);
+  return problems.filter((a) => a.overdue && !a.isTenantControlled && counts(a)).length;
 }
 
 const QUORUM_REASONS: readonly ReplacementRefusal[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
@@ -233,6 +240,7 @@ function remediate(
     isOnlyMember(snapshot, machine) && snapshot.cluster.bootstrappedAt !== undefined
       ? rebuildSource(snapshot, machine)
       : undefined;
+  const standIns = standInTerms(snapshot, set, machine);
   const replacing = step('Remediate', machine.hostname, message, {
     machineId: machine.id,
     requestId: machine.requestId ?? '',
@@ -246,6 +254,7 @@ function remediate(
     }),
     ...(machine.hasDataDisk && machine.replacementAsked === undefined && { keepsDataDisk: true }),
     ...(set.role === 'worker' && { departure: beginDeparture(snapshot, machine, 'Repair').to }),
+    ...(standIns && { standIns }),
     arithmetic: {
       unhealthy,
       maxUnhealthy: maxUnhealthy(set, membership),

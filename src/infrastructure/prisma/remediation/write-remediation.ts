@@ -14,6 +14,8 @@ import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-rest
 import { openGate, requestDeprovision } from '../../../database/statements/write-deprovision';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
 import { isWaitingRestore } from '../../../domain/planner/observe/etcd/waiting-restore';
+import { changeTurnover } from '../../../database/statements/write-departure';
+import type { StandInTerms } from '../../../domain/clusters/turnover';
 
 type Tx = Prisma.TransactionClient;
 
@@ -76,6 +78,7 @@ export async function remediate(
     isRequested,
     keepsDataDisk,
     departure,
+    standIns,
     ...start
   }: RemediationStart,
 ): Promise<void> {
@@ -94,9 +97,7 @@ export async function remediate(
   if (count === 0) {
     return;
   }
-  const [replacementRequestId = null] = await addRequests(tx, cluster, set, set.replicas, {
-    isRemediation: true,
-  });
+  const replacementRequestId = await requestSuccessor(tx, cluster, set, start.hostname, standIns);
   const { tenantId, id: clusterId } = cluster;
   const row = { id: newId(), tenantId, clusterId, machineSetId: set.id, requestId, startedAt: at };
   await tx.remediation.create({
@@ -107,6 +108,32 @@ export async function remediate(
     await recordRebuild(tx, cluster, { ...restore, ...(isFenced && { replaces: requestId }) });
   }
   await tx.machineMark.deleteMany({ where: { clusterId, machineId: requestId, kind: 'replace' } });
+}
+
+/** Stand-ins exceed their pool's size. They are recorded, or the successor would count as surplus until it is Ready. */
+async function requestSuccessor(
+  tx: Tx,
+  cluster: ClusterRow,
+  set: MachineSetView,
+  failed: string,
+  terms: StandInTerms | undefined,
+): Promise<string | null> {
+  const { others = [], isStandIn = false } = terms ?? {};
+  const wanted = set.replicas + others.length + Number(isStandIn);
+  const [id = null] = await addRequests(tx, cluster, set, wanted, { isRemediation: true });
+  if (id === null || terms === undefined) {
+    return id;
+  }
+  const { name } = await tx.machineRequest.findUniqueOrThrow({ where: { id } });
+  const staying = isStandIn ? [...others, name] : others;
+  const update = (names: readonly string[] = []): string[] => [
+    ...new Set([...names.filter((one) => one !== failed), ...staying]),
+  ];
+  await changeTurnover(tx, set.id, ({ first, standIns }) => ({
+    first: update(first),
+    standIns: update(standIns),
+  }));
+  return id;
 }
 
 export async function rebuildFromSurvivor(tx: Tx, cluster: ClusterRow, rebuild: Rebuild): Promise<void> {

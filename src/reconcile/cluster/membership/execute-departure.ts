@@ -70,6 +70,7 @@ export function remediate(
       ...start,
       ...(step.keepsDataDisk && { keepsDataDisk: true }),
       ...(step.departure && { departure: step.departure }),
+      ...(step.standIns && { standIns: step.standIns }),
       ...(restoreFrom && { restoreFrom, isRequested: step.isRequested === true }),
     });
 }

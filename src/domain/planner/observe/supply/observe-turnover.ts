@@ -17,6 +17,7 @@ import { scaleDownOrder } from './scale-down-order';
 import { DEFAULT_MAX_SURGE } from '../../../clusters/cluster-spec';
 import { activeMachines } from './member-machines';
 import { isBeingRemoved } from './read-departure';
+import type { StandInTerms } from '../../../clusters/turnover';
 
 export const maxSurgeOf = ({ maxSurge = DEFAULT_MAX_SURGE }: MachineSetView): number => maxSurge;
 
@@ -55,6 +56,24 @@ export const neededStandIns = (
   set: MachineSetView,
 ): readonly MachineRequestView[] => poolRequests(snapshot, set).standIns;
 
+/** What the replacement of a failed worker needs to know, so that its pool keeps its stand-ins. */
+export function standInTerms(
+  snapshot: ClusterSnapshot,
+  set: MachineSetView,
+  { requestId }: MachineView,
+): StandInTerms | undefined {
+  const needed = neededStandIns(snapshot, set).filter((request) => !isBeingRemoved(request));
+  if (needed.length === 0) {
+    return undefined;
+  }
+  const others = needed.filter(({ id }) => id !== requestId).map(({ name }) => name);
+  return { others, isStandIn: others.length < needed.length };
+}
+
+/** Lists the protected workers that are down and have a stand-in. */
+export const coveredByStandIns = (snapshot: ClusterSnapshot, set: MachineSetView): readonly MachineView[] =>
+  protectedAndDown(snapshot, set).slice(0, neededStandIns(snapshot, set).length);
+
 const protectedAndDown = ({ machines }: ClusterSnapshot, { id, turnover }: MachineSetView): MachineView[] =>
   machines.filter(
     (m) =>
@@ -92,7 +111,10 @@ function oldStandIns(
   return old.filter((request) => !recorded.includes(request)).slice(0, uncovered);
 }
 
-/** A surplus worker stands in too, if it works or succeeds a stand-in. One that a person or the autoscaler chose leaves. */
+/**
+ * A surplus worker stands in too, if it has worked or succeeds a stand-in. One that has failed since is repaired like any
+ * other. One that a person or the autoscaler chose leaves.
+ */
 function sparedSurplus(
   snapshot: ClusterSnapshot,
   set: MachineSetView,
@@ -102,7 +124,9 @@ function sparedSurplus(
   const staying = standIns.filter((request) => !old.includes(request));
   const maySpare = ({ id, name }: MachineRequestView): boolean => {
     const machine = machines.get(id);
-    const isUseful = staying.length < standIns.length || (machine !== undefined && isReadyWorker(machine));
+    const hasWorked =
+      machine !== undefined && (isReadyWorker(machine) || machine.history.healthyAt !== undefined);
+    const isUseful = staying.length < standIns.length || hasWorked;
     return isUseful && set.turnover?.first?.includes(name) !== true && machine?.drainSkipAsked === undefined;
   };
   const dropsProtected = surplus.flatMap(({ id }) => machines.get(id) ?? []).some(isProtected);
