@@ -108,10 +108,16 @@ const STEP_INVARIANTS = {
   leavesNoReplacedCa,
   switchesWorkersFirst,
 
-  /** A surplus in an autoscaled pool would cost a machine that the autoscaler did not drain. Only a roll or a person may take one. */
-  leavesRemovalsToAutoscaler: (_world, step, { cluster, sets, requests, machines }) => {
+  /**
+   * A surplus in an autoscaled pool would cost a running machine that the autoscaler did not drain. Only a roll or a person
+   * may take one. A dead worker runs no pods, and is surplus once the autoscaler has shrunk the pool around its protection.
+   */
+  leavesRemovalsToAutoscaler: (world, step, { cluster, sets, requests, machines }) => {
     const request = requests.find(({ id }) => step.type === 'RequestDeprovision' && id === step.requestId);
+    const machine = world.center.machines.find(({ requestId }) => requestId === request?.id);
+    const isDead = machine !== undefined && !machine.isUp && hasLastingFault(world, machine);
     return cluster.deleteRequestedAt === undefined &&
+      !isDead &&
       request?.outdated !== true &&
       !machines.some(({ hostname, replacementAsked }) => hostname === step.target && replacementAsked) &&
       !sets.some(({ turnover }) => turnover?.first?.includes(step.target)) &&

@@ -433,4 +433,20 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'The autoscaler shrinks a pool to nothing beside a dead, protected worker',
+    scenarios: [
+      {
+        seed: 3,
+        lagMs: 60_000,
+        clusters: [{ size: 'xs', workers: 2 }],
+        incidents: [
+          { at: 300_000, kind: 'replaceWorker', luck: 0 },
+          { at: 305_000, kind: 'loseWorkerPower', luck: 0 },
+          { at: 345_000, kind: 'protectWorker', luck: 0 },
+          { at: 360_000, kind: 'autoscale', luck: 0 },
+        ],
+      },
+    ],
+  },
 ];

@@ -277,7 +277,7 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
         clusters: [{ size: 'm', workers: 1 }],
         incidents: [
           { at: 360_000, kind: 'changeKubernetes', luck: 0.0005 },
-          { at: 430_000, kind: 'blockNode', luck: 0.3 },
+          { at: 365_000, kind: 'blockNode', luck: 0.55 },
           { at: 700_000, kind: 'move', luck: 0.0009 },
           { at: 1_260_000, kind: 'restore', luck: 0 },
         ],
