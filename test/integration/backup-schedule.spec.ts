@@ -1,13 +1,16 @@
 /** What the database records of backups: their interval, their failures, and the history that each belongs to. */
 import { DomainError } from '../../src/domain/shared/errors';
 import { abandonHistory } from '../../src/database/statements/backup-status';
-import { askForBackup, beginRestore } from '../../src/database/statements/write-restore';
+import { askForBackup, beginRestore, postponeRestore } from '../../src/database/statements/write-restore';
 import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import { BackupFixture } from '../support/backup-fixture';
 import { clusterRows } from '../support/cluster-rows';
 import { backupOf } from '../../src/database/statements/cluster-views';
+import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
+import { rowsOf } from '../../src/database/statements/read-cluster-state';
+import type { ClusterRows } from '../../src/reconcile/cluster/cluster-rows';
 
 const MINUTE = 60_000;
 let world: BackupFixture;
@@ -194,6 +197,36 @@ describe('after a restore', () => {
     await taken(id);
     await abandonHistory(world.prisma, id, bad);
     expect([(await stateOf(id)).newest?.id, await inHistory(id)]).toEqual([bad, [bad]]);
+  });
+
+  test('that is postponed before its wipe, a rebuild would use the newest backup again', async () => {
+    const id = await addCluster();
+    const backups = [await taken(id), await taken(id)];
+    const at = world.now();
+    const requested = {
+      backupId: backups[0],
+      clusterId: id,
+      takenAt: at,
+      at,
+      formerNodes: [],
+      by: 'ann',
+      reason: '',
+    };
+    await world.sql.query('UPDATE clusters SET restore = $2 WHERE id = $1', [
+      id,
+      { ...requested, checkedAt: at },
+    ]);
+    const load = async (): Promise<ClusterRows> => rowsOf((await readClusterRecords(world.prisma, id))!);
+    await beginRestore(world.prisma, await load(), at, []);
+    expect(await inHistory(id)).toEqual([backups[0]]);
+
+    await postponeRestore(world.prisma, (await load()).cluster, at);
+    const { restore, bootstrappedAt, backup } = (await load()).cluster;
+    expect({ restore, bootstrappedAt }).toEqual({
+      restore: { ...requested, formerNodes: expect.any(Array) },
+      bootstrappedAt: at,
+    });
+    expect([backup?.newest?.id, await inHistory(id)]).toEqual([backups[1], backups]);
   });
 
   test('a backup that was running when it began is never listed, and none starts until etcd is back', async () => {

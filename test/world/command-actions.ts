@@ -19,6 +19,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   ForceEnd: ['forceDeleteWorker'],
   DefragmentEtcd: ['defragment'],
   RestoreCluster: ['restore', 'staffRestore', 'restoreOldThenLose'],
+  CancelRestore: ['cancelRestore'],
   RotateCa: ['rotateCa', 'rotateIdentity'],
   DeleteCluster: ['delete'],
   TerminateCluster: ['delete'],

@@ -26,6 +26,7 @@ const EPISODES: readonly (readonly [IncidentKind, chance: number, from: number, 
   ['holdUpgrade', 0.04, 2, 15],
   ['protectMachine', 0.06, 2, 15],
   ['loseRestoredEtcd', 0.02, 6, 15],
+  ['cancelRestore', 0.04, 6, 15],
 ];
 
 /** Adds an operator's requests, the platform's maintenance and discovery outages to some scenarios. */

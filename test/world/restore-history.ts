@@ -1,7 +1,7 @@
 /** Incidents and invariants for the backups around a restore. */
 import { REBUILD_ACTOR } from '../../src/domain/planner/observe/etcd/observe-restore';
 import type { Row } from './database/match-row';
-import { lasting, type IncidentTarget, type LivingCluster } from './incident-target';
+import { again, lasting, type IncidentTarget, type LivingCluster } from './incident-target';
 import type { Machine } from './universe/machine';
 import type { Action } from './universe/talos-api';
 import type { World } from './universe/world';
@@ -75,6 +75,20 @@ export function loseRestoredEtcd(simulation: IncidentTarget, { tenant, name }: L
   return orders.restore(tenant, name);
 }
 
+/** A tenant restores a backup that cannot be read for up to 20 minutes, and cancels the restore within 25, perhaps too late. */
+export function cancelRestore(
+  simulation: IncidentTarget,
+  { tenant, name }: LivingCluster,
+  luck: number,
+): Promise<void> {
+  const { world, orders } = simulation;
+  const clusterId = world.clusterNamed(name)?.['id'] as string;
+  world.backups.unreadableUntil.set(clusterId, lasting(simulation, Math.round(luck * 20 * MINUTE)));
+  const cancelAt = lasting(simulation, Math.round(again(luck) * 25 * MINUTE));
+  world.clock.after(cancelAt - world.clock.now, () => void orders.cancelRestore(tenant, name));
+  return orders.restore(tenant, name);
+}
+
 export const RESTORE_INVARIANTS = {
   /** An automatic rebuild never brings back writes that a restore discarded. */
   rebuildsFromCurrentHistory: (world: World, { kind, machine }: Action): string | undefined => {
@@ -106,7 +120,7 @@ export const RESTORE_INVARIANTS = {
       : undefined;
   },
 
-  /** A requested restore wipes an undisturbed etcd only after a backup of it. */
+  /** A requested restore wipes an undisturbed etcd only after a backup of it, taken once its own backup could be read. */
   backsUpBeforeRestore: (
     world: World,
     { kind, machine }: Action,
@@ -114,6 +128,8 @@ export const RESTORE_INVARIANTS = {
   ): string | undefined => {
     const restore = restoreOf(world, machine.clusterId);
     const since = Date.parse(restore?.at ?? '');
+    const readableAt = world.backups.unreadableUntil.get(machine.clusterId) ?? 0;
+    const begunAt = Date.parse(restore?.begunAt ?? '');
     const isTroubled = (m: Machine): boolean =>
       m.clusterId === machine.clusterId &&
       m.config?.role !== 'worker' &&
@@ -123,7 +139,10 @@ export const RESTORE_INVARIANTS = {
       restore.begunAt !== undefined &&
       wasVoter &&
       wasAvailable &&
-      !world.backups.wasTriedSince(machine.clusterId, since) &&
+      !world.backups.wasTriedSince(
+        machine.clusterId,
+        readableAt <= begunAt ? Math.max(since, readableAt) : since,
+      ) &&
       !world.exemptions.excuse({ faultBeforeRestore: world.center.machines.some(isTroubled) })
       ? `${machine.ref} was wiped for a restore without a backup of its healthy etcd`
       : undefined;

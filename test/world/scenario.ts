@@ -79,6 +79,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'convertClusters',
   'loseSite',
   'loseRestoredEtcd',
+  'cancelRestore',
   'patchByReplacement',
   'badRelease',
   'badPatch',

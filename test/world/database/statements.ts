@@ -44,6 +44,8 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ['SELECT pg_advisory_xact_lock', NOTHING],
   ['SELECT id FROM clusters WHERE name = ? FOR UPDATE', NOTHING],
   ['WITH running AS', countMachines],
+  // Only a command's response has this verdict.
+  ['SELECT ? AS verdict FROM clusters', () => []],
   // Only exports read a deleted cluster's spec.
   ['UPDATE backup_schedules s SET deleted_cluster', NOTHING],
   [

@@ -29,6 +29,8 @@ export class Backups {
   /** By cluster, the latest backup of the history that its etcd continues. */
   private readonly tips = new Map<string, Backup>();
   private readonly triedAt = new Map<string, number>();
+  /** By cluster, until when the store refuses to read its backups. */
+  readonly unreadableUntil = new Map<string, number>();
   private readonly uploads = new Map<Machine, Backup>();
 
   constructor(
@@ -71,10 +73,16 @@ export class Backups {
 
   /** What a worker restores with. */
   get tools(): NonNullable<RestoreTools['backups']> {
+    const open = ({ id, clusterId }: { id: string; clusterId: string }): string => {
+      if (this.clock.now < (this.unreadableUntil.get(clusterId) ?? 0)) {
+        throw new DomainError('refused', 'BUCKET_FAILED', 'the bucket is unreachable');
+      }
+      return this.find(id).id;
+    };
     const archive = {
-      verify: async ({ id }: { id: string }) => this.find(id).id,
-      read: async function* ({ id }: { id: string }) {
-        yield Buffer.from(id);
+      verify: async (name: { id: string; clusterId: string }) => open(name),
+      read: async function* (name: { id: string; clusterId: string }) {
+        yield Buffer.from(open(name));
       },
     };
     const keys = { load: async () => undefined, heritage: async () => undefined };

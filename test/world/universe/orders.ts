@@ -39,6 +39,10 @@ import { A_SPEC } from '../../support/a-cluster';
 import { CALLERS, Handlers, invocationOf, type Sender } from './handlers';
 import { templateOf } from './spec-templates';
 import type { Tenant, World } from './world';
+import {
+  CancelRestore,
+  CancelRestoreHandler,
+} from '../../../src/modules/clusters/commands/cancel-restore.command';
 
 const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, annotations: {} } as const;
 
@@ -189,6 +193,14 @@ export class Orders {
         const command = new RestoreCluster(invocation, CALLERS[by], home, target, { backup, reason: 'lost' });
         await this.handlers.get(RestoreClusterHandler).execute(command);
       }
+    });
+  }
+
+  async cancelRestore(tenant: Tenant, name: string): Promise<void> {
+    await this.send(tenant, name, 'tenant', 'cancel-restore', async (invocation) => {
+      const target = { tenant: tenant.name, cluster: name };
+      const command = new CancelRestore(invocation, CALLERS.tenant, tenant.id, target, 'wrong backup');
+      await this.handlers.get(CancelRestoreHandler).execute(command);
     });
   }
 

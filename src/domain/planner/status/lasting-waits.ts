@@ -64,9 +64,10 @@ function restoring({ cluster: { name: on, restore, deleteRequestedAt } }: Cluste
   if (restore === undefined || deleteRequestedAt !== undefined) {
     return [];
   }
-  const { readFailure: failure, at } = restore;
+  // The time in which the backup could not be read has its own cause.
+  const { readFailure: failure, at, checkedAt = at } = restore;
   return failure === undefined
-    ? [{ on, cause: 'RestoreRunning', since: at }]
+    ? [{ on, cause: 'RestoreRunning', since: checkedAt }]
     : [{ on, cause: 'RestoreCannotRead', since: failure.since, failure }];
 }
 
