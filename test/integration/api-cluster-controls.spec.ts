@@ -35,7 +35,7 @@ test('a viewer reads the settings that the template sets, and the defaults of th
   });
 });
 
-test('a CA rotation starts once, and only on a settled cluster', async () => {
+test('a CA rotation starts once, and not while a config rollout is halted', async () => {
   await sync(managed('leaky'));
   const ask = (): Promise<Answered> =>
     api.send('POST', 'tenants/acme/clusters/leaky:rotate-ca', {
@@ -44,9 +44,16 @@ test('a CA rotation starts once, and only on a settled cluster', async () => {
     });
   const become = (columns: string) => api.sql.query(`UPDATE clusters SET ${columns} WHERE name = 'leaky'`);
   expect((await ask()).body).toMatchObject({ status: 409, code: 'CLUSTER_NOT_READY' });
-  await become('bootstrapped_at = now()');
+  const halt = {
+    type: 'ConfigUpToDate',
+    status: 'False',
+    reason: 'ConfigRejected',
+    message: '',
+    lastTransitionTime: '',
+  };
+  await become(`bootstrapped_at = now(), conditions = '${JSON.stringify([halt])}'`);
   expect((await ask()).body).toMatchObject({ status: 409, code: 'UPGRADE_RUNNING' });
-  await become('observed_generation = generation');
+  await become("conditions = '[]'");
   const withIdentity = (query: string): Promise<Answered> =>
     api.send('POST', `tenants/acme/clusters/leaky:rotate-ca${query}`, {
       token: operator,

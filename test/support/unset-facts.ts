@@ -9,6 +9,7 @@ const UNSET_CLUSTER = {
   caRotation: undefined,
   freeze: undefined,
   workingRelease: undefined,
+  isTalosWithdrawn: undefined,
   maintenance: undefined,
   move: undefined,
   backup: undefined,

@@ -2,7 +2,6 @@
 import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import { valueAt } from '../../src/domain/machine-config/config-document';
 import { admitDocuments } from '../../src/domain/machine-config/validate/admit-documents';
-import { awaitsUpgrade } from '../../src/domain/planner/observe/changes/upgrade-hold';
 import { checkResults } from '../../src/domain/templates/check-results';
 import { listConfigTargets, settled } from '../../src/domain/clusters/config-targets';
 import { parseTemplate } from '../../src/domain/templates/parse-template';
@@ -11,6 +10,7 @@ import { deniedFlags } from '../../src/simulator/control-plane/talos-flags';
 import { aCluster, A_SPEC } from '../support/a-cluster';
 import { aMachineRow, aSetRow, clusterRows } from '../support/cluster-rows';
 import { SETTINGS } from '../support/step-tools';
+import { awaitsUpgrade } from '../../src/domain/planner/observe/changes/awaits-upgrade';
 
 const MINORS = [8, 9, 10, 11, 12, 13, 14];
 const SECTIONS = [

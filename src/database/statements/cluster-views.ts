@@ -27,6 +27,7 @@ export function maintenanceOf(row: ClusterRecord): MaintenanceView {
     ...given('reachedTalos', row.reachedTalos),
     ...given('provenTalos', row.provenTalos ?? row.reachedTalos),
     ...given('patchedAt', timeOf(record.patchedAt)),
+    ...given('talosChosenAt', timeOf(record.talosChosenAt)),
     ...given('upgradedAt', timeOf(record.upgradedAt)),
     ...given('startedAt', timeOf(record.startedAt)),
     ...given('budgetsOverriddenAt', timeOf(record.budgetsOverriddenAt)),

@@ -138,6 +138,7 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     ...networkOf(r),
     issuer: r.issuer ?? undefined,
     workingRelease: undefined,
+    isTalosWithdrawn: undefined,
     backup: backupStatusOf(records),
     move: moveOf(records),
     abandoned: readNullable(r, 'abandoned', AbandonedMachines),

@@ -14,6 +14,8 @@ export const MaintenanceRecord = z.object({
   patchedAt: z.string().optional(),
   /** When the platform last began an upgrade that keeps to the window. Earlier requests do not exempt it. */
   upgradedAt: z.string().optional(),
+  /** When a sync last asked for another Talos version or image, which begins a new attempt after a halt. */
+  talosChosenAt: z.string().optional(),
   /** When someone last started the waiting work. */
   startedAt: z.string().optional(),
   /** When an operator last let blocked work ignore disruption budgets. */
@@ -44,12 +46,14 @@ const MOST_REMEMBERED = 50;
 
 /** The record after a change of the spec, by the platform or else by the tenant. */
 export function recordChange(
-  record: MaintenanceRecord,
+  earlier: MaintenanceRecord,
   [before, after]: readonly [ClusterSpec, ClusterSpec],
   platform: PlatformUpgrade | undefined,
   now: Date,
 ): MaintenanceRecord {
   const changed = VERSION_PARTS.filter((part) => before[part] !== after[part]);
+  const isNewAttempt = changed.includes('talosVersion') || changesImages(before, after);
+  const record = isNewAttempt ? { ...earlier, talosChosenAt: now.toISOString() } : earlier;
   if (changed.length === 0) {
     return record;
   }
@@ -136,3 +140,24 @@ function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
  */
 export const changesMachines = (before: ClusterSpec, after: ClusterSpec): boolean =>
   machineInputs(before, after) !== machineInputs(after, before);
+
+/** Whether a change of the spec gives existing machines another image. */
+export const changesImages = (before: ClusterSpec, after: ClusterSpec): boolean =>
+  imageInputs(before, after) !== imageInputs(after, before);
+
+function imageInputs(spec: ClusterSpec, other: ClusterSpec): string {
+  const workers = spec.workers.filter(({ name }) => other.workers.some((set) => set.name === name));
+  const imageOf = ({
+    systemExtensions,
+    kernelArgs,
+  }: Pick<ClusterSpec, 'systemExtensions' | 'kernelArgs'>): object => ({
+    systemExtensions,
+    kernelArgs,
+  });
+  const machines = spec.machines.filter((one) => (one.systemExtensions ?? one.kernelArgs) !== undefined);
+  return JSON.stringify([
+    [spec, spec.controlPlane].map(imageOf),
+    sortKeys(Object.fromEntries(workers.map((set) => [set.name, imageOf(set)]))),
+    sortKeys(Object.fromEntries(machines.map((machine) => [machine.machineId, imageOf(machine)]))),
+  ]);
+}

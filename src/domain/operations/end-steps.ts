@@ -13,6 +13,7 @@ const SOURCES: Readonly<Record<string, readonly StepName[]>> = {
   PROVISIONING_FAILED: [STEP.provision],
   RESIZE_HALTED: [STEP.size],
   ROLLED_BACK: [STEP.talos],
+  TALOS_WITHDRAWN: [STEP.talos],
   UPGRADE_TIMED_OUT: [STEP.talos, STEP.config],
   VERSION_AHEAD: [STEP.talos, STEP.kubernetes],
   UPGRADE_ABORTED: [STEP.talos, STEP.kubernetes, STEP.config],

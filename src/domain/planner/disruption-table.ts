@@ -6,7 +6,12 @@ import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
 import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
-import { kubernetesHoldOf, rebootHoldOf, talosHoldOf } from './observe/changes/upgrade-hold';
+import {
+  kubernetesHoldOf,
+  rebootHoldOf,
+  talosHoldOf,
+  imageRollbackHoldOf,
+} from './observe/changes/upgrade-hold';
 import { afterMinorBackup } from './upgrades/await-minor-backup';
 import { afterHealthChecks } from './upgrades/gate-on-health-checks';
 import { unlessHeld } from './upgrades/hold-upgrades';
@@ -25,6 +30,7 @@ import { planSpaceRecovery } from './etcd/plan-space-recovery';
 import { planPairRecovery } from './remediation/plan-pair-recovery';
 import { planReplacementEnd } from './upgrades/plan-upgrade-replacement';
 import { planSuccessorFailure } from './disruption/plan-successor-failure';
+import { planImageRollback, planRepairingRollback } from './upgrades/plan-talos-rollback';
 import { withoutWaitingRestore } from './observe/etcd/waiting-restore';
 
 /** A repair goes on while a person's restore waits, by the same rules as without one. */
@@ -42,6 +48,8 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'PairRecovery', decide: asRepair(planPairRecovery) },
   { name: 'MembershipRepair', decide: asRepair(planMembershipRepair) },
   { name: 'MachineRemoval', decide: asRepair(planControlPlaneRemoval) },
+  // No other repair helps against a release, and its reboot could start an image that is no longer wanted.
+  { name: 'TalosRollback', decide: asRepair(planRepairingRollback) },
   { name: 'Remediation', decide: asRepair(planRemediation) },
   // A restore has lower priority than the planners that add and replace the machines it needs.
   { name: 'Restore', decide: planRestoreWipe },
@@ -52,6 +60,10 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'UnwipedMachine', decide: asRepair(planUnwipedMachines) },
   { name: 'WaitingRestore', decide: holdForRestore },
   { name: 'ConfigRollout', decide: planConfigRollout },
+  {
+    name: 'ImageRollback',
+    decide: afterHealthChecks('Talos', unlessHeld(planImageRollback, imageRollbackHoldOf)),
+  },
   {
     name: 'TalosUpgrade',
     decide: afterMinorBackup(

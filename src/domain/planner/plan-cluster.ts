@@ -59,6 +59,7 @@ import { awaitProviders } from './provision/await-providers';
 import type { Explain } from './model/plan';
 import type { Wait } from './model/wait';
 import { diagnoseWaits } from './status/diagnose-waits';
+import { describeLeftOut } from './status/describe-left-out';
 
 /** A plan without its diagnosis. */
 interface DraftPlan extends Omit<
@@ -167,6 +168,7 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     requeueAfterMs: steps.length > 0 ? 0 : requeueAfter(snapshot, conditions, waiting),
     ...(isIdle && { watchedForMs: findCheckedPool(snapshot) ? FRESH_MS : IDLE_RESYNC_MS }),
     complete,
+    leftOut: complete ? describeLeftOut(snapshot) : undefined,
     progress: progressOf(snapshot, conditions),
     machines: projectMachines(snapshot),
   };

@@ -140,6 +140,7 @@ type UpgradeReason =
   | 'Locked'
   | 'Paused'
   | 'Aborted'
+  | 'Withdrawn'
   | 'OutsideWindow'
   | 'DisruptionBudget'
   | 'RolledBack'

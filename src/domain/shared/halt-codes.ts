@@ -10,6 +10,7 @@ export const HALT_CODES: Readonly<Partial<Record<ConditionReason, string>>> = {
   ComponentTimedOut: 'COMPONENT_TIMED_OUT',
   ComponentRefused: 'COMPONENT_REFUSED',
   Aborted: 'UPGRADE_ABORTED',
+  Withdrawn: 'TALOS_WITHDRAWN',
   ManifestRefused: 'MANIFEST_REFUSED',
   ConfigRejected: 'CONFIG_REJECTED',
   ConfigRolledBack: 'CONFIG_REJECTED',

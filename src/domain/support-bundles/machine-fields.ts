@@ -38,6 +38,7 @@ export const CONFIG_REJECTION = {
   curedNothing: VALUE,
   onlyNewMachines: VALUE,
   haltedOn: VALUE,
+  wantedTalos: VERSION,
   rollbacks: VALUE,
   failedInstalls: VALUE,
 };
@@ -227,6 +228,7 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   rejoin: { lostAt: VALUE, askedAt: VALUE, isPending: VALUE },
   configHash: NAME,
   configAppliedAt: VALUE,
+  configTalos: VERSION,
   desiredConfigHash: NAME,
   goodConfigHash: NAME,
   needsNoWindow: VALUE,
@@ -253,6 +255,7 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   upgrade: {
     kind: WORD,
     target: VERSION,
+    from: VERSION,
     sentAt: VALUE,
     schematicId: SCHEMATIC,
     bootId: NAME,
@@ -267,6 +270,18 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
     startedAt: VALUE,
     state: WORD,
     isRepeat: VALUE,
+  },
+  talosRollback: {
+    version: VERSION,
+    schematicId: SCHEMATIC,
+    to: VERSION,
+    bootId: NAME,
+    sentAt: VALUE,
+    calls: VALUE,
+    answer: WORD,
+    rebootedAt: VALUE,
+    outcome: WORD,
+    endedAt: VALUE,
   },
   upgradeReplacement: { state: WORD, target: VERSION, at: VALUE },
   kubernetes: {

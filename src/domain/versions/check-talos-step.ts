@@ -37,8 +37,16 @@ function checkDowngrade(change: VersionChange, context: VersionContext, findings
     return false;
   };
   const step = `Talos ${from} to ${to}`;
+  const { version, obstacle } = change.inForce ?? {};
+  const isAllowed = !context.managed && change.allowDowngrade === true;
+  if (obstacle !== undefined && version === to && !isAllowed) {
+    return refuse(`${step} is a downgrade, because ${obstacle.reason}.`, obstacle.remedy);
+  }
+  const back =
+    version === undefined || version === to || obstacle !== undefined ? '' : `, or return to v${version}`;
+  const remedy = `Use v${from} or newer${back}.`;
   if (context.managed) {
-    return refuse(`${step} is a downgrade, which managed clusters do not support.`, `Use v${from} or newer.`);
+    return refuse(`${step} is a downgrade, which managed clusters do not support.`, remedy);
   }
   const minors = minorsUp(from, to);
   if (minors === undefined || minors < -1) {
@@ -55,7 +63,7 @@ function checkDowngrade(change: VersionChange, context: VersionContext, findings
     );
   }
   if (change.allowDowngrade !== true) {
-    return refuse(`${step} is a downgrade.`, `Use v${from} or newer.`);
+    return refuse(`${step} is a downgrade.`, remedy);
   }
   findings.warn(TALOS_PATH, 'DOWNGRADE', `${step} is a downgrade.`, 'Take a backup first.');
   return true;

@@ -1,4 +1,4 @@
-import { refuseIllegalUpgrade } from './check-upgrade-call';
+import { refuseIllegalUpgrade, refuseIllegalRollback } from './check-upgrade-call';
 
 test.each([
   // Columns: observed version, target version, result when managed, result on a tenant's own machines.
@@ -20,4 +20,36 @@ test.each([
     }
   };
   expect([said(true), said(false)]).toEqual([managed, own]);
+});
+
+describe('a rollback', () => {
+  const RUNNING = { bootId: 'boot', talosVersion: '1.13.10' };
+  const FAILED = { target: '1.13.10', from: '1.13.9', failure: 'UpgradeTimedOut' };
+  const NONE = { upgrade: undefined, installerRun: undefined, talosRollback: undefined };
+
+  test.each([
+    ['a failure of the running release', { upgrade: FAILED }],
+    ['an image that was installed in this boot', { installerRun: { bootId: 'boot', state: 'finished' } }],
+  ])('is allowed after %s', (_, records) => {
+    expect(() => refuseIllegalRollback(RUNNING, 'boot', { ...NONE, ...records })).not.toThrow();
+  });
+
+  test.each([
+    ['no record', {}],
+    ['an upgrade that has not failed', { upgrade: { ...FAILED, failure: undefined } }],
+    ['a failure of another release', { upgrade: { ...FAILED, target: '1.13.11' } }],
+    ['an unknown other slot', { upgrade: { ...FAILED, from: undefined } }],
+    ['an installer without an end', { upgrade: FAILED, installerRun: { bootId: 'boot', state: 'started' } }],
+    ['a call in this boot', { upgrade: FAILED, talosRollback: { bootId: 'boot' } }],
+  ])('is refused with %s', (_, records) => {
+    expect(() => refuseIllegalRollback(RUNNING, 'boot', { ...NONE, ...records })).toThrow(
+      expect.objectContaining({ code: 'DOWNGRADE_REFUSED' }),
+    );
+  });
+
+  test('is refused after a reboot, because Talos may have reverted by itself', () => {
+    expect(() => refuseIllegalRollback(RUNNING, 'earlier', { ...NONE, upgrade: FAILED })).toThrow(
+      expect.objectContaining({ code: 'MACHINE_REBOOTED' }),
+    );
+  });
 });

@@ -39,3 +39,39 @@ export function refuseIllegalComponent({
     });
   }
 }
+
+/** What Quorate has recorded about a machine's boot slots. */
+export interface RollbackRecords {
+  readonly upgrade:
+    | { readonly target: string; readonly from?: string; readonly failure?: string }
+    | undefined;
+  readonly installerRun: { readonly bootId: string; readonly state: string } | undefined;
+  readonly talosRollback: { readonly bootId: string } | undefined;
+}
+
+/**
+ * Talos's Rollback is a downgrade that Talos does not check. It may only leave a release that has failed on the machine,
+ * or undo an image that was installed in this boot, which keeps the running release.
+ * @param running what the machine has just reported.
+ */
+export function refuseIllegalRollback(
+  running: { readonly bootId?: string | undefined; readonly talosVersion?: string | undefined },
+  plannedBootId: string,
+  { upgrade, installerRun, talosRollback }: RollbackRecords,
+): void {
+  const { bootId, talosVersion } = running;
+  if (bootId !== plannedBootId) {
+    throw new DomainError('stale', 'MACHINE_REBOOTED', 'the machine has rebooted since its last probe');
+  }
+  const hasFailed =
+    upgrade?.failure !== undefined && upgrade.from !== undefined && upgrade.target === talosVersion;
+  const isAllowed = installerRun?.bootId === bootId ? installerRun.state === 'finished' : hasFailed;
+  if (!isAllowed || talosRollback?.bootId === bootId) {
+    const why = isAllowed ? 'has been sent in this boot already' : 'needs a recorded failure of that release';
+    throw new DomainError(
+      'refused',
+      'DOWNGRADE_REFUSED',
+      `a rollback from Talos ${talosVersion ?? ''} ${why}`,
+    );
+  }
+}

@@ -2,6 +2,7 @@ import { spanOf } from '../kubernetes/components';
 import { SHIPPED_RELEASES } from './shipped-releases';
 import { checkClusterVersionChange } from './check-version-change';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
+import type { ReleaseInForce } from './version-verdict';
 
 const context = {
   catalogue: SHIPPED_RELEASES,
@@ -43,4 +44,36 @@ test.each([
   ]);
   const change = { from: at('1.36.3'), to: at('1.35.4'), observedTalos: [], kubernetesSpan };
   expect(checkClusterVersionChange(change, context).violations[0]?.code).toBe(code);
+});
+
+describe.each([true, false])('lowering Talos from 1.13.10 (managed: %s)', (managed) => {
+  const refusalOf = (talosVersion: string, inForce?: ReleaseInForce) =>
+    checkClusterVersionChange(
+      {
+        from: { ...at('1.35.4'), talosVersion: '1.13.10' },
+        to: { ...at('1.35.4'), talosVersion },
+        observedTalos: [inForce?.version ?? '1.13.10'],
+        inForce,
+      },
+      { ...context, managed },
+    ).violations[0];
+
+  test('is allowed to the release that every machine runs', () => {
+    expect(refusalOf('1.13.9', { version: '1.13.9' })).toBeUndefined();
+  });
+
+  test('is refused to any other release, and if the machines run the newer one', () => {
+    const code = 'DOWNGRADE_REFUSED';
+    expect(refusalOf('1.13.9')).toMatchObject({ code, remedy: 'Use v1.13.10 or newer.' });
+    expect(refusalOf('1.13.8', { version: '1.13.9' })).toMatchObject({
+      code,
+      remedy: 'Use v1.13.10 or newer, or return to v1.13.9.',
+    });
+    const obstacle = { reason: 'b has not reported its release', remedy: 'Wait.' };
+    expect(refusalOf('1.13.9', { version: '1.13.9', obstacle })).toMatchObject({
+      code,
+      reason: 'Talos 1.13.10 to 1.13.9 is a downgrade, because b has not reported its release.',
+      remedy: 'Wait.',
+    });
+  });
 });

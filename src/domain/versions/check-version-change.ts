@@ -4,7 +4,7 @@
  */
 import type { Violation } from '../shared/errors';
 import { checkChange } from './check-versions';
-import { readVersion, sameVersion } from './parse-version';
+import { readVersion, sameVersion, compareVersions, minorOf } from './parse-version';
 import {
   type VersionSpan,
   KUBERNETES_PATH,
@@ -29,13 +29,21 @@ export function checkClusterVersionChange(
   if (!isLegible(from) || !isLegible(to) || isSame(from, to)) {
     return checkChange(change, context);
   }
-  const verdicts = whereMachinesAre(change).map((pair) => {
+  const start = isReturn(change) ? { ...from, talosVersion: to.talosVersion } : from;
+  const verdicts = whereMachinesAre({ ...change, from: start }).map((pair) => {
     const verdict = checkChange({ ...change, from: pair }, context);
     return { ...verdict, violations: verdict.violations.map((one) => blame(one, pair, change)) };
   });
   const refused = verdicts.find(({ violations }) => violations.length > 0);
   return { warnings: verdicts[0]?.warnings ?? [], violations: refused?.violations ?? [] };
 }
+
+/** Whether the template returns to the release that every machine runs. Configs keep the form of the first minor version. */
+const isReturn = ({ to, inForce, createdWithTalos = to.talosVersion }: VersionChange): boolean =>
+  inForce !== undefined &&
+  inForce.obstacle === undefined &&
+  sameVersion(inForce.version, to.talosVersion) &&
+  compareVersions(minorOf(to.talosVersion), minorOf(createdWithTalos)) >= 0;
 
 /** Names the lagging component that caused the refusal, since the requested versions do not show it. */
 function blame(

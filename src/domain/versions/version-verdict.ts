@@ -18,6 +18,7 @@ export interface VersionChange {
   readonly to: VersionPair;
   /** The user accepted a downgrade. Ignored for managed clusters. */
   readonly allowDowngrade?: boolean;
+  readonly inForce?: ReleaseInForce | undefined;
   /** Unmanaged clusters never go below the minor that they were created with. */
   readonly createdWithTalos?: string;
 }
@@ -69,4 +70,10 @@ export interface VersionSpan {
 export interface AskedVersions {
   readonly talosVersion?: string;
   readonly kubernetesVersion?: string;
+}
+
+/** The newest release below the template's that machines run. Without an obstacle, the template may return to it. */
+export interface ReleaseInForce {
+  readonly version: string;
+  readonly obstacle?: { readonly reason: string; readonly remedy: string };
 }

@@ -15,6 +15,7 @@ import {
   type RunningImage,
   type TalosUpgrade,
   type TalosTarget,
+  type TalosRollbackCall,
 } from '../../reconcile/ports/talos-machines';
 import { commandFailure, isServiceError, messageOf } from './connection/call-failures';
 import type { ClientIdentities } from './connection/client-identities';
@@ -34,6 +35,7 @@ import { TalosConnection, unary } from './connection/talos-connection';
 import { closeConnections, withConnection } from './connection/shared-connections';
 import { wantsStaging } from '../../domain/versions/wants-staging';
 import { talosHas } from '../../domain/versions/talos-capabilities';
+import { rollBack } from './roll-back-talos';
 
 export interface GrpcTalosMachinesOptions {
   readonly identities: ClientIdentities;
@@ -133,6 +135,10 @@ export class GrpcTalosMachines extends TalosMachines {
     } catch (error) {
       throw isServiceError(error) ? commandFailure(error) : error;
     }
+  }
+
+  rollBack(target: ConfiguredTarget, call: TalosRollbackCall): Promise<void> {
+    return this.command(target, (connection) => rollBack(connection, call, this.commandDeadline()));
   }
 
   bootstrapManifests(target: ConfiguredTarget): Promise<readonly KubernetesObject[]> {

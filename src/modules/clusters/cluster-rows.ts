@@ -52,6 +52,7 @@ export interface ClusterOverview {
 export interface ClusterRow extends ClusterOverview {
   readonly spec: ClusterSpec;
   readonly templateText: string;
+  readonly takesBackSince?: Date | null;
   readonly writers?: WriterRecord | null;
   /** The reconciler's records, by manifest name. One with a hash has been applied. */
   readonly manifests: Readonly<Record<string, { readonly hash?: string }>>;

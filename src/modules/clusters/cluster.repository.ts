@@ -36,6 +36,7 @@ import type { ManifestSpec } from '../../domain/manifest/manifest-spec';
 import { readNullable } from '../../database/statements/json-columns';
 import { dropRestore } from '../../database/statements/write-restore';
 import { RestoreView } from '../../domain/planner/model/stored/backups';
+import { beginTakingBack } from '../../database/statements/begin-taking-back';
 
 export interface SpecWrite {
   readonly spec: ClusterSpec;
@@ -218,6 +219,25 @@ export class ClusterRepository {
     const isAborted = (hold?.upgradeHold as { kind?: string } | null)?.kind === 'aborted';
     const data = { upgradeRetriedAt, ...(isAborted && { upgradeHold: Prisma.DbNull }) };
     await clientOf(tx).cluster.update({ where: { id }, data });
+    await beginTakingBack(clientOf(tx), id);
+  }
+
+  /** Lets the other changes go on without an upgrade that has halted or was aborted. Returns whether anything held them. */
+  async giveUpUpgrade(tx: TenantTx, id: string): Promise<boolean> {
+    const wasUnmarked = await beginTakingBack(clientOf(tx), id);
+    return (await this.allowReboots(tx, id)) || wasUnmarked;
+  }
+
+  /** Lets the reboots for config changes go on after an abort. Returns whether it held them. */
+  private async allowReboots(tx: TenantTx, id: string): Promise<boolean> {
+    const row = await clientOf(tx).cluster.findFirst({ where: { id }, select: { upgradeHold: true } });
+    const hold = row?.upgradeHold as StoredUpgradeHold | null | undefined;
+    if (hold?.kind !== 'aborted' || hold.allowsReboots === true) {
+      return false;
+    }
+    const allowing: StoredUpgradeHold = { ...hold, allowsReboots: true };
+    await updateRow(tx, id, { upgradeHold: asNullableJson(allowing) });
+    return true;
   }
 
   async setMaintenance(tx: TenantTx, id: string, record: MaintenanceRecord): Promise<void> {
@@ -251,7 +271,8 @@ export class ClusterRepository {
     return (await clientOf(tx).$queryRawUnsafe<unknown[]>(OLDER_WORKERS, OLDER_SESSIONS)).length > 0;
   }
 
-  rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {
+  async rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {
+    await this.allowReboots(tx, id);
     return updateRow(tx, id, { caRotation: { ...rotation, rebootsLeavingWorkers: true } });
   }
 
@@ -271,7 +292,10 @@ export class ClusterRepository {
     return updateRow(tx, id, { pause: asNullableJson(pause) });
   }
 
-  setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow> {
+  async setUpgradeHold(tx: TenantTx, id: string, hold: StoredUpgradeHold | null): Promise<ClusterRow> {
+    if (hold?.kind === 'aborted') {
+      await beginTakingBack(clientOf(tx), id);
+    }
     return updateRow(tx, id, { upgradeHold: asNullableJson(hold) });
   }
 

@@ -58,7 +58,7 @@ test.each([
     name: 'an operator, for a cluster whose upgrade halted',
     row: cluster({ conditions: [{ ...upToDate, status: 'False', reason: 'RolledBack' }] }),
     by: viewer('operator'),
-    refused: { 'rotate-ca': 'UPGRADE_RUNNING' },
+    refused: {},
   },
   {
     name: 'an operator, for a cluster whose upgrade waits for its maintenance window',

@@ -9,14 +9,15 @@ import { isPlatformRole } from '../../domain/access/roles';
 import { refuseOperatorRetry } from '../../domain/planner/status/operator-retry';
 import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
 import { whyKeepDiscoveryIdentity } from '../../domain/planner/observe/changes/rotation-scope';
-import { DEFERRALS } from '../../domain/planner/status/condition-queries';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterMachineRow, ClusterOverview, ClusterRow } from './cluster-rows';
-import { isHalted, isUpgradeOpen, upgradeHoldOf } from './upgrade-run';
+import { isHalted, isUpgradeOpen, upgradeHoldOf, isRetryable, isTalosWithdrawn } from './upgrade-run';
 import type { Refusal } from '../../domain/shared/refusal';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
 import { refuseReplacement } from '../../domain/planner/status/refuse-replacement';
 import { refuseRestoreCancel } from './refuse-restore-cancel';
+import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
+import type { ConditionReason, ConditionType } from '../../domain/shared/condition-names';
 
 export interface Viewer {
   readonly principal: Principal;
@@ -66,13 +67,17 @@ export function refuseUpgradeRetry(
   cluster: ClusterOverview & Partial<Pick<ClusterRow, 'stuck'>>,
   role: Principal['role'],
 ): Refusal | undefined {
-  if (isPlatformRole(role) && cluster.deleteRequestedAt === null) {
-    return refuseOperatorRetry({ ...cluster, hold: upgradeHoldOf(cluster), halts: cluster.stuck ?? [] });
-  }
   // A machine that rejected its first config halts no rollout, so only this condition shows it.
   const isRejected = cluster.conditions.some(
     ({ type, status }) => type === 'ConfigAccepted' && status === 'False',
   );
+  if (isTalosWithdrawn(cluster) && !isRetryable(cluster) && !isRejected) {
+    const reason = `Talos ${cluster.spec.talosVersion} has been withdrawn, so cluster ${cluster.name} cannot be upgraded to it`;
+    return { code: 'TALOS_WITHDRAWN', reason };
+  }
+  if (isPlatformRole(role) && cluster.deleteRequestedAt === null) {
+    return refuseOperatorRetry({ ...cluster, hold: upgradeHoldOf(cluster), halts: cluster.stuck ?? [] });
+  }
   const isOver = isHalted(cluster) || isRejected || upgradeHoldOf(cluster)?.kind === 'aborted';
   return cluster.deleteRequestedAt !== null || !isOver
     ? { code: 'NOTHING_TO_RETRY', reason: `no upgrade of cluster ${cluster.name} has halted or was aborted` }
@@ -120,7 +125,13 @@ export function refuseDeletion({ name, deletionProtection }: ClusterOverview): R
     : undefined;
 }
 
-/** A CA rotation is refused during other disruptions, because each of its phases waits for all machines. */
+/** The reasons, by condition, for which some machine would not take a rotation's configs until a person acts. */
+const KEEP_FROM_ROTATING: Readonly<Partial<Record<ConditionType, readonly ConditionReason[]>>> = {
+  ConfigUpToDate: [...CONFIG_HALTS, 'Locked', 'Paused'],
+  KubernetesUpToDate: ['ComponentTimedOut'],
+};
+
+/** Each phase of a CA rotation waits for all machines. It waits for no upgrade, because a leaked CA cannot. */
 export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined {
   const { name, restore, caRotation } = cluster;
   if (restore !== null) {
@@ -136,11 +147,13 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
       reason: `cluster ${name} is already rotating its CAs`,
     };
   }
-  // A leaked CA cannot wait for the maintenance window, or a disruption budget, so a rotation passes the work that does.
-  const conditions = cluster.conditions.filter(({ reason }) => !DEFERRALS.includes(reason));
-  return isUpgradeOpen({ ...cluster, conditions })
-    ? { code: 'UPGRADE_RUNNING', reason: `an upgrade of cluster ${name} has not finished` }
-    : undefined;
+  const obstacle = cluster.conditions.find(({ type, reason }) => KEEP_FROM_ROTATING[type]?.includes(reason));
+  return (
+    obstacle && {
+      code: 'UPGRADE_RUNNING',
+      reason: `a rollout of cluster ${name} has not finished: ${obstacle.message}`,
+    }
+  );
 }
 
 export function refuseNewDiscoveryIdentity(snapshot: ClusterSnapshot): Refusal | undefined {

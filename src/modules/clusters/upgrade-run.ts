@@ -1,11 +1,14 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
-import { heldReason, upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/upgrade-hold';
-import { DEFERRALS } from '../../domain/planner/status/condition-queries';
+import { heldReason } from '../../domain/planner/observe/changes/upgrade-hold';
+import { DEFERRALS, hasStopped, UPGRADES } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';
-import type { ClusterOverview } from './cluster-rows';
 import { RESIZE_HALTED } from '../../domain/planner/observe/changes/standing-failures';
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
+import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/requested-hold';
+import { compareVersions } from '../../domain/versions/parse-version';
+import { changesImages } from '../../domain/maintenance/maintenance-record';
+import type { ClusterOverview, ClusterRow } from './cluster-rows';
 
 const RUN = ['TalosUpToDate', 'ConfigUpToDate', 'KubernetesUpToDate'];
 /** Condition reasons that halt a rollout until a retry. */
@@ -14,6 +17,7 @@ const HALTED = [
   'UpgradeTimedOut',
   'ComponentTimedOut',
   'ComponentRefused',
+  'Withdrawn',
   'DroppedApisInUse',
   ...CONFIG_HALTS,
 ];
@@ -63,7 +67,7 @@ const unchecked = (condition: Condition): Condition => ({
 export const withoutHalts = (cluster: ClusterOverview): ClusterOverview => ({
   ...cluster,
   conditions: cluster.conditions.map((one) =>
-    [...HALTED, RESIZE_HALTED].includes(one.reason) ? unchecked(one) : one,
+    [...HALTED, RESIZE_HALTED].includes(one.reason) && one.reason !== 'Withdrawn' ? unchecked(one) : one,
   ),
 });
 
@@ -83,18 +87,59 @@ type UpgradeKind = 'upgrade' | 'upgrade-kubernetes';
 
 /** Lists the upgrade operations that a version change needs: Talos first, then Kubernetes. */
 export const upgradeKinds = (before: ClusterSpec, after: ClusterSpec): readonly UpgradeKind[] => [
-  ...(before.talosVersion === after.talosVersion ? [] : (['upgrade'] as const)),
+  ...(compareVersions(after.talosVersion, before.talosVersion) > 0 ? (['upgrade'] as const) : []),
   ...(before.kubernetesVersion === after.kubernetesVersion ? [] : (['upgrade-kubernetes'] as const)),
 ];
 
-export function openUpgrades(cluster: ClusterOverview): readonly [UpgradeKind, ...UpgradeKind[]] {
-  const isOpen = (type: string): boolean =>
-    runConditions(cluster).some((c) => c.type === type && c.status !== 'True');
-  if (!isOpen('KubernetesUpToDate')) {
-    return ['upgrade'];
-  }
-  return isOpen('TalosUpToDate') ? ['upgrade', 'upgrade-kubernetes'] : ['upgrade-kubernetes'];
+type TemplateKind = UpgradeKind | 'update';
+
+const isOpen = (cluster: ClusterOverview, type: string): boolean =>
+  runConditions(cluster).some((c) => c.type === type && c.status !== 'True');
+
+/** Lists the operations of a sync. Other images need a Talos upgrade, so they share the fate of one that is unfinished. */
+export function kindsOfSync(
+  existing: ClusterRow,
+  spec: ClusterSpec,
+): readonly [TemplateKind, ...TemplateKind[]] {
+  const joinsUpgrade = changesImages(existing.spec, spec) && isOpen(existing, 'TalosUpToDate');
+  const [first = 'update', ...later] = new Set<TemplateKind>([
+    ...(joinsUpgrade ? (['upgrade'] as const) : []),
+    ...upgradeKinds(existing.spec, spec),
+  ]);
+  return [first, ...later];
 }
+
+/** An abort ends with another Talos version. Another Kubernetes version leaves an aborted Talos upgrade as it is. */
+export function holdAfterSync(existing: ClusterRow, spec: ClusterSpec): ClusterRow['upgradeHold'] {
+  const hold = upgradeHoldOf({ ...existing, spec });
+  const isOver =
+    hold?.kind === 'aborted' &&
+    hold.kubernetesVersion !== spec.kubernetesVersion &&
+    !isOpen(existing, 'TalosUpToDate');
+  return hold === undefined || isOver ? null : existing.upgradeHold;
+}
+
+/** Whether the upgrade to the template's Talos or Kubernetes version has halted, or was aborted or withdrawn. */
+export const hasStoppedUpgrade = ({ conditions }: ClusterOverview): boolean =>
+  UPGRADES.some((type) => hasStopped(conditions, type));
+
+export const isTalosWithdrawn = ({ conditions }: ClusterOverview): boolean =>
+  conditions.some(({ type, reason }) => type === 'TalosUpToDate' && reason === 'Withdrawn');
+
+/** Lists the operations of a retry. It leaves a withdrawn release out. */
+export function openUpgrades(cluster: ClusterOverview): readonly [TemplateKind, ...TemplateKind[]] {
+  const hasTalos = !isTalosWithdrawn(cluster);
+  if (!isOpen(cluster, 'KubernetesUpToDate')) {
+    return hasTalos ? ['upgrade'] : ['update'];
+  }
+  return hasTalos && isOpen(cluster, 'TalosUpToDate')
+    ? ['upgrade', 'upgrade-kubernetes']
+    : ['upgrade-kubernetes'];
+}
+
+/** The cluster's halts that a retry can end. */
+export const isRetryable = (cluster: ClusterOverview): boolean =>
+  isHalted({ ...cluster, conditions: cluster.conditions.filter(({ reason }) => reason !== 'Withdrawn') });
 
 export const isHalted = (cluster: ClusterOverview): boolean =>
   runConditions(cluster).some(({ reason }) => HALTED.includes(reason)) ||

@@ -49,6 +49,8 @@ import { HaltCheck, warnOfHalt } from './halt-check';
 import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
+import { releaseInForce } from '../../domain/planner/observe/changes/release-in-force';
+import type { ReleaseInForce } from '../../domain/versions/version-verdict';
 
 export interface SyncOptions extends ChangeTerms {
   readonly lock: boolean;
@@ -303,6 +305,7 @@ export class SyncPlanner {
       after: compiled,
       createdWithTalos: existing.createdWithTalos,
       observedTalos: await this.machines.observedTalosVersions(tx, existing.id),
+      inForce: await this.findInForce(existing, spec),
       kubernetesSpan: existing.kubernetesSpan ?? undefined,
       allowDowngrade: terms.allowDowngrade,
     });
@@ -322,6 +325,14 @@ export class SyncPlanner {
       isChangeRefused: refused.length > 0,
       changes,
     };
+  }
+
+  private async findInForce(existing: ClusterRow, spec: ClusterSpec): Promise<ReleaseInForce | undefined> {
+    const inspected =
+      spec.talosVersion === existing.spec.talosVersion
+        ? undefined
+        : await this.inspector.inspect(existing.id);
+    return inspected && releaseInForce(inspected.snapshot);
   }
 
   private async refuseImmutable(

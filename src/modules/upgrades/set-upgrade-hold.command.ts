@@ -60,7 +60,12 @@ export class SetUpgradeHoldHandler implements ICommandHandler<SetUpgradeHold> {
   }
 }
 
+/** A second abort counts if other work has gone on since the first, or if that is from before 0.9.0. */
 function isAlready(cluster: ClusterRow, input: HoldRequest | undefined): boolean {
   const hold = upgradeHoldOf(cluster);
-  return hold?.kind === input?.kind && (input?.kind !== 'paused' || hold?.reason === input.reason);
+  if (hold?.kind === 'aborted' && input?.kind === 'aborted') {
+    const holdsAll = hold.kubernetesVersion === cluster.spec.kubernetesVersion && hold.allowsReboots !== true;
+    return holdsAll && cluster.takesBackSince !== null;
+  }
+  return hold?.kind === input?.kind && hold?.reason === input?.reason;
 }

@@ -65,6 +65,8 @@ export interface ClusterRow extends StoredCluster {
   readonly freeze: Hold | undefined;
   /** The Talos version that new machines get instead of the template's. Set by `withWorkingRelease`. */
   readonly workingRelease: string | undefined;
+  /** The template's Talos release has been withdrawn. Set by `withWorkingRelease`. */
+  readonly isTalosWithdrawn: true | undefined;
   readonly maintenance: MaintenanceView | undefined;
   readonly generation: number;
   readonly observedGeneration: number;
@@ -123,7 +125,7 @@ export interface MachineRow extends StoredMachine, Presence {
   readonly addresses: readonly string[];
   readonly facts: MachineFacts | undefined;
   readonly factsAt: Date | undefined;
-  /** The template's Talos version, if the machine's config is for an earlier one. */
+  /** The template's Talos version, if the machine joined with an earlier one. */
   readonly awaitedTalos: string | undefined;
   /** The machine's Kubernetes versions and upgrade state. Undefined until its first config. */
   readonly kubernetes: MachineKubernetes | undefined;

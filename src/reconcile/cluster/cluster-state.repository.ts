@@ -22,8 +22,8 @@ import type { BackupReason } from '../backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows, MachineRow, OperationRow, ProjectionRow } from './cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/versions/running-versions';
-import type { Claims } from '../../domain/clusters/turnover';
-import type { BackupView } from '../../domain/planner/model/stored/backups';
+import type { Claims, StandInTerms } from '../../domain/clusters/turnover';
+import type { BackupView, RestoreView } from '../../domain/planner/model/stored/backups';
 import type { BlockedDrain } from '../../domain/planner/model/stored/rollout';
 import type { BootstrapManifests } from '../../domain/planner/model/stored/bootstrap';
 import type { EtcdUpkeep, MembershipChange } from '../../domain/planner/model/stored/etcd';
@@ -38,8 +38,6 @@ import type { ResetAttempts } from '../../domain/planner/model/stored/machine-re
 import type { ManifestRecord } from '../../domain/planner/model/stored/manifests';
 import type { ChangeOf } from '../../domain/shared/stored';
 import type { CLUSTER_COLUMNS, MACHINE_COLUMNS } from '../../domain/planner/model/stored/columns';
-import type { RestoreView } from '../../domain/planner/model/stored/backups';
-import type { StandInTerms } from '../../domain/clusters/turnover';
 
 export interface Reissue {
   readonly requestId: string;
@@ -146,7 +144,8 @@ export type KubernetesChange = Partial<
 export interface AppliedConfig {
   readonly configHash: string;
   readonly configAppliedAt: Date;
-  /** See `MachineRow`. It stays as it is if left out. */
+  /** See `MachineRow`. These two stay as they are if left out. */
+  readonly configTalos?: string;
   readonly awaitedTalos?: string | null;
 }
 
@@ -164,6 +163,7 @@ type GuardedClusterColumn =
   | 'pause'
   | 'recovery'
   | 'restore'
+  | 'takesBackSince'
   | 'upgradeHold'
   | 'upgradeRetriedAt';
 type GuardedMachineColumn = 'configAppliedAt' | 'removal' | 'repair' | 'resetSentAt';
@@ -381,6 +381,13 @@ export abstract class ClusterStateRepository {
     at: Date,
   ): Promise<void>;
   abstract recordShutDown(lease: Lease, machineId: string, at: Date): Promise<void>;
+  /** Throws `stale`, without writing, if a sync has changed the cluster since it was read. */
+  abstract recordUpgradeStart(
+    lease: Lease,
+    cluster: ClusterRow,
+    machineId: string,
+    upgrade: SentUpgrade,
+  ): Promise<void>;
   /** Records how a machine's Talos upgrade ended. A null failure means success, and clears the upgrade's record. */
   abstract recordUpgradeEnd(
     lease: Lease,

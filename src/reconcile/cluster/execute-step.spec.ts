@@ -58,7 +58,7 @@ test.each([
 ])('a machine is upgraded with an image from %s', async (_what, schematicId, patched, expected) => {
   const images: string[] = [];
   const tools = stepTools({
-    store: { changeMachine: async () => undefined },
+    store: { changeMachine: async () => undefined, recordUpgradeStart: async () => undefined },
     talos: {
       readRunningImage: async () => ({ platform: 'metal', secureBoot: false, schematicId: 'own' }),
       upgrade: async (_target, { image }) => void images.push(image),

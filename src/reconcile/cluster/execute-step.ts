@@ -77,6 +77,7 @@ import {
   endUpgradeReplacement,
   recordFailedChanges,
 } from './upgrades/execute-upgrade-replacement';
+import { endTalosRollback, rebootAfterRollback, rollBackTalos } from './upgrades/execute-talos-rollback';
 
 export async function executeStep(
   ports: StepTools,
@@ -257,6 +258,12 @@ export async function executeStep(
       return resetMachine(tools, step.machineId, rows, lease);
     case 'UpgradeTalos':
       return upgradeTalos(tools, step, rows, lease);
+    case 'RollBackTalos':
+      return rollBackTalos(tools, step, rows, lease);
+    case 'RebootAfterRollback':
+      return rebootAfterRollback(tools, step, rows, lease);
+    case 'EndTalosRollback':
+      return endTalosRollback(tools, step, rows, lease);
     case 'BeginUpgradeReplacement':
       return beginUpgradeReplacement(tools, step, lease);
     case 'EndUpgradeReplacement':

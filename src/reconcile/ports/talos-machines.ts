@@ -4,6 +4,7 @@ import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
 import type { Overlay } from '../../domain/schematic/schematic';
 import type { ImageStore } from '../../domain/machines/installer-store';
+import type { RollbackRecords } from '../../domain/versions/check-upgrade-call';
 
 export interface RunningImage {
   readonly platform: string;
@@ -114,6 +115,14 @@ export interface TalosUpgrade {
   readonly mode?: 'maintenance';
 }
 
+export interface TalosRollbackCall {
+  /** The boot for which the rollback was planned. */
+  readonly bootId: string;
+  readonly records: RollbackRecords;
+  /** Called just before the call is sent. If it throws, nothing is sent. */
+  readonly beforeCall: () => Promise<void>;
+}
+
 export interface MachineImage {
   /**
    * `kubelet`: the system namespace of the CRI containerd, from which Talos runs the kubelet. `cri`: the images of pods.
@@ -189,6 +198,13 @@ export abstract class TalosMachines {
    * `unavailable` if the machine is unreachable or busy.
    */
   abstract upgrade(target: ConfiguredTarget, upgrade: TalosUpgrade): Promise<void>;
+
+  /**
+   * Makes the other boot slot the default, and reboots.
+   * @throws DomainError `refused` if the records do not allow it, with `MACHINE_REFUSED` if Talos rejects it; `stale` if the
+   * machine has rebooted; `unavailable` if it is unknown whether the call arrived.
+   */
+  abstract rollBack(target: ConfiguredTarget, call: TalosRollbackCall): Promise<void>;
 
   /**
    * Pre-pulls images.

@@ -58,6 +58,8 @@ export interface MachineRecord {
   written?: BootImage;
   /** The other boot slot, if it no longer holds the running system. */
   fallback?: BootImage;
+  /** The other boot slot, while the default one holds the running system. Absent until the first upgrade. */
+  previous?: BootImage;
   power: 'on' | 'off';
   /** The OS was wiped from the disk, so the machine cannot boot. */
   diskWiped: boolean;

@@ -1,26 +1,41 @@
 /** The two boot slots of a simulated machine. Each installer run overwrites the slot that is not the default. */
+interface Slot {
+  readonly version: string;
+  readonly boots: boolean;
+}
 
 export class BootSlots {
   /** Lets an incident act at the moment when an installer has switched the slots. */
   afterInstall: (() => void) | undefined;
-  /** The Talos versions that installers have written in this boot, newest first. */
-  private written: readonly { readonly version: string; readonly boots: boolean }[] = [];
+  /** The default slot, and the other one. `running` stands for the image that has booted. */
+  private slots: readonly [Slot | 'running', Slot | 'running' | undefined] = ['running', undefined];
 
-  /** Whether the next boot starts a newly installed image. */
+  /** Whether the next boot starts another image than the running one. */
   get awaitsReboot(): boolean {
-    return this.written.length > 0;
+    return this.slots[0] !== 'running';
   }
 
   /** Writes a slot, and makes it the default. */
   install(version: string, boots: boolean): void {
-    this.written = [{ version, boots }, ...this.written.slice(0, 1)];
+    this.slots = [{ version, boots }, this.slots[0]];
     this.afterInstall?.();
   }
 
-  /** Returns the version that starts: that of the default slot, or else that of the other one. */
+  /** Talos's Rollback makes the other slot the default, whatever it holds. False if it is empty. */
+  flip(): boolean {
+    const [preferred, other] = this.slots;
+    this.slots = other === undefined ? this.slots : [other, preferred];
+    return other !== undefined;
+  }
+
+  /** Returns the version that starts: that of the default slot, or else that of the other one, to which Talos reverts. */
   boot(running: string): string {
-    const [preferred, other] = this.written;
-    this.written = [];
-    return preferred?.boots === true ? preferred.version : (other?.version ?? running);
+    const resolve = (slot: Slot | 'running'): Slot =>
+      slot === 'running' ? { version: running, boots: true } : slot;
+    const preferred = resolve(this.slots[0]);
+    const other = this.slots[1] && resolve(this.slots[1]);
+    const [booted, spare] = preferred.boots || other === undefined ? [preferred, other] : [other, preferred];
+    this.slots = ['running', spare];
+    return booted.version;
   }
 }

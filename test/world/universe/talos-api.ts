@@ -4,7 +4,7 @@ import { newestKubernetesCa, trustedBundle } from '../../../src/domain/machine-c
 import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';
-import { refuseIllegalUpgrade } from '../../../src/domain/versions/check-upgrade-call';
+import { refuseIllegalUpgrade, refuseIllegalRollback } from '../../../src/domain/versions/check-upgrade-call';
 import {
   TalosMachines,
   type ConfigMode,
@@ -13,6 +13,7 @@ import {
   type RunningImage,
   type TalosTarget,
   type TalosUpgrade,
+  type TalosRollbackCall,
 } from '../../../src/reconcile/ports/talos-machines';
 import type { Exemptions } from '../exemptions';
 import { runInstaller, writeSlot } from './run-installer';
@@ -251,6 +252,25 @@ export class FakeTalosApi extends TalosMachines {
       }
       if (!onlyWrites) {
         writeSlot(this.world, machine, version);
+      }
+      machine.reboot('asked');
+    });
+  }
+
+  async rollBack(
+    target: ConfiguredTarget,
+    { bootId, records, beforeCall }: TalosRollbackCall,
+  ): Promise<void> {
+    await this.travel();
+    const asked = this.world.center.byEndpoint(target.talosEndpoint);
+    if (asked?.answersPlatform !== true) {
+      throw unavailable('it does not answer');
+    }
+    refuseIllegalRollback(asked.facts(target.secrets, undefined), bootId, records);
+    await beforeCall();
+    return this.call(target, 'Reboot', {}, (machine) => {
+      if (!machine.slots.flip()) {
+        throw refused('previous UKI not found');
       }
       machine.reboot('asked');
     });

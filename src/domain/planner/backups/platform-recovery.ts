@@ -21,6 +21,7 @@ import type { RefusalReason, Refusal } from '../model/refusal';
 import { activeMachines } from '../observe/supply/member-machines';
 import { isBeingRemoved } from '../observe/supply/read-departure';
 import type { RecoveryView } from '../model/stored/holds';
+import { isAttemptOver } from '../observe/changes/given-up';
 
 export const RECOVERED = 'MatchesItsRecords';
 const RECHECK_MS = 10_000;
@@ -82,7 +83,8 @@ function complaintsOf(snapshot: ClusterSnapshot, machine: MachineView): string[]
   const other = Object.entries(kubernetesVersions).find(
     ([component, version]) => compareVersions(version, recorded[component] ?? spec.kubernetesVersion) !== 0,
   );
-  const talosWaits = isPlatformUpgradeOpen(snapshot) && isDeferral(talosHoldOf(snapshot));
+  const talosWaits =
+    isAttemptOver(snapshot) || (isPlatformUpgradeOpen(snapshot) && isDeferral(talosHoldOf(snapshot)));
   const talos = talosVersionState(machine, spec.talosVersion);
   return [
     ...(talos === 'ahead' || (talos === 'behind' && !talosWaits)

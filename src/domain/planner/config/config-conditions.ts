@@ -19,16 +19,14 @@ import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
 import type { ConditionReason } from '../../shared/condition-names';
 import { budgetHoldOf } from '../observe/changes/platform-work';
-import {
-  awaitsUpgrade,
-  heldReason,
-  describeHold,
-  isRebootDeferred,
-  upgradeHoldOf,
-} from '../observe/changes/upgrade-hold';
+import { heldReason, describeHold, isRebootDeferred } from '../observe/changes/upgrade-hold';
 import { rolloutMachines } from '../observe/supply/member-machines';
 import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
 import { hasConfig } from '../observe/health/machine-health';
+import { requestedRebootHold } from '../observe/changes/requested-hold';
+import { awaitsUpgrade } from '../observe/changes/awaits-upgrade';
+import { isGivenUp } from '../observe/changes/given-up';
+import { whyTalosWaits } from '../observe/changes/judge-talos';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
 export const CONFIG_HALTS: readonly ConditionReason[] = ['ConfigRejected', 'ConfigRolledBack'];
@@ -51,7 +49,8 @@ export function configUpToDate(snapshot: ClusterSnapshot): ConditionDraft {
     reboots?.reason === 'DisruptionBudget'
       ? (undoing(snapshot) ?? applying(snapshot) ?? reboots)
       : (reboots ?? undoing(snapshot) ?? applying(snapshot));
-  const cause = progress ?? deferred(snapshot) ?? halted(snapshot) ?? locked(snapshot);
+  const cause =
+    progress ?? deferred(snapshot) ?? halted(snapshot) ?? afterUpgrade(snapshot) ?? locked(snapshot);
   if (cause !== undefined) {
     return { type, status: 'False', ...cause };
   }
@@ -87,6 +86,11 @@ const mayProceed = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   !haltedRollouts(snapshot).has(machine.setId) &&
   currentRejection(machine) === undefined;
 
+const isOutdated = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.installation === 'ConfigApplied' &&
+  machine.configHash !== machine.desiredConfigHash &&
+  mayProceed(snapshot, machine);
+
 function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   const inFlight = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
   const waiting = rolloutMachines(snapshot).filter(
@@ -97,7 +101,8 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
     return undefined;
   }
   const isDeferred = waiting.every((m) => isRebootDeferred(snapshot, m));
-  const hold = upgradeHoldOf(snapshot) ?? (isDeferred ? budgetHoldOf(snapshot) : awaitedWindow(snapshot));
+  const hold =
+    requestedRebootHold(snapshot) ?? (isDeferred ? budgetHoldOf(snapshot) : awaitedWindow(snapshot));
   if (hold !== undefined && inFlight.length === 0) {
     const message = `${counted(count, 'machine keeps', 'machines keep')} an older config: ${describeHold(hold)}`;
     return { reason: heldReason(hold), message };
@@ -127,14 +132,10 @@ function undoing(snapshot: ClusterSnapshot): Cause | undefined {
   return { reason: 'Applying', message };
 }
 
-/** Reports machines whose config is outdated, except those waiting for a Talos upgrade, which TalosUpToDate reports. */
+/** Reports machines whose config is outdated, except those that wait for a Talos upgrade. */
 function applying(snapshot: ClusterSnapshot): Cause | undefined {
   const isDue = (m: MachineView): boolean =>
-    m.installation === 'ConfigApplied' &&
-    m.configHash !== m.desiredConfigHash &&
-    mayProceed(snapshot, m) &&
-    !isRebootDeferred(snapshot, m) &&
-    !awaitsUpgrade(snapshot, m);
+    isOutdated(snapshot, m) && !isRebootDeferred(snapshot, m) && !awaitsUpgrade(snapshot, m);
   const open = rolloutMachines(snapshot).filter((m) => m.configChange !== undefined || isDue(m));
   if (open.length === 0) {
     return undefined;
@@ -147,6 +148,19 @@ function applying(snapshot: ClusterSnapshot): Cause | undefined {
         message: `the platform's config change on ${machines} is ${describeWindow(window)}`,
       }
     : { reason: 'Applying', message: `applying and verifying a changed config on ${machines}` };
+}
+
+/** Reports the changed configs that follow a Talos upgrade, with the reason for which that waits. */
+function afterUpgrade(snapshot: ClusterSnapshot): Cause | undefined {
+  const open = rolloutMachines(snapshot).filter((m) => isOutdated(snapshot, m) && awaitsUpgrade(snapshot, m));
+  if (open.length === 0) {
+    return undefined;
+  }
+  const message = `${counted(open.length, 'machine gets', 'machines get')} a changed config after the Talos upgrade`;
+  const why = isGivenUp(snapshot) ? undefined : whyTalosWaits(snapshot);
+  return why === undefined
+    ? { reason: 'Applying', message }
+    : { reason: why.reason, message: `${message}: ${why.message}` };
 }
 
 function deferred(snapshot: ClusterSnapshot): Cause | undefined {

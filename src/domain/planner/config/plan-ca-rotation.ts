@@ -17,7 +17,6 @@ import {
   ISSUING,
   withoutChain,
 } from '../observe/changes/observe-rotation';
-import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { areExtensionCasSettled } from '../observe/changes/observe-extension-cas';
 import { planExtensionCas } from './plan-extension-cas';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
@@ -97,10 +96,6 @@ function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): Wait | un
   const on = snapshot.cluster.name;
   const { turnsLeft, issueAfter = snapshot.now } = rotation;
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
-  // A halted Talos upgrade blocks the CA rotation: machines that await it get no config, and only a user can resume it.
-  if (awaited.length > 0 && observeRollout(snapshot).isHalted) {
-    return { on, cause: 'RotationAwaitsUpgrade' };
-  }
   if (awaited.length > 0) {
     return { on, cause: 'RotationAwaitsMachines', hostnames: awaited };
   }

@@ -13,7 +13,7 @@ import { step } from '../model/cluster-step';
 import { byHostname, unhealthyFirst, leaderLast, whyNotInterrupt } from '../disruption/disruption-safety';
 import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
-import { awaitsUpgrade, isRebootDeferred } from '../observe/changes/upgrade-hold';
+import { isRebootDeferred } from '../observe/changes/upgrade-hold';
 import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import { haltedRollouts, waitsForReboot } from '../observe/changes/config-status';
 import { isRemediable } from '../observe/health/unhealthy-machines';
@@ -21,6 +21,8 @@ import { isStuckBooting } from './plan-machine-configs';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
 import { leavingToConfigure } from '../observe/changes/leaving-configs';
 import { isDeniedSecrets, mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
+import { awaitsUpgrade } from '../observe/changes/awaits-upgrade';
+import { rollbackOfImage } from '../observe/changes/observe-rollback';
 
 export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
   const open = rolloutMachines(snapshot).filter(
@@ -29,6 +31,7 @@ export function planConfigReboots(snapshot: ClusterSnapshot): Decision {
       !m.locked &&
       !isDeniedSecrets(snapshot, m) &&
       !awaitsUpgrade(snapshot, m) &&
+      rollbackOfImage(snapshot, m) === undefined &&
       !isRebootDeferred(snapshot, m) &&
       !haltedRollouts(snapshot).has(m.setId) &&
       !isStuckBooting(snapshot, m) &&

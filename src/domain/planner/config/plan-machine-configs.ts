@@ -22,12 +22,12 @@ import {
   waitsForReboot,
   workersAwaitIssuers,
 } from '../observe/changes/config-status';
-import { awaitsUpgrade } from '../observe/changes/upgrade-hold';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
 import { describeInstallTrouble } from '../observe/health/describe-installation';
 import { mayOldEtcdRun } from '../observe/etcd/observe-restore';
 import { activeMachines } from '../observe/supply/member-machines';
+import { awaitsUpgrade } from '../observe/changes/awaits-upgrade';
 
 /** A machine counts as stuck if etcd (on a worker, the kubelet) has not started after booting for this long. */
 export const BOOT_STUCK_MS = 2 * 60_000;

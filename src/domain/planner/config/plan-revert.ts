@@ -14,6 +14,7 @@ import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isMachineReady } from '../observe/health/machine-health';
 import { activeMachines } from '../observe/supply/member-machines';
 import type { ConfigRejection } from '../model/stored/machine-config';
+import { isGivenUp } from '../observe/changes/given-up';
 
 /** Reverts one set at a time, because each step writes the record of all sets. */
 export const planRevert = (snapshot: ClusterSnapshot): readonly ClusterStep[] =>
@@ -48,7 +49,11 @@ function revertAfterFailure(
   }
   const because = `${hostname} ${describeRejection(configRejection)}`;
   if (areOnlyPatchesToBlame(snapshot, machine)) {
-    const fields = { setId, ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }) };
+    const fields = {
+      setId,
+      ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }),
+      ...(isRejectedByOlderTalos(snapshot, machine) && { wantedTalos: snapshot.cluster.spec.talosVersion }),
+    };
     return step('RevertPatches', hostname, because, fields);
   }
   // The halted rollout protects running machines only. New machines need the good patches, because
@@ -62,12 +67,15 @@ function revertAfterFailure(
 
 /**
  * Whether the failed config differs from the machine's current one only in its patches. A rejection by an outdated Talos
- * does not count, because the machine may accept the patches after its upgrade.
+ * does not count while its upgrade is still to come, because the machine may accept the patches then.
  */
-const areOnlyPatchesToBlame = ({ cluster }: ClusterSnapshot, machine: MachineView): boolean =>
+const areOnlyPatchesToBlame = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   machine.goodConfigHash === machine.configHash &&
-  (machine.configRejection?.rolledBack === true ||
-    talosVersionState(machine, cluster.spec.talosVersion) !== 'behind');
+  (!isRejectedByOlderTalos(snapshot, machine) || isGivenUp(snapshot));
+
+const isRejectedByOlderTalos = ({ cluster }: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.configRejection?.rolledBack !== true &&
+  talosVersionState(machine, cluster.spec.talosVersion) === 'behind';
 
 /** Whether a machine of the set is healthy with the template's config. */
 const isTemplateProven = (snapshot: ClusterSnapshot, { id }: MachineSetView): boolean =>

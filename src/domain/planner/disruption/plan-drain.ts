@@ -19,13 +19,19 @@ import {
   holdsTenantChange,
   isPlatformWork,
 } from '../observe/changes/platform-work';
-import { isRebootDeferred, rebootHoldOf, talosHoldOf } from '../observe/changes/upgrade-hold';
+import {
+  isRebootDeferred,
+  rebootHoldOf,
+  talosHoldOf,
+  imageRollbackHoldOf,
+} from '../observe/changes/upgrade-hold';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { rolloutMachines } from '../observe/supply/member-machines';
 import { isDepartureUnderWay } from '../../machines/departure';
 import { removalRecordedAt } from '../observe/supply/read-departure';
 import type { BlockedDrain } from '../model/stored/rollout';
 import type { NodeDrain } from '../model/stored/machine-removal';
+import { rollbackOfImage } from '../observe/changes/observe-rollback';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -194,7 +200,8 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   return (
     removalRecordedAt(snapshot, machine) !== undefined ||
     isDropped ||
-    (!machine.locked && (isNextToReboot || isNextToUpgrade(snapshot, machine))) ||
+    (!machine.locked &&
+      (isNextToReboot || isNextToUpgrade(snapshot, machine) || isNextToRollBack(snapshot, machine))) ||
     (isUpgrading(machine) && !hasReturned(machine))
   );
 }
@@ -204,3 +211,6 @@ function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boole
   const { behind, isHalted } = observeRollout(snapshot);
   return !isHalted && behind.includes(machine) && talosHoldOf(snapshot) === undefined;
 }
+
+const isNextToRollBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  rollbackOfImage(snapshot, machine) !== undefined && imageRollbackHoldOf(snapshot) === undefined;

@@ -7,7 +7,13 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../mode
 import { step, type ClusterStep, type FailureRecord } from '../model/cluster-step';
 import type { FailedAttempts, FailedChanges, FailedRelease, Failure } from '../model/failed-changes';
 import { formerRelease, isReleaseProven } from '../observe/changes/observe-release';
-import { failedMove, failedRelease, failedResize, haltedRelease } from '../observe/changes/standing-failures';
+import {
+  failedMove,
+  failedRelease,
+  failedResize,
+  haltedRelease,
+  isAttemptedAfter,
+} from '../observe/changes/standing-failures';
 import { isVoter } from '../observe/etcd/control-plane-removals';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasConfig } from '../observe/health/machine-health';
@@ -26,6 +32,9 @@ import {
 import { MAX_RETRIES } from '../observe/health/unhealthy-machines';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { whyUnwanted } from '../observe/changes/replacement-terms';
+import { talosVersionState } from '../observe/changes/observe-talos-versions';
+import { compareVersions } from '../../versions/parse-version';
+import { activeMachines } from '../observe/supply/member-machines';
 
 /** The next attempt is requested just after a failure, and another clock may date it before. */
 const SAME_MOMENT_MS = 30_000;
@@ -221,12 +230,14 @@ function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   if (isReleaseProven(snapshot)) {
     const because = `a machine works with Talos ${spec.talosVersion}`;
     const rest = { ...failedChanges, release: undefined };
-    return failedChanges?.release
+    // After a return to an earlier release, the newer one has still failed.
+    return failedChanges?.release &&
+      compareVersions(failedChanges.release.talosVersion, spec.talosVersion) <= 0
       ? [step('RecordFailedChanges', name, because, { failedChanges: rest })]
       : [];
   }
   if (tried?.upgrade?.failure === undefined) {
-    return [];
+    return haltAgain(snapshot);
   }
   const { sentAt: at, failure: symptom, successorFault } = tried.upgrade;
   const message = successorFault ?? `the upgrade of ${tried.hostname} failed`;
@@ -238,4 +249,25 @@ function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   return [
     step('RecordFailedChanges', tried.hostname, message, { failedChanges: { ...failedChanges, release } }),
   ];
+}
+
+/** A retry cannot upgrade a member that still has the failed release, so it must not end the halt. */
+function haltAgain(snapshot: ClusterSnapshot): readonly ClusterStep[] {
+  const { cluster, now } = snapshot;
+  const failure = failedRelease(cluster);
+  if (failure === undefined || haltedRelease(cluster) !== undefined) {
+    return [];
+  }
+  const member = activeMachines(snapshot).find(
+    (m) =>
+      m.role === 'control-plane' &&
+      talosVersionState(m, failure.talosVersion, m.wantedSchematic) === 'current' &&
+      isAttemptedAfter(cluster, m.upgrade?.sentAt ?? m.configAppliedAt ?? now),
+  );
+  if (member === undefined) {
+    return [];
+  }
+  const failedChanges = { ...cluster.failedChanges, release: { ...failure, at: now } };
+  const because = `${member.hostname} already runs Talos ${failure.talosVersion}, and does not work`;
+  return [step('RecordFailedChanges', member.hostname, because, { failedChanges, event: 'RolledBack' })];
 }

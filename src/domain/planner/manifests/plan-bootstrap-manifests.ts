@@ -8,11 +8,13 @@ import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { isMachineReady } from '../observe/health/machine-health';
-import { talosVersionState } from '../observe/changes/observe-talos-versions';
+import { talosVersionState, knownVersionOf } from '../observe/changes/observe-talos-versions';
 import type { ConditionReason } from '../../shared/condition-names';
 import { heldReason, describeHold, rolloutHoldOf } from '../observe/changes/upgrade-hold';
 import { activeMachines } from '../observe/supply/member-machines';
 import type { BootstrapManifests } from '../model/stored/bootstrap';
+import { isAttemptOver } from '../observe/changes/given-up';
+import { compareVersions } from '../../versions/parse-version';
 
 /** Bounds of the delay before bootstrap manifests are applied again. The delay equals the time since the first failure. */
 export const SOONEST_AGAIN_MS = 10_000;
@@ -21,10 +23,23 @@ export const LATEST_AGAIN_MS = 10 * 60_000;
 export const BOOTSTRAP_MANIFESTS = 'BootstrapManifestsUpToDate';
 const WHAT = 'the bootstrap manifests';
 
+/** The wanted release, or the oldest that a member runs once the attempt at that is over. */
+function talosOfManifests(snapshot: ClusterSnapshot): string {
+  const members = isAttemptOver(snapshot) ? activeMachines(snapshot) : [];
+  const [oldest] = members
+    .flatMap((machine) => (machine.role === 'control-plane' ? (knownVersionOf(machine) ?? []) : []))
+    .sort(compareVersions);
+  return oldest ?? snapshot.cluster.spec.talosVersion;
+}
+
 /** Whether the bootstrap manifests were applied for other versions, or came from a backup and have unknown versions. */
-function areOld({ cluster: { bootstrapManifests: made, bootstrappedAt, spec } }: ClusterSnapshot): boolean {
-  const isSame =
-    made?.talosVersion === spec.talosVersion && made.kubernetesVersion === spec.kubernetesVersion;
+function areOld(snapshot: ClusterSnapshot): boolean {
+  const { bootstrapManifests: made, bootstrappedAt, spec } = snapshot.cluster;
+  const talosVersion = talosOfManifests(snapshot);
+  const hasTalos =
+    made?.talosVersion === talosVersion ||
+    (isAttemptOver(snapshot) && compareVersions(made?.talosVersion ?? talosVersion, talosVersion) > 0);
+  const isSame = hasTalos && made?.kubernetesVersion === spec.kubernetesVersion;
   return bootstrappedAt !== undefined && !isSame;
 }
 
@@ -96,14 +111,15 @@ function planSync(snapshot: ClusterSnapshot): Contribution {
   }
   // Update the bootstrap manifests without waiting for workers, which tolerate a newer kube-proxy and may stay down.
   const controlPlane = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
-  const [via] = controlPlane;
+  const talosVersion = talosOfManifests(snapshot);
+  const via = controlPlane.find((machine) => talosVersionState(machine, talosVersion) === 'current');
   if (via === undefined || !controlPlane.every((machine) => isUpToDate(snapshot, machine))) {
     return NOTHING;
   }
   const change = failure === undefined ? 'CoreDNS follows the konnectivity setting' : 'some manifests failed';
   const because = isOld ? 'the control plane is up to date' : change;
   return {
-    steps: [step('SyncBootstrapManifests', cluster.name, because, { viaMachineId: via.id })],
+    steps: [step('SyncBootstrapManifests', cluster.name, because, { viaMachineId: via.id, talosVersion })],
     waiting: [],
   };
 }
@@ -113,7 +129,7 @@ function isUpToDate(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { kubernetes, facts, configHash, desiredConfigHash } = machine;
   const { talosVersion, kubernetesVersion } = snapshot.cluster.spec;
   return (
-    talosVersionState(machine, talosVersion) === 'current' &&
+    (talosVersionState(machine, talosVersion) === 'current' || isAttemptOver(snapshot)) &&
     Object.values(kubernetes.versions).every((version) => version === kubernetesVersion) &&
     kubernetes.sent === undefined &&
     facts?.kubernetesReady === true &&
@@ -132,7 +148,7 @@ export function bootstrapManifestConditions(snapshot: ClusterSnapshot): Conditio
   if (bootstrappedAt === undefined) {
     return [];
   }
-  const versions = `Talos ${spec.talosVersion} and Kubernetes ${spec.kubernetesVersion}`;
+  const versions = `Talos ${talosOfManifests(snapshot)} and Kubernetes ${spec.kubernetesVersion}`;
   if (areOld(snapshot)) {
     const message = `${WHAT} are not yet updated for ${versions}`;
     const hold = rolloutHoldOf(snapshot);

@@ -43,6 +43,8 @@ export interface ClusterPlan extends Plan<ClusterStep> {
   readonly verdict: Verdict;
   /** All requested work on the cluster is done, except for work that is blocked or that a user paused or locked. */
   readonly complete: boolean;
+  /** Names the machines that lack a part of the template although the plan is complete. */
+  readonly leftOut?: string | undefined;
   readonly progress: readonly Work[];
   readonly machines: readonly MachineProjection[];
   readonly stuck: readonly StuckObject[];

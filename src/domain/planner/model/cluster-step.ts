@@ -15,7 +15,7 @@ import { STEP_RULES, type ClusterStepType } from './step-rules';
 import type { FailedChanges } from './failed-changes';
 import type { BlockedDrain } from './stored/rollout';
 import type { EtcdUpkeep } from './stored/etcd';
-import type { ComponentFailure } from './stored/machine-upgrade';
+import type { ComponentFailure, TalosRollback } from './stored/machine-upgrade';
 import type { ConfigRejection } from './stored/machine-config';
 import type { StandInTerms } from '../../clusters/turnover';
 
@@ -140,7 +140,7 @@ export type ClusterStep =
       'RevertPatches',
       { readonly setId: string; readonly rejectedAtOnce?: true; readonly machines?: 'new' | 'none' } & Pick<
         ConfigRejection,
-        'haltedOn'
+        'haltedOn' | 'wantedTalos'
       >
     >
   /** Records that a machine failed to install Talos and is back in maintenance mode, for the `count`th time. */
@@ -330,6 +330,21 @@ export type ClusterStep =
         readonly forfeitLeadership: boolean;
       }
     >
+  /** Makes the other boot slot the default, and reboots. */
+  | Of<
+      'RollBackTalos',
+      WithoutBackup &
+        Pick<TalosRollback, 'version' | 'schematicId' | 'to' | 'bootId'> & {
+          readonly machineId: string;
+          readonly forfeitLeadership: boolean;
+        }
+    >
+  /** Reboots a machine that has stayed up after that call, whichever slot is the default. */
+  | Of<'RebootAfterRollback', { readonly machineId: string }>
+  | Of<
+      'EndTalosRollback',
+      { readonly machineId: string; readonly outcome: NonNullable<TalosRollback['outcome']> }
+    >
   /** Lets a new machine with the Talos version `to` replace the only control-plane machine. */
   | Of<'BeginUpgradeReplacement', { readonly machineId: string; readonly from: string; readonly to: string }>
   /** Keeps that machine after all. Its upgrade is then planned again, or done with a reboot. */
@@ -393,7 +408,7 @@ export type ClusterStep =
   | Of<'ApplyManifest', { readonly name: string; readonly viaMachineId: string }>
   | Of<'RemoveManifest', { readonly name: string; readonly viaMachineId: string }>
   /** Applies the bootstrap manifests, such as CoreDNS, as the given control-plane machine now renders them. */
-  | Of<'SyncBootstrapManifests', { readonly viaMachineId: string }>
+  | Of<'SyncBootstrapManifests', { readonly viaMachineId: string; readonly talosVersion: string }>
   | Of<
       'SyncPoolNodes',
       WantedNodes & {

@@ -47,6 +47,8 @@ export interface ClusterRolloutView {
   readonly unprotectedUpgrade: boolean;
   /** The Talos version that new machines get instead of the template's, while no member works with that one. */
   readonly workingRelease: string | undefined;
+  /** The template's Talos release has been withdrawn. It is read only while a machine may lack that release. */
+  readonly isTalosWithdrawn: true | undefined;
   readonly maintenance: MaintenanceView | undefined;
   readonly move: MoveView | undefined;
 }
@@ -65,6 +67,8 @@ export interface MaintenanceView {
   readonly patchedAt?: Date;
   /** When the platform last began an upgrade that keeps to the window. */
   readonly upgradedAt?: Date;
+  /** When a sync last asked for another Talos version or image. */
+  readonly talosChosenAt?: Date;
   /** The versions in the spec that the platform chose. */
   readonly platformVersions?: readonly VersionPart[];
   /** The latest Talos target that all machines were seen to run. */

@@ -66,7 +66,7 @@ export interface MachineConfigView {
    * until the machine that it replaces has left, unless they are `needed` for its boot. Any other's are `due`.
    */
   readonly newPatches: 'deferred' | 'needed' | 'due' | undefined;
-  /** The desired config is for the cluster's last working release, instead of the template's. */
+  /** It joins or has joined with the cluster's last working release, instead of the template's. */
   readonly hasWorkingRelease: true | undefined;
 }
 

@@ -34,6 +34,7 @@ export type RefusalReason =
   | 'MinorSkipped'
   | 'UpgradePaused'
   | 'UpgradeAborted'
+  | 'UpgradeWithdrawn'
   | 'UpgradeOutsideWindow'
   | 'UpgradeDisruptionBudget';
 

@@ -110,6 +110,9 @@ export const STEP_RULES = {
   // The machine pulls the installer image before it answers.
   UpgradeTalos: { ...ROLLS_OUT, deadlineMs: 15 * MINUTE_MS, isParallel: false },
   EndUpgrade: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: true },
+  RollBackTalos: { ...ROLLS_OUT, deadlineMs: 4 * MINUTE_MS, isParallel: false },
+  RebootAfterRollback: { ...UNGUARDED, deadlineMs: 4 * MINUTE_MS, isParallel: false },
+  EndTalosRollback: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   PullImages: { ...UNGUARDED, deadlineMs: 12 * MINUTE_MS, isParallel: true },
   UpgradeComponent: { ...ROLLS_OUT, deadlineMs: 3 * MINUTE_MS, isParallel: false, secrets: 'sends' },
   UpgradeKubeProxy: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },

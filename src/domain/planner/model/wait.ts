@@ -148,12 +148,7 @@ export type ConfigWait = Readonly<
 
 export type RotationWait = Readonly<
   | {
-      cause:
-        | 'CertificateChain'
-        | 'TokenCache'
-        | 'RotationAwaitsUpgrade'
-        | 'RotationAwaitsRestore'
-        | 'RotationAwaitsMove';
+      cause: 'CertificateChain' | 'TokenCache' | 'RotationAwaitsRestore' | 'RotationAwaitsMove';
     }
   | { cause: 'RotationAwaitsMachines' | 'RotationAwaitsKept'; hostnames: readonly string[] }
   | { cause: 'RotationGrace'; until: Date }
@@ -173,6 +168,8 @@ export type AddonWait = Readonly<
 export type UpgradeWait = Readonly<
   | { cause: 'UpgradeAwaitsRestore' | 'UpgradeAwaitsResize' | 'VersionUnknown' | 'UpgradeAwaitsImage' }
   | { cause: 'UpgradingTalos'; machine: MachineView; upgrade: SentUpgrade }
+  | { cause: 'RollingBackTalos'; to: string }
+  | { cause: 'UpgradeWithdrawn'; version: string }
   | { cause: 'UpgradingComponents'; machine: MachineView; why: string }
   | { cause: 'UpgradeByReplacement'; target: string; hasRoom: boolean }
   | { cause: 'PoolQueue'; work: string; pool: string }
@@ -212,7 +209,7 @@ export type HaltWait = Readonly<
 
 /** A halt that shows as the reason of a condition, and has no stuck object. */
 export type ConditionWait = Readonly<{
-  cause: 'Aborted' | 'DroppedApisInUse' | 'Locked' | 'ManifestRefused' | 'VersionAhead';
+  cause: 'Aborted' | 'DroppedApisInUse' | 'Locked' | 'ManifestRefused' | 'VersionAhead' | 'Withdrawn';
   condition: ConditionDraft;
 }>;
 

@@ -26,25 +26,21 @@ import { discoveryCondition } from '../membership/plan-affiliate-cleanup';
 import { bootstrapManifestConditions } from '../manifests/plan-bootstrap-manifests';
 import { manifestConditions } from '../manifests/plan-manifests';
 import { observeMembership } from '../observe/etcd/observe-membership';
-import { observeRollout, talosVersionState } from '../observe/changes/observe-talos-versions';
 import { configAccepted, configUpToDate } from '../config/config-conditions';
 import type { ConditionType, ConditionReason } from '../../shared/condition-names';
 import { agentRolloutConditions } from '../manifests/agent-rollout';
-import { describeInstalledImage } from './describe-installed-image';
 import { directRoutesConditions } from './direct-routes-condition';
 import { konnectivityConditions } from './konnectivity-condition';
 import { workloadNetworkCondition } from './workload-network-condition';
 import { describeNoSpace } from '../etcd/plan-space-recovery';
 import { isOutOfSpace } from '../observe/etcd/observe-etcd-space';
-import { heldReason, describeHold, talosHoldOf } from '../observe/changes/upgrade-hold';
 import { autoscalingConditions, awaitedWorkers } from '../autoscaling/autoscaling-condition';
 import { activeMachines, leavingMembers } from '../observe/supply/member-machines';
 import { aliveRequests } from '../observe/supply/observe-requests';
-import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { volumeConditions } from './volume-status';
-import { haltedRelease, haltReasonOf } from '../observe/changes/standing-failures';
 import { isBeingRemoved } from '../observe/supply/read-departure';
-import type { SentUpgrade } from '../model/stored/machine-upgrade';
+import { judgeTalos } from '../observe/changes/judge-talos';
+import { describeInstalledImage } from './describe-installed-image';
 
 const draft = (
   type: ConditionType,
@@ -136,57 +132,12 @@ function configuredCondition(snapshot: ClusterSnapshot): ConditionDraft {
     : draft('ConfigApplied', 'False', 'WaitingForConfig', message);
 }
 
-const describeFailure = (hostnames: string, { failure, successorFault }: SentUpgrade): string =>
-  successorFault ??
-  `${hostnames} ${failure === 'RolledBack' ? 'booted its previous image' : 'did not come back in time'}`;
-
-/** TalosUpToDate does not affect Ready: the control plane serves during a rolling upgrade. */
 function talosCondition(snapshot: ClusterSnapshot): ConditionDraft {
-  const condition = judgeTalosVersions(snapshot);
+  const condition = judgeTalos(snapshot);
   const [installed] = snapshot.machines.flatMap((m) => describeInstalledImage(snapshot, m) ?? []);
   return installed === undefined
     ? condition
     : { ...condition, message: `${condition.message}; ${installed}` };
-}
-
-function judgeTalosVersions(snapshot: ClusterSnapshot): ConditionDraft {
-  const type = 'TalosUpToDate';
-  const { target, ahead, behind, failed, inFlight: disrupted } = observeRollout(snapshot);
-  const inFlight = disrupted.filter((m) => m.upgrade?.kind === 'upgrade');
-  const names = (machines: readonly MachineView[]): string => machines.map((m) => m.hostname).join(', ');
-  const [broken] = failed;
-  if (broken?.upgrade?.failure !== undefined) {
-    const message = `${describeFailure(names(failed), broken.upgrade)}; the upgrade to ${target} is halted until it is retried`;
-    return draft(type, 'False', broken.upgrade.failure, message);
-  }
-  const halt = haltedRelease(snapshot.cluster);
-  if (halt !== undefined) {
-    return draft(
-      type,
-      'False',
-      haltReasonOf(halt),
-      `${halt.message}; the upgrade to ${target} is halted until it is retried`,
-    );
-  }
-  if (inFlight.length + behind.length > 0) {
-    const left = inFlight.length + behind.length;
-    const isOnlyImage = behind.every((m) => talosVersionState(m, target) === 'current');
-    const what = isOnlyImage && behind.length > 0 ? `the new image of Talos ${target}` : `Talos ${target}`;
-    const message = `${left} of ${counted(activeMachines(snapshot).length, 'machine')} not yet on ${what}`;
-    const isLocked = inFlight.length === 0 && behind.every((m) => m.locked);
-    const hold = runningReplacement(snapshot) === undefined ? talosHoldOf(snapshot) : undefined;
-    return hold !== undefined && inFlight.length === 0 && !isLocked
-      ? draft(type, 'False', heldReason(hold), `${message}: ${describeHold(hold)}`)
-      : draft(type, 'False', isLocked ? 'Locked' : 'Upgrading', message);
-  }
-  return ahead.length === 0
-    ? draft(type, 'True', 'AllAtVersion', `every reachable machine runs Talos ${target}`)
-    : draft(
-        type,
-        'False',
-        'VersionAhead',
-        `${names(ahead)} runs a newer Talos than ${target} and will not be downgraded`,
-      );
 }
 
 function bootstrappedCondition(snapshot: ClusterSnapshot): ConditionDraft {

@@ -11,7 +11,7 @@ import { observeConfigChange } from '../observe/changes/observe-config-change';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
 import type { ConditionDraft } from '../../shared/condition';
-import { isTrue, hasHalted, isDone, UPGRADES } from './condition-queries';
+import { isTrue, isDone, UPGRADES, hasStopped } from './condition-queries';
 import { leavingMembers } from '../observe/supply/member-machines';
 import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
 
@@ -46,9 +46,7 @@ export function isTooEarlyForService(snapshot: ClusterSnapshot, steps: readonly 
 /** A cluster that was Ready once becomes Degraded, never Provisioning again. */
 export function stateOf(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): ClusterState {
   const { cluster, requests, machines } = snapshot;
-  const isRolling =
-    !hasHalted(conditions) &&
-    conditions.some(({ type, reason }) => UPGRADES.includes(type) && reason === 'Upgrading');
+  const isRolling = conditions.some(({ type, reason }) => UPGRADES.includes(type) && reason === 'Upgrading');
   const upgrading = machines.find(isUpgrading);
   if (upgrading?.upgrade?.kind === 'config') {
     return 'Updating';
@@ -83,8 +81,8 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     snapshot.cluster.restore === undefined &&
     areWorkersComplete(snapshot) &&
     isDone(conditions, 'ConfigUpToDate') &&
-    (hasHalted(conditions) ||
-      (UPGRADES.every((type) => isDone(conditions, type)) && !awaitsManifests(snapshot))) &&
+    UPGRADES.every((type) => isDone(conditions, type)) &&
+    (hasStopped(conditions, 'KubernetesUpToDate') || !awaitsManifests(snapshot)) &&
     isSized(snapshot) &&
     areManifestsDone(snapshot)
   );

@@ -2,7 +2,7 @@
 import type { InstallerRun } from '../../machines/installer-run';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { pendingRun } from '../observe/changes/observe-installed-image';
-import { upgradeHoldOf } from '../observe/changes/upgrade-hold';
+import { upgradeHoldOf } from '../observe/changes/requested-hold';
 
 /** Undefined if the machine's next reboot starts the image that it runs now. */
 export function describeInstalledImage(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
@@ -28,6 +28,9 @@ export function whyUnwanted(
 ): string | undefined {
   if (version !== snapshot.cluster.spec.talosVersion || schematicId !== wantedSchematic) {
     return 'the cluster no longer asks for that image';
+  }
+  if (snapshot.cluster.isTalosWithdrawn === true) {
+    return 'that release has been withdrawn';
   }
   return upgradeHoldOf(snapshot)?.kind === 'aborted' ? 'the upgrade was aborted' : undefined;
 }

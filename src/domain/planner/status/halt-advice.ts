@@ -4,7 +4,6 @@ import type { StuckObject } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { Failure } from '../model/failed-changes';
 import type { Remedy } from '../model/remedy';
-import { upgradeHoldOf } from '../observe/changes/upgrade-hold';
 import { isManaged } from '../observe/supply/is-run-by-platform';
 import { whyDropped } from '../upgrades/prepare-component';
 import { remedyForOverload } from './advise-on-overload';
@@ -12,6 +11,14 @@ import { TENANT_COMMANDS, OPERATOR_COMMANDS } from './advised-commands';
 import { refuseOperatorRetry } from './operator-retry';
 import { tenantActs, tellTenant, tellOperators } from './remedies';
 import { activeMachines } from '../observe/supply/member-machines';
+import { upgradeHoldOf } from '../observe/changes/requested-hold';
+import {
+  isBrokenByRelease,
+  isRollingBackTalos,
+  observeRollout,
+} from '../observe/changes/observe-talos-versions';
+import { rollbackOfRelease } from '../observe/changes/observe-rollback';
+import { releaseInForce } from '../observe/changes/release-in-force';
 
 /** The condition names these APIs only while nothing else holds the Kubernetes upgrade, such as a closed window. */
 function findDroppedApis(snapshot: ClusterSnapshot): string | undefined {
@@ -38,6 +45,42 @@ export const adviseOnUpgrade = (snapshot: ClusterSnapshot, machine: MachineView,
   isManaged(snapshot, machine)
     ? adviseOnPlatformHalt(snapshot, `Find the cause in the cluster's timeline and ${log}, and fix it.`)
     : tenantActs('Check the machine, then run:', TENANT_COMMANDS.retry(snapshot.cluster.name));
+
+/**
+ * Advises on a Talos release that has failed. A retry is refused for a withdrawn release, and halts again while a member
+ * is broken by it.
+ */
+export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remedy {
+  const { isWithdrawn, target, failed } = observeRollout(snapshot);
+  const returning = failed.find((m) => isRollingBackTalos(m) || rollbackOfRelease(snapshot, m) !== undefined);
+  if (returning !== undefined) {
+    const wait = `Wait until ${returning.hostname} has returned to its previous release, then see:`;
+    return tellTenant(retry.actor, wait, TENANT_COMMANDS.explain(snapshot.cluster.name));
+  }
+  const inForce = releaseInForce(snapshot);
+  const back = inForce === undefined || inForce.obstacle !== undefined ? '' : `v${inForce.version} or `;
+  const other = `set ${back}a newer Talos release than ${target} in the template`;
+  if (isWithdrawn || failed.some(isBrokenByRelease)) {
+    return tellTenant(
+      isWithdrawn ? 'tenant' : retry.actor,
+      `A retry cannot help, so ${other}, and run:`,
+      TENANT_COMMANDS.sync(),
+    );
+  }
+  return { ...retry, action: `To give the upgrade up, ${other}. ${retry.action}` };
+}
+
+/** No sync starts a halted upgrade again, so a corrected template needs a retry too. */
+export const adviseOnFailedRelease = (snapshot: ClusterSnapshot, failure: Failure): Remedy =>
+  adviseOnRelease(
+    snapshot,
+    failure.cause === 'tenant' && !isStillOverloaded(snapshot, failure)
+      ? tenantActs('Or correct the cause, and then run:', TENANT_COMMANDS.retry(snapshot.cluster.name))
+      : adviseOnFailure(snapshot, failure),
+  );
+
+const isStillOverloaded = ({ cluster }: ClusterSnapshot, { symptom, generation }: Failure): boolean =>
+  symptom === 'Overloaded' && generation === cluster.generation;
 
 export function adviseOnFailure(snapshot: ClusterSnapshot, { symptom, cause }: Failure): Remedy {
   const retry = TENANT_COMMANDS.retry(snapshot.cluster.name);

@@ -11,7 +11,7 @@ import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { RESIZE_HALTED } from '../observe/changes/standing-failures';
 import { areWorkersComplete } from './cluster-conditions';
-import { HALTS, hasHalted, isDone, isTrue } from './condition-queries';
+import { isDone, isTrue } from './condition-queries';
 import {
   countConfigs,
   countControlPlane,
@@ -52,7 +52,7 @@ function workOf(name: StepName, conditions: Conditions, type: ConditionType): Wo
   if (status === 'True') {
     return { name, state: 'done', message: '' };
   }
-  const isHeld = isDone(conditions, type) || [...HALTS, RESIZE_HALTED, 'ManifestRefused'].includes(reason);
+  const isHeld = isDone(conditions, type) || [RESIZE_HALTED, 'ManifestRefused'].includes(reason);
   return { name, state: isHeld ? 'held' : 'due', message };
 }
 
@@ -96,7 +96,7 @@ function rolloutProgress(snapshot: ClusterSnapshot, conditions: Conditions): Wor
     if (!conditions.some((one) => one.type === type && one.reason === 'Upgrading')) {
       return work;
     }
-    return { ...work, message, state: hasHalted(conditions) ? 'held' : 'due' };
+    return { ...work, message };
   };
   const { inFlight } = observeRollout(snapshot);
   return [

@@ -41,7 +41,7 @@ function checked(round: string, state: HealthCheckResult['state']) {
 
 test.each([
   ['failed', 'a CA rotation', ['ApplyConfig x'], { ...word, turnsLeft: 2 }],
-  ['running', 'a CA rotation', [], { ...word, turnsLeft: 2 }],
+  ['running', 'a CA rotation', ['ApplyConfig x'], { ...word, turnsLeft: 2 }],
   ['failed', 'no rotation', [], undefined],
 ] as const)("with a check %s before x's Talos upgrade and %s, plans %j", (state, _, steps, caRotation) => {
   const given = checked('1 Talos x ', state).with({ caRotation });

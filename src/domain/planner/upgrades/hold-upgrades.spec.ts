@@ -60,9 +60,9 @@ describe('paused and aborted upgrades', () => {
       steps: ['UpgradeTalos b'],
     },
     {
-      name: 'an abort ends when the Kubernetes version changes',
+      name: 'another Kubernetes version does not end the abort of a Talos upgrade',
       given: behind().with(aborted({ kubernetesVersion: '1.35.0' })),
-      steps: ['UpgradeTalos b'],
+      steps: [],
     },
     {
       name: 'the machine being upgraded is still tracked',

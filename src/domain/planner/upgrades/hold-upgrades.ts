@@ -22,6 +22,9 @@ export function unlessHeld(
 }
 
 function detailsOf(hold: RolloutHold): Record<string, unknown> {
+  if (hold.kind === 'withdrawn') {
+    return { version: hold.version };
+  }
   if (hold.kind === 'budget') {
     return { budgets: hold.block.budgets, retryAt: hold.retryAt.toISOString() };
   }
@@ -31,6 +34,9 @@ function detailsOf(hold: RolloutHold): Record<string, unknown> {
 }
 
 function waitOf(on: string, hold: RolloutHold): Wait {
+  if (hold.kind === 'withdrawn') {
+    return { on, cause: 'UpgradeWithdrawn', version: hold.version };
+  }
   if (hold.kind === 'budget') {
     return { on, cause: 'UpgradesDeferred', ...hold };
   }

@@ -42,13 +42,13 @@ const messageOf = (given: SnapshotBuilder): string | undefined =>
 
 test.each<[string, SnapshotBuilder, object]>([
   ['the target', installed(), { to: NEW }],
-  ['an earlier target', installed({ version: '1.13.1' }), { to: '1.13.1' }],
+  ['an earlier target', installed({ version: '1.13.1', state: 'failed' }), { to: '1.13.1' }],
   [
     'an earlier schematic',
-    installed({ schematicId: 'x' }).marked('b', { wantedSchematic: 'y' }),
+    installed({ schematicId: 'x', state: 'failed' }).marked('b', { wantedSchematic: 'y' }),
     { schematicId: 'x' },
   ],
-])('a machine that has installed %s in this boot is rebooted into it', (_what, given, image) => {
+])('a machine that may have installed %s in this boot is rebooted', (_what, given, image) => {
   const because = expect.stringContaining('whose installer has already run');
   expect(planOf(given).steps).toMatchObject([{ type: 'UpgradeTalos', disruptive: true, because, ...image }]);
 });
@@ -61,10 +61,9 @@ test('a machine that installed an earlier target in an earlier boot is upgraded 
 
 test.each<[string, SnapshotBuilder]>([
   ['another member is not ready', installed().seen('c', { kubernetesReady: false })],
-  ['the upgrade is aborted', installed().with({ upgradeHold: ABORT })],
+  ['release 0.8.0 has aborted the upgrade', installed().with({ upgradeHold: ABORT })],
   ['the cluster is paused', installed().with({ pause: HOLD })],
   ['the platform is frozen', installed().with({ freeze: HOLD })],
-  ['the installed version is newer than the target', installed({ version: '1.14.0' })],
 ])('the reboot into an installed image waits while %s, and the status shows it', (_what, given) => {
   const { steps, machines } = planOf(given);
   expect(steps).toEqual([]);
@@ -73,6 +72,12 @@ test.each<[string, SnapshotBuilder]>([
     conditions.some(({ type }) => type === 'UpgradeInstalled'),
   );
   expect(marked.map(({ name }) => name)).toEqual(['b']);
+});
+
+test('a machine that may have installed a newer version than the target is not rebooted', () => {
+  const given = installed({ version: '1.14.0', state: 'failed' });
+  expect(planOf(given).steps).toEqual([]);
+  expect(messageOf(given)).toContain('b may start Talos 1.14.0 at its next reboot');
 });
 
 test.each([

@@ -8,6 +8,8 @@ import { whyDropped } from './prepare-component';
 import type { ConditionReason } from '../../shared/condition-names';
 import { heldReason, describeHold, kubernetesHoldOf } from '../observe/changes/upgrade-hold';
 import { memberMachines } from '../observe/supply/member-machines';
+import { isKubernetesLeftWaiting } from '../observe/changes/given-up';
+import { whyTalosWaits } from '../observe/changes/judge-talos';
 
 const draft = (status: 'True' | 'False', reason: ConditionReason, message: string): ConditionDraft => ({
   type: 'KubernetesUpToDate',
@@ -35,6 +37,11 @@ export function kubernetesUpgradeCondition(snapshot: ClusterSnapshot): Condition
   const message = `${behind.size} of ${counted(memberMachines(snapshot).length, 'machine')} not yet on Kubernetes ${target}`;
   if (inFlight.length === 0 && open.every(({ machine }) => machine.locked)) {
     return draft('False', 'Locked', message);
+  }
+  const stop =
+    inFlight.length === 0 && isKubernetesLeftWaiting(snapshot) ? whyTalosWaits(snapshot) : undefined;
+  if (stop !== undefined) {
+    return draft('False', stop.reason, `${message}: it needs the Talos upgrade, which has stopped`);
   }
   const hold = kubernetesHoldOf(snapshot);
   return hold !== undefined && inFlight.length === 0

@@ -138,10 +138,10 @@ test('recovery from a full etcd does not wait for the window', () => {
 });
 
 test.each([
-  ['joined with an older Talos is upgraded', 'hash', ['UpgradeTalos b'], 'Upgrading'],
-  ["is the last one of the platform's upgrade waits", 'old', [], 'OutsideWindow'],
-])('outside the window, a machine that %s', (_, configHash, steps, reason) => {
-  const given = cluster(CLOSED).seen('b', { talosVersion: '1.13.0' }).marked('b', { configHash });
+  ['joined with an older Talos is upgraded', A_SPEC.talosVersion, ['UpgradeTalos b'], 'Upgrading'],
+  ["is the last one of the platform's upgrade waits", '1.13.0', [], 'OutsideWindow'],
+])('outside the window, a machine that %s', (_, configTalos, steps, reason) => {
+  const given = cluster(CLOSED).seen('b', { talosVersion: '1.13.0' }).marked('b', { configTalos });
   const { conditions } = planCluster(given.build());
   expect([stepsOf(given), conditions.find(({ type }) => type === 'TalosUpToDate')?.reason]).toEqual([
     steps,

@@ -21,6 +21,7 @@ import { planKubelets } from './plan-kubelets';
 import { changeComponent, pullImages, whyNoConfig } from './prepare-component';
 import { companionsOf, olderServer } from './version-skew';
 import { hasTimedOut } from '../observe/health/has-timed-out';
+import { isGivenUp, isKubernetesLeftWaiting } from '../observe/changes/given-up';
 
 /** How long a Kubernetes component may take to become ready after its upgrade was sent. */
 export const COMPONENT_LIMIT_MS = 10 * 60_000;
@@ -71,7 +72,7 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
   if (rollout.open.length === 0 || cluster.bootstrappedAt === undefined) {
     return NOTHING;
   }
-  const { isHalted } = observeRollout(snapshot);
+  const isHalted = isKubernetesLeftWaiting(snapshot);
   if (isHalted || isTalosFirst(snapshot)) {
     return waitFor({ on: cluster.name, cause: 'TalosFirst', isHalted });
   }
@@ -93,7 +94,8 @@ function nextParts(snapshot: ClusterSnapshot, rollout: KubernetesRollout): Contr
 function isTalosFirst(snapshot: ClusterSnapshot): boolean {
   const { behind, inFlight } = observeRollout(snapshot);
   // While a disruption budget holds the Talos upgrade, `kubernetesHoldOf` decides.
-  const isNext = behind.some((m) => !m.locked) && budgetHoldOf(snapshot, 'upgrade') === undefined;
+  const isNext =
+    !isGivenUp(snapshot) && behind.some((m) => !m.locked) && budgetHoldOf(snapshot, 'upgrade') === undefined;
   return inFlight.length > 0 || isNext;
 }
 

@@ -349,7 +349,7 @@ describe('a machine whose upgrade was sent', () => {
     {
       name: 'has its failure cleared if it recovers late',
       given: flight('ready', { failure: 'UpgradeTimedOut' }).seen('b', { bootId: 'next' }),
-      steps: ['EndUpgrade b', 'UpgradeTalos c !'],
+      steps: ['EndUpgrade b'],
     },
     {
       name: 'blocks other machines if it returns late without a ready API server',

@@ -28,6 +28,7 @@ import {
   observeRollout,
   talosVersionState,
   type Rollout,
+  isRollingBackTalos,
 } from '../observe/changes/observe-talos-versions';
 import { pendingRun } from '../observe/changes/observe-installed-image';
 import { isRemediable } from '../observe/health/unhealthy-machines';
@@ -38,6 +39,7 @@ import { waitsForReboot } from '../observe/changes/config-status';
 import { withWaits } from '../observe/health/describe-waits';
 import type { Wait } from '../model/wait';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
+import { rollbackOfImage } from '../observe/changes/observe-rollback';
 
 /** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
 export const UPGRADE_LIMIT_MS = 15 * 60_000;
@@ -47,9 +49,11 @@ export const UPGRADE_LOST_MS = 2 * 60_000;
 export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
   const rollout = observeRollout(snapshot);
   // Keep tracking machines whose Talos upgrade failed, because they may still recover.
-  const followed = memberMachines(snapshot).filter((m) => isUpgrading(m) || isBack(snapshot, m));
+  const followed = memberMachines(snapshot).filter(
+    (m) => !isRollingBackTalos(m) && (isUpgrading(m) || isBack(snapshot, m)),
+  );
   const sent = joinContributions(followed.map((machine) => followUp(snapshot, machine)));
-  // A failed machine halts the Talos upgrade until a user retries it or changes the target version.
+  // A failed machine halts the Talos upgrade until a user retries it or asks for another version or image.
   const goesOn = !rollout.isHalted && snapshot.cluster.bootstrappedAt !== undefined;
   const next = goesOn ? nextMachines(snapshot, rollout) : NOTHING;
   const upgrading = rollout.inFlight.find((m) => m.role === 'control-plane');
@@ -135,7 +139,7 @@ export const describeBootWait = (snapshot: ClusterSnapshot, machine: MachineView
     ? `; it is ${describeTimeWait(machine.facts)}`
     : withWaits('', snapshot, machine);
 
-const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+export const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));
 
 /** An upgraded machine's etcd member and static pods must be healthy, not only Talos, before the next machine starts. */
@@ -221,7 +225,7 @@ function ofWorkers(snapshot: ClusterSnapshot, set: MachineSetView, rollout: Roll
   );
 }
 
-/** A machine whose installer has run in this boot first reboots into that image, even if the target has changed. */
+/** If the end of an installer is unknown, the machine first reboots into whatever it has, even if the target has changed. */
 function upgradeOf(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -235,6 +239,9 @@ function upgradeOf(
   const bootId = facts?.bootId;
   if (from === undefined || bootId === undefined) {
     return waitFor({ on: hostname, cause: 'VersionUnknown' });
+  }
+  if (rollbackOfImage(snapshot, machine) !== undefined) {
+    return waitFor({ on: hostname, cause: 'RollingBackTalos', to: from });
   }
   const obstacle = findImageObstacle(machine, to, target);
   if (obstacle !== undefined) {

@@ -62,9 +62,13 @@ describe('outside the window', () => {
   });
 
   test("a machine that joins with an older Talos after the platform's upgrade has ended is upgraded", () => {
-    expect(stepsOf(cluster(CLOSED, { reachedTalos: A_SPEC.talosVersion }).seen('b', OLD))).toEqual([
-      'UpgradeTalos b',
-    ]);
+    expect(
+      stepsOf(
+        cluster(CLOSED, { reachedTalos: A_SPEC.talosVersion })
+          .seen('b', OLD)
+          .marked('b', { configTalos: A_SPEC.talosVersion }),
+      ),
+    ).toEqual(['UpgradeTalos b']);
   });
 
   test("a healthy worker does not get the platform's waiting config during a restore", () => {

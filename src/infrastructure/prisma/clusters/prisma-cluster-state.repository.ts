@@ -90,6 +90,7 @@ import type { WorkloadRestart } from '../../../domain/planner/model/stored/secre
 import type { SentUpgrade } from '../../../domain/planner/model/stored/machine-upgrade';
 import type { ManifestRecord } from '../../../domain/planner/model/stored/manifests';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
+import { writeUpgradeStart } from '../upgrades/write-upgrade-start';
 
 export class PrismaClusterStateRepository extends MachineRemovalWrites {
   withEvent(event: ClusterEvent): ClusterStateRepository {
@@ -345,6 +346,15 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
 
   recordNodeTask(lease: Lease, node: string, task?: NodeTask): Promise<void> {
     return this.write(lease, (tx) => putNodeTask(tx, lease.id, node, task));
+  }
+
+  recordUpgradeStart(
+    lease: Lease,
+    cluster: ClusterRow,
+    machineId: string,
+    upgrade: SentUpgrade,
+  ): Promise<void> {
+    return this.write(lease, (tx) => writeUpgradeStart(tx, cluster, machineId, upgrade));
   }
 
   recordUpgradeEnd(lease: Lease, machineId: string, failure: SentUpgrade['failure'] | null): Promise<void> {

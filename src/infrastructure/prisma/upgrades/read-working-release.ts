@@ -1,22 +1,22 @@
 /** Decides whether new machines get a cluster's last working Talos release. Only a cluster that awaits another pays for the queries. */
 import { restartingVersion } from '../../../domain/kubernetes/components';
 import {
-  canTakeOver,
   isOneUpgradeBehind,
   lastWorkingRelease,
   prefersTarget,
-  type ClusterData,
 } from '../../../domain/planner/observe/changes/working-release';
 import { findRelease } from '../../../domain/versions/release';
 import { SHIPPED_RELEASES } from '../../../domain/versions/shipped-releases';
 import { compareVersions, minorOf, readVersion } from '../../../domain/versions/parse-version';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRows } from '../../../reconcile/cluster/cluster-rows';
+import { runningVersionOf } from '../../../domain/planner/observe/changes/observe-talos-versions';
+import { canTakeOver, type ClusterData } from '../../../domain/backups/can-take-over';
 
 type Tx = Prisma.TransactionClient;
 
 export async function withWorkingRelease(tx: Tx, stored: ClusterRows): Promise<ClusterRows> {
-  const rows = await withLostKubernetes(tx, stored);
+  const rows = await withWithdrawal(tx, await withLostKubernetes(tx, stored));
   const { cluster, sets, machines, requests } = rows;
   const set = sets.find(({ role }) => role === 'control-plane');
   const members = machines.filter(({ setId }) => setId === set?.id);
@@ -26,13 +26,22 @@ export async function withWorkingRelease(tx: Tx, stored: ClusterRows): Promise<C
   if (version === undefined || (await isWithdrawn(tx, version))) {
     return rows;
   }
-  if (prefersTarget(records, version) && !(await isWithdrawn(tx, cluster.spec.talosVersion))) {
+  if (prefersTarget(records, version) && cluster.isTalosWithdrawn !== true) {
     return rows;
   }
   const isPatch = minorOf(version) === minorOf(cluster.spec.talosVersion);
   return isPatch || canTakeOver(version, await readClusterData(tx, rows))
     ? { ...rows, cluster: { ...cluster, workingRelease: version } }
     : rows;
+}
+
+async function withWithdrawal(tx: Tx, rows: ClusterRows): Promise<ClusterRows> {
+  const { cluster, machines } = rows;
+  const wanted = cluster.spec.talosVersion;
+  const hasReached = machines.length > 0 && machines.every((machine) => runningVersionOf(machine) === wanted);
+  return hasReached || !(await isWithdrawn(tx, wanted))
+    ? rows
+    : { ...rows, cluster: { ...cluster, isTalosWithdrawn: true } };
 }
 
 /** The records of lost machines are gone, so only the backup tells whether the template's Kubernetes version has run. */

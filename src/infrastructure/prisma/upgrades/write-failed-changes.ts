@@ -5,14 +5,18 @@ import { requestDeprovision } from '../../../database/statements/write-deprovisi
 import { cancelRemoval } from '../../../database/statements/write-restore';
 import type { FailureRecord } from '../../../domain/planner/model/cluster-step';
 import { Prisma } from '../../../generated/prisma/client';
+import { beginTakingBack } from '../../../database/statements/begin-taking-back';
 
 export async function writeFailedChanges(
   tx: Prisma.TransactionClient,
   clusterId: string,
-  { failedChanges, keptRequestIds = [], requestId }: FailureRecord & { readonly requestId?: string },
+  { failedChanges, event, keptRequestIds = [], requestId }: FailureRecord & { readonly requestId?: string },
   at: Date,
 ): Promise<void> {
   await tx.cluster.updateMany({ where: { id: clusterId }, data: { failedChanges: json(failedChanges) } });
+  if (event === 'RolledBack') {
+    await beginTakingBack(tx, clusterId);
+  }
   for (const id of keptRequestIds) {
     await cancelRemoval(tx, clusterId, id);
     await tx.machine.updateMany({

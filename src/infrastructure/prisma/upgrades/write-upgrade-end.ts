@@ -1,6 +1,7 @@
 import { Prisma } from '../../../generated/prisma/client';
 import type { ConfigRejection } from '../../../domain/planner/model/stored/machine-config';
 import type { SentUpgrade } from '../../../domain/planner/model/stored/machine-upgrade';
+import { beginTakingBack } from '../../../database/statements/begin-taking-back';
 
 /** Records how a machine's Talos upgrade or config reboot ended. A null failure means success. */
 export async function writeUpgradeEnd(
@@ -9,6 +10,9 @@ export async function writeUpgradeEnd(
   machineId: string,
   failure: SentUpgrade['failure'] | null,
 ): Promise<void> {
+  if (failure !== null) {
+    await beginTakingBack(tx, clusterId);
+  }
   const where = { id: machineId, clusterId };
   const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
   const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;

@@ -21,10 +21,9 @@ import { ClusterOperations } from '../../clusters/cluster-operations';
 import type { ClusterRow, StoredRestore } from '../../clusters/cluster-rows';
 import { ClusterRepository } from '../../clusters/cluster.repository';
 import { restoreOf } from '../../clusters/restore-source';
-import { upgradeHoldOf, upgradeKinds } from '../../clusters/upgrade-run';
+import { hasStoppedUpgrade, holdAfterSync, kindsOfSync } from '../../clusters/upgrade-run';
 import { WindowOverrides } from '../../clusters/window-overrides';
 import { ExportLog } from '../../backups/export-log';
-import type { OperationKind } from '../../../domain/operations/step-table';
 import type { OperationRow } from '../../operations/operation.repository';
 import { StandbyClaims } from '../../standbys/standby-claims';
 import { AuditLog } from '../../../database/audit-log';
@@ -118,6 +117,9 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       const operation = isKept
         ? await this.keep(tx, invocation, plan.existing, source)
         : await this.write(tx, invocation, plan, { compiled, terms, effects });
+      if (terms.platform === undefined) {
+        await this.goOnWithoutUpgrade(tx, plan);
+      }
       if (terms.platform?.overrideReason !== undefined) {
         await this.overrides.record(tx, invocation, plan.spec.name, terms.platform.overrideReason);
       }
@@ -187,11 +189,10 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
               terms.platform,
               new Date(),
             ),
-            // A new target version ends the abort of an earlier upgrade.
-            upgradeHold: upgradeHoldOf({ ...existing, spec }) === undefined ? null : existing.upgradeHold,
+            upgradeHold: holdAfterSync(existing, spec),
           });
     await this.requestChanges(tx, plan, terms);
-    const kinds = existing === undefined ? (['create'] as const) : kindsOf(plan, existing);
+    const kinds = existing === undefined ? (['create'] as const) : kindsOfSync(existing, spec);
     const operation = await this.waivers.start(tx, plan, terms, () =>
       this.operations.startInOrder(tx, cluster, kinds, invocation.actor),
     );
@@ -209,6 +210,16 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     return existing === undefined && terms.awaitAcknowledgement === true
       ? this.operations.awaitAcknowledgement(tx, operation)
       : operation;
+  }
+
+  /** A person's sync applies the template's other changes after a halt or an abort, also if it is the same template. */
+  private async goOnWithoutUpgrade(tx: TenantTx, { existing, spec }: SyncPlan): Promise<void> {
+    if (existing === undefined || !(hasStoppedUpgrade(existing) || changesMachines(existing.spec, spec))) {
+      return;
+    }
+    if (await this.clusters.giveUpUpgrade(tx, existing.id)) {
+      await this.operations.announce(tx, existing.id);
+    }
   }
 
   /** Call it after the cluster's update, which would overwrite the record of the request. */
@@ -253,9 +264,4 @@ function beginFrom(source: BackupRow, spec: ClusterSpec, invocation: Invocation)
     begunAt: at.toISOString(),
     ...(!isExport(source, spec) && { sharesSigningKey: true }),
   };
-}
-
-function kindsOf({ spec }: SyncPlan, existing: ClusterRow): readonly [OperationKind, ...OperationKind[]] {
-  const [first, ...later] = upgradeKinds(existing.spec, spec);
-  return first === undefined ? ['update'] : [first, ...later];
 }

@@ -3,7 +3,7 @@ import type { AccessRole } from '../../../domain/access/roles';
 import type { BackupSpec } from '../../../domain/clusters/backup-interval';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
-import type { VersionSpan, VersionPair } from '../../../domain/versions/version-verdict';
+import type { VersionPair, ReleaseInForce, VersionSpan } from '../../../domain/versions/version-verdict';
 import type { Condition } from '../../../domain/shared/condition';
 import type { Violation } from '../../../domain/shared/errors';
 import type { WriterKind } from '../../../domain/templates/writers/writer';
@@ -123,6 +123,7 @@ export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {
   readonly createdWithTalos: string;
   /** The Talos versions that the machines run, which differ during an upgrade. */
   readonly observedTalos: readonly string[];
+  readonly inForce: ReleaseInForce | undefined;
   readonly kubernetesSpan: VersionSpan | undefined;
 }
 

@@ -111,9 +111,14 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   UPGRADE_RUNNING: {
     status: 409,
-    title: 'An upgrade has not finished',
+    title: 'A rollout has not finished',
     retryable: true,
-    help: 'Wait for it to finish. If it halted or was aborted, retry it or sync to the running versions.',
+    help: 'Correct the template, unlock the machine or resume the rollout, as this advises: quorate cluster explain NAME.',
+  },
+  TALOS_WITHDRAWN: {
+    status: 409,
+    title: 'The Talos release has been withdrawn',
+    help: 'Set the release that the machines run, or a newer one, in the template, and sync it.',
   },
   CLUSTER_DELETING: {
     status: 409,

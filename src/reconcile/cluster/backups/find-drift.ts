@@ -120,12 +120,9 @@ async function withRecordedPlatformConfig(
     ...rows,
     cluster: { ...rows.cluster, platformConfig },
   }));
-  return candidates.find((candidate) => {
-    const input = machineConfigInput(candidate, set, machine, settings);
-    // A Talos upgrade may be waiting too, and its version is part of the hash.
-    const running = { ...input, talosVersion: machine.facts?.talosVersion ?? input.talosVersion };
-    return [input, running].some((one) => inputHash(one) === machine.configHash);
-  });
+  return candidates.find(
+    (candidate) => inputHash(machineConfigInput(candidate, set, machine, settings)) === machine.configHash,
+  );
 }
 
 async function liveChanges(

@@ -10,10 +10,10 @@ import type { StepTools } from '../step-tools';
 import { deleteFormerRecords, leaveDiscoveryId } from '../membership/execute-discovery';
 import { registerOwnSchematic } from '../provision/prepare-installer';
 import { kubernetesOf } from '../upgrades/machine-kubernetes';
-import { renderForMachine, type RenderedConfig } from './render-for-machine';
+import { renderForMachine, type RenderedConfig, appliedAt } from './render-for-machine';
 import { openConfig, sealConfig } from './seal-config';
 import { sendConfig } from './send-config';
-import { awaitedTalosOf } from './successor-inputs';
+import { hasWorkingRelease } from './successor-inputs';
 import { findMachine, findSet } from '../step-target';
 import { normal, oneLine } from '../step-events';
 import { upgradesKubeProxy } from '../../../domain/machine-config/render/kubernetes-images';
@@ -54,9 +54,8 @@ export async function applyConfig(
   await store
     .withEvent(normal('ConfigApplied', `${machine.hostname}: ${message}`))
     .recordConfig(lease, machineId, {
-      configHash: config.hash,
-      configAppliedAt: now(),
-      awaitedTalos: awaitedTalosOf(rows.cluster, role, machine),
+      ...appliedAt(config, now()),
+      awaitedTalos: hasWorkingRelease(rows.cluster, role, machine) ? rows.cluster.spec.talosVersion : null,
     });
 }
 
@@ -86,7 +85,7 @@ export async function rebootIntoConfig(
   const message = `${machine.hostname}: rebooting to apply the config`;
   return store
     .withEvent(normal('ConfigApplied', message))
-    .recordConfig(lease, machineId, { configHash: config.hash, configAppliedAt: now() });
+    .recordConfig(lease, machineId, appliedAt(config, now()));
 }
 
 /**

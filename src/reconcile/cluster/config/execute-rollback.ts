@@ -87,7 +87,7 @@ const isLeaseWebhookCutOff = ({ machines }: ClusterRows, now: Date): boolean =>
 
 export function revertPatches(
   { store, now }: StepTools,
-  { setId, rejectedAtOnce, machines, haltedOn, because: message }: StepOf<'RevertPatches'>,
+  { setId, rejectedAtOnce, machines, haltedOn, wantedTalos, because: message }: StepOf<'RevertPatches'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
@@ -98,6 +98,7 @@ export function revertPatches(
     ...(rejectedAtOnce && { rejectedAtOnce }),
     ...(machines === 'new' && { onlyNewMachines: true as const }),
     ...(haltedOn && { haltedOn }),
+    ...(wantedTalos && { wantedTalos }),
   };
   const { [setId]: _earlier, ...others } = rows.cluster.revertedSets ?? {};
   return store.changeCluster(lease, {

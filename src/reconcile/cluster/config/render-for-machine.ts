@@ -31,10 +31,12 @@ import { findSet, targetOf } from '../step-target';
 import { reportedHostname } from '../../../domain/machines/reported-names';
 import { withAutoscalerCredentials } from '../../../domain/autoscaling/autoscaler-patch';
 import type { AutoscalerCertificates } from '../../ports/autoscaler-certificates';
+import type { AppliedConfig } from '../cluster-state.repository';
 
 export interface RenderedConfig {
   readonly target: ConfiguredTarget;
   readonly hash: string;
+  readonly talosVersion: string;
   readonly text: string;
   /** The disk that Talos is installed to, as messages show it. */
   readonly installDisk: string;
@@ -42,6 +44,12 @@ export interface RenderedConfig {
   /** The discovery ID that a rotation replaces, if this config no longer has it. */
   readonly leavesDiscoveryId?: string | undefined;
 }
+
+export const appliedAt = ({ hash, talosVersion }: RenderedConfig, at: Date): AppliedConfig => ({
+  configHash: hash,
+  configTalos: talosVersion,
+  configAppliedAt: at,
+});
 
 interface Tools {
   readonly secrets: ClusterSecrets;
@@ -94,7 +102,15 @@ export async function renderForMachine(
   const leavesDiscoveryId = input.keepsRetiring?.includes('cluster')
     ? undefined
     : target.secrets.retiring?.cluster?.id;
-  const config = { target, hash: inputHash(input), text, faults, installDisk: disk.path, leavesDiscoveryId };
+  const config = {
+    target,
+    hash: inputHash(input),
+    talosVersion: input.talosVersion,
+    text,
+    faults,
+    installDisk: disk.path,
+    leavesDiscoveryId,
+  };
   if (hasDiskSelector(text)) {
     return { ...config, installDisk: 'the disk that machine.install.diskSelector matches' };
   }

@@ -28,9 +28,13 @@ export function patchesHash({ cluster, sets, patches }: ClusterRows, setId: stri
 
 function currentFailureOf(rows: ClusterRows, setId: string): ConfigRejection | undefined {
   const revert = rows.cluster.revertedSets?.[setId];
-  return revert !== undefined && revert.hash === patchesHash(rows, setId) && !isRetried(revert, rows.cluster)
-    ? revert
-    : undefined;
+  if (revert === undefined) {
+    return undefined;
+  }
+  const { talosVersion } = rows.cluster.spec;
+  const isSame =
+    revert.hash === patchesHash(rows, setId) && (revert.wantedTalos ?? talosVersion) === talosVersion;
+  return isSame && !isRetried(revert, rows.cluster) ? revert : undefined;
 }
 
 /** Returns the config failure that made a whole set revert to its last good patches, if it still applies. */

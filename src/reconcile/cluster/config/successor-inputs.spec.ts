@@ -4,7 +4,7 @@ import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/clus
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { MachineRow } from '../cluster-rows';
 import { machineConfigInput } from './machine-config-inputs';
-import { awaitedTalosOf, talosVersionFor } from './successor-inputs';
+import { hasWorkingRelease, talosVersionFor } from './successor-inputs';
 
 const WORKING = '1.13.8';
 const TARGET = A_SPEC.talosVersion;
@@ -15,23 +15,52 @@ const configured = (talosVersion: string, more: Partial<MachineRow> = {}): Parti
   ...more,
 });
 
+const UNREACHABLE = { configAppliedAt: T0, facts: { contact: 'unreachable' } } as const;
+const FAILED = {
+  kind: 'upgrade',
+  target: TARGET,
+  sentAt: T0,
+  bootId: 'boot',
+  failure: 'RolledBack',
+} as const;
+
 test.each([
-  ['a new machine', WORKING, {}],
-  ['a machine that a restore has wiped', WORKING, { configAppliedAt: T0, facts: { contact: 'maintenance' } }],
-  ['a member that joined while the upgrade waited', WORKING, configured(WORKING, { awaitedTalos: TARGET })],
-  ['that member after its upgrade', TARGET, configured(TARGET, { awaitedTalos: TARGET })],
+  ['a new machine', WORKING, true, {}],
+  [
+    'a machine that a restore has wiped',
+    WORKING,
+    true,
+    { configAppliedAt: T0, facts: { contact: 'maintenance' } },
+  ],
+  [
+    'a member that joined while the upgrade waited',
+    WORKING,
+    true,
+    configured(WORKING, { awaitedTalos: TARGET }),
+  ],
+  ['that member after its upgrade', TARGET, false, configured(TARGET, { awaitedTalos: TARGET })],
   [
     'a member that joined while an earlier upgrade waited',
-    TARGET,
+    WORKING,
+    false,
     configured(WORKING, { awaitedTalos: WORKING }),
   ],
-  ['an older member', TARGET, configured(WORKING)],
-] satisfies [string, string, Partial<MachineRow>][])(
+  ['an older member', WORKING, false, configured(WORKING)],
+  ['that member while it does not answer', WORKING, false, { ...UNREACHABLE, configTalos: WORKING }],
+  ['a member that came with an older release', TARGET, false, configured(WORKING, { configTalos: TARGET })],
+  [
+    'that member after its upgrade has failed',
+    WORKING,
+    false,
+    configured(WORKING, { configTalos: TARGET, upgrade: FAILED }),
+  ],
+  ['a member that came with a newer release', TARGET, false, configured('1.14.0')],
+] satisfies [string, string, boolean, Partial<MachineRow>][])(
   'the config of %s is for Talos %s',
-  (_, version, values) => {
+  (_, version, hasJoinedWithIt, values) => {
     const machine = aMachineRow('a', values);
     expect(talosVersionFor(cluster, 'control-plane', machine)).toBe(version);
-    expect(awaitedTalosOf(cluster, 'control-plane', machine)).toBe(version === TARGET ? null : TARGET);
+    expect(hasWorkingRelease(cluster, 'control-plane', machine)).toBe(hasJoinedWithIt);
   },
 );
 

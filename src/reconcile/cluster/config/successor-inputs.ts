@@ -8,23 +8,44 @@ import {
 import { MINUTE_MS } from '../../../domain/shared/units';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { hasProvenPatches } from './reverted-patches';
+import {
+  knownVersionOf,
+  runningVersionOf,
+} from '../../../domain/planner/observe/changes/observe-talos-versions';
+import { compareVersions } from '../../../domain/versions/parse-version';
 
 /** How long a boot may go without progress before the new patches are tried. It is well below the startup limit. */
 const STALLED_BOOT_MS = 5 * MINUTE_MS;
 
 type Role = MachineSetView['role'];
 
-/** A machine that has joined with an earlier release than the template's keeps configs for it until it is upgraded. */
+/** Whether its next config is its first. */
+const isNew = (machine: MachineRow): boolean =>
+  runningVersionOf(machine) === undefined &&
+  (machine.facts?.contact === 'maintenance' || machine.configAppliedAt === undefined);
+
+/**
+ * A config is for the release that its machine runs, or is being given. So is that of a machine which came with an
+ * earlier release, and got its first config for the wanted one.
+ */
 export function talosVersionFor(cluster: ClusterRow, role: Role, machine: MachineRow): string {
-  const { facts, configAppliedAt, awaitedTalos } = machine;
-  const target = cluster.spec.talosVersion;
-  const isNew = facts?.contact === 'maintenance' || configAppliedAt === undefined || awaitedTalos === target;
-  const runsTarget = facts?.contact === 'configured' && facts.talosVersion === target;
-  return isNew && !runsTarget ? releaseForNewMachines(cluster, role) : target;
+  const wanted = cluster.spec.talosVersion;
+  if (isNew(machine)) {
+    return releaseForNewMachines(cluster, role);
+  }
+  const isBeingGiven = machine.configTalos === wanted && machine.upgrade?.failure === undefined;
+  const release = isBeingGiven ? wanted : (knownVersionOf(machine) ?? wanted);
+  return compareVersions(release, wanted) < 0 ? release : wanted;
 }
 
-export const awaitedTalosOf = (cluster: ClusterRow, role: Role, machine: MachineRow): string | null =>
-  talosVersionFor(cluster, role, machine) === cluster.spec.talosVersion ? null : cluster.spec.talosVersion;
+/** Whether the machine joins, or has joined, with the last working release instead of the wanted one. */
+export function hasWorkingRelease(cluster: ClusterRow, role: Role, machine: MachineRow): boolean {
+  const wanted = cluster.spec.talosVersion;
+  return isNew(machine)
+    ? releaseForNewMachines(cluster, role) !== wanted
+    : (machine.awaitedTalos === wanted || machine.configAppliedAt === undefined) &&
+        runningVersionOf(machine) !== wanted;
+}
 
 /** Whether a running control plane's patches or features differ from the last good ones. */
 export const hasNewPatches = (rows: ClusterRows, { id, role }: MachineSetView): boolean =>

@@ -42,13 +42,13 @@ export function recordBootstrapped(
 /** Updates the bootstrap manifests. Errors from applying them are recorded, not thrown. */
 export async function syncBootstrapManifests(
   tools: StepTools,
-  { viaMachineId }: StepOf<'SyncBootstrapManifests'>,
+  { viaMachineId, talosVersion }: StepOf<'SyncBootstrapManifests'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
   const { store, talos, kubernetes, now } = tools;
   const { spec, bootstrapManifests: before } = rows.cluster;
-  const { talosVersion, kubernetesVersion } = spec;
+  const { kubernetesVersion } = spec;
   const via = await targetOf(tools, rows, findMachine(rows, viaMachineId));
   const dns = {
     has: before?.nodeLocalDns === true,

@@ -23,9 +23,10 @@ test('a cluster without autoscaling loses every object of the autoscaler that it
       renew: async () => ({ kept: [], failures: [] }),
     },
   });
-  const sync = step('SyncBootstrapManifests', 'demo', '', { viaMachineId: 'm' }) as Parameters<
-    typeof syncBootstrapManifests
-  >[1];
+  const sync = step('SyncBootstrapManifests', 'demo', '', {
+    talosVersion: '1.13.9',
+    viaMachineId: 'm',
+  }) as Parameters<typeof syncBootstrapManifests>[1];
   expect(stored.size).toBe(5);
   await syncBootstrapManifests(tools, sync, clusterRows({ machines: [aMachineRow('m')] }), {} as Lease);
   expect([...stored]).toEqual([]);

@@ -41,6 +41,7 @@ import { unregistered, wantedImage } from '../provision/wanted-image';
 import { agentsOutdatedSince } from '../../../domain/konnectivity/agent-settling';
 import { usesKonnectivity } from '../../../domain/konnectivity/konnectivity';
 import { pickClusterColumns } from '../../../domain/planner/model/stored/columns';
+import { hasWorkingRelease } from '../config/successor-inputs';
 
 export function buildSnapshot(rows: ClusterRows, settings: ConfigSettings, now: Date): ClusterSnapshot {
   const { cluster, sets, requests } = rows;
@@ -99,6 +100,7 @@ function clusterViewOf(rows: ClusterRows, settings: ConfigSettings, now: Date): 
     strays: cluster.strays,
     freeze: cluster.freeze,
     workingRelease: cluster.workingRelease,
+    isTalosWithdrawn: cluster.isTalosWithdrawn,
     // Nothing waits for a backup without this status, so a cluster has it before its first one.
     backup: cluster.backup ?? (settings.hasBackupStore === true ? { failures: 0 } : undefined),
     move: cluster.move,
@@ -187,7 +189,7 @@ function machineViewOf(
       ...markersOf(input),
       newPatches,
       awaitsConversion: awaitsConversion(cluster, machine) || undefined,
-      hasWorkingRelease: input.talosVersion !== cluster.spec.talosVersion || undefined,
+      hasWorkingRelease: hasWorkingRelease(cluster, set.role, machine) || undefined,
       needsNoWindow:
         (machine.configHash !== desiredConfigHash && needsNoWindow(rows, set, machine, settings, input)) ||
         undefined,

@@ -40,15 +40,22 @@ export function advanceOperations(
     const progress = isOvertakenRestore(operation, kinds, cluster)
       ? progressOfRestore(plan, cluster)
       : progressOfOperation(operation, kinds, plan, cluster);
-    const next = advance(operation, ownProgress(operation, progress, rows, plan.stuck), cluster, moment);
+    const next = advance(operation, ownProgress(operation, progress, rows, plan.stuck), rows, moment);
     // A rotation ends with its own result.
     const hasSummary = next.state === 'Succeeded' && operation.kind !== 'rotate-ca';
-    return hasSummary ? { ...next, message: describeLeftRemovals(plan, rows) ?? next.message } : next;
+    return hasSummary ? { ...next, message: describeResult(next, plan, rows) } : next;
   };
   return operations.flatMap((operation) => {
     const next = withError(update(operation), reconcileError);
     return isDeepStrictEqual(next, operation) ? [] : [next];
   });
+}
+
+function describeResult({ kind, message }: Update, plan: ClusterPlan, rows: ClusterRows): string {
+  const summary = describeLeftRemovals(plan, rows) ?? message;
+  return plan.leftOut !== undefined && TEMPLATE_OPERATIONS.includes(kind)
+    ? `${summary}; ${plan.leftOut}`
+    : summary;
 }
 
 /** Adds a reconcile error to the first running step, where `--wait` and the console show it. */
@@ -93,7 +100,9 @@ function progressOfRotation(plan: ClusterPlan, cluster: ClusterRow): OperationPr
   const isOver = !plan.progress.some(({ name }) => name === STEP.rotation);
   const over = { name: STEP.rotation, state: 'done', message: '' } as const;
   const progress = isOver ? [...plan.progress, over] : plan.progress;
-  const complete = plan.complete && isOver;
+  // A Talos upgrade may wait for a long time, and has its own operation.
+  const awaitsOnlyUpgrade = isTrue(plan.conditions, 'Ready') && !isDone(plan.conditions, 'TalosUpToDate');
+  const complete = isOver && (plan.complete || awaitsOnlyUpgrade);
   const summary = (complete ? cluster.credentials?.rotationResult : undefined) ?? plan.explain.summary;
   return { ...plan, progress, complete, explain: { ...plan.explain, summary }, begun: true };
 }
@@ -156,13 +165,13 @@ function ownProgress(
 function advance(
   operation: OperationRow,
   plan: OperationProgress,
-  cluster: ClusterRow,
+  rows: ClusterRows,
   moment: Moment,
 ): Update {
   const { now } = moment;
   const steps = advanceSteps(operation, plan.progress, moment);
   const next = { ...operation, steps, message: plan.explain.summary };
-  const error = failureOf(operation, plan.conditions, cluster);
+  const error = failureOf(operation, plan.conditions, rows);
   if (error !== undefined) {
     const failed = { ...next, state: 'Failed', error };
     // The step after the failed one may have got its turn in this very reconcile.

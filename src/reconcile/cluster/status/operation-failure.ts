@@ -1,10 +1,12 @@
 /** Decides whether a plan's conditions fail an operation. */
 import { BOOTSTRAP_MANIFESTS } from '../../../domain/planner/manifests/plan-bootstrap-manifests';
 import { RESIZE_HALTED } from '../../../domain/planner/observe/changes/standing-failures';
-import { HALTS } from '../../../domain/planner/status/condition-queries';
+import { hasStopped, UPGRADES as UPGRADE_CONDITIONS } from '../../../domain/planner/status/condition-queries';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import { HALT_CODES } from '../../../domain/shared/halt-codes';
-import type { ClusterRow, OperationRow } from '../cluster-rows';
+import type { OperationRow, ClusterRow, ClusterRows } from '../cluster-rows';
+import { isPlatformUpgradeOpen } from '../../../domain/planner/observe/changes/platform-work';
+import type { ConditionType } from '../../../domain/shared/condition-names';
 
 export const UPGRADES: readonly string[] = ['upgrade', 'upgrade-kubernetes'];
 /** Operation kinds that end only when the whole template is applied, so they stay open while an upgrade is paused. */
@@ -19,13 +21,16 @@ type Conditions = readonly ConditionDraft[];
 export function failureOf(
   operation: OperationRow,
   conditions: Conditions,
-  before: ClusterRow,
+  rows: ClusterRows,
 ): { readonly code: string; readonly message: string } | undefined {
-  const cause = findAbort(operation, conditions, before) ?? findHalt(operation, conditions, before);
+  const cause =
+    findAbort(operation, conditions, rows.cluster) ??
+    findStop(operation, conditions, rows) ??
+    findHalt(operation, conditions, rows.cluster);
   return cause && { code: HALT_CODES[cause.reason] ?? cause.reason, message: cause.message };
 }
 
-/** Aborting an upgrade fails the operations created before the abort, but not later ones. */
+/** Aborting an upgrade fails the operations created before the abort, but not later ones. A rotation goes on. */
 function findAbort(
   { kind, createdAt }: OperationRow,
   conditions: Conditions,
@@ -34,7 +39,31 @@ function findAbort(
   // Ignore the bootstrap manifests' condition, which says Aborted even while a machine is still upgrading.
   const aborted = conditions.find((c) => c.reason === 'Aborted' && c.type !== BOOTSTRAP_MANIFESTS);
   const isEarlier = upgradeHold !== undefined && createdAt <= upgradeHold.at;
-  return isEarlier && !RECOVERIES.includes(kind) ? aborted : undefined;
+  return isEarlier && !RECOVERIES.includes(kind) && kind !== 'rotate-ca' ? aborted : undefined;
+}
+
+/**
+ * An upgrade that stops fails its own operation, and any later sync that took its place while it ran. The platform's
+ * Talos upgrade fails no sync of a tenant. Only the last operation of a sync is awaited, so it fails with the first.
+ */
+function findStop(
+  { kind, generation }: OperationRow,
+  conditions: Conditions,
+  { cluster: before, operations }: ClusterRows,
+): ConditionDraft | undefined {
+  const own = operations.filter(
+    (one) => one.kind === kind || (UPGRADES.includes(kind) && one.generation === generation),
+  );
+  const isOwn = (type: ConditionType): boolean =>
+    type === 'TalosUpToDate' ? own.some((one) => one.kind === 'upgrade') : kind === 'upgrade-kubernetes';
+  const isInherited = ({ type, reason }: ConditionDraft): boolean =>
+    (kind === 'create' || TEMPLATE_OPERATIONS.includes(kind)) &&
+    reason !== 'Aborted' &&
+    !hasStopped(before.conditions, type) &&
+    !(type === 'TalosUpToDate' && isPlatformUpgradeOpen({ cluster: before }));
+  return conditions
+    .filter(({ type }) => UPGRADE_CONDITIONS.includes(type) && hasStopped(conditions, type))
+    .find((condition) => isOwn(condition.type) || isInherited(condition));
 }
 
 function findHalt(
@@ -45,10 +74,6 @@ function findHalt(
   const isOld = ({ type, reason }: ConditionDraft): boolean =>
     before.conditions.some((c) => c.type === type && c.reason === reason);
   const isRestoring = kind === 'restore' && before.restore !== undefined;
-  // A halted upgrade fails the operations running at that time, but not later ones.
-  const isFailedUpgrade = (c: ConditionDraft): boolean =>
-    (c.reason === 'VersionAhead' && !isRestoring) ||
-    (HALTS.includes(c.reason) && (UPGRADES.includes(kind) || (!isOld(c) && !RECOVERIES.includes(kind))));
   // A config or manifest rejected before this reconcile fails only operations that change the template.
   const concerns = (c: ConditionDraft): boolean => CHANGES.includes(kind) || !isOld(c);
   const isUnaffected = ({ reason }: ConditionDraft): boolean =>
@@ -57,7 +82,7 @@ function findHalt(
   return (
     unmet.find((c) => c.type === 'MachinesProvisioned' && c.reason === 'ProvisioningFailed') ??
     unmet.find((c) => c.reason === RESIZE_HALTED && TEMPLATE_OPERATIONS.includes(kind)) ??
-    unmet.find(isFailedUpgrade) ??
+    unmet.find((c) => c.reason === 'VersionAhead' && !isRestoring) ??
     unmet.find((c) => c.reason === 'ManifestRefused' && concerns(c)) ??
     unmet.find((c) => c.type === 'ConfigAccepted' && concerns(c) && !isUnaffected(c))
   );

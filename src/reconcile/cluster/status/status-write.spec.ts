@@ -100,18 +100,24 @@ describe('the operation of an upgrade that was aborted', () => {
     reason: 'Aborted',
     message: 'aborted by ann',
   };
-  const stateAfter = (createdAt: Date, complete: boolean, conditions = [aborted]): unknown => {
+  const stateAfter = (
+    createdAt: Date,
+    complete: boolean,
+    conditions = [aborted],
+    kind = 'upgrade',
+  ): unknown => {
     const given = rows([], {
       cluster: { upgradeHold: hold },
-      operations: [anOperationRow('upgrade', { createdAt })],
+      operations: [anOperationRow(kind, { createdAt })],
     });
     const written = statusWrite(given, plan({ conditions, complete }), T0);
     return written?.operations.map(({ state, error }) => [state, error?.code]);
   };
 
-  it('fails, but an operation started later does not', () => {
+  it('fails, and a later one only if it asks for the upgrade too', () => {
     expect(stateAfter(new Date(T0.getTime() - 1), true)).toEqual([['Failed', 'UPGRADE_ABORTED']]);
-    expect(stateAfter(new Date(T0.getTime() + 1), true)).toEqual([['Succeeded', undefined]]);
+    expect(stateAfter(later(1), true)).toEqual([['Failed', 'UPGRADE_ABORTED']]);
+    expect(stateAfter(later(1), true, [aborted], 'update')).toEqual([['Succeeded', undefined]]);
   });
 
   it('shows no step that would have started after the aborted one', () => {
@@ -260,7 +266,9 @@ test.each([
 test.each([
   ['restore', false, 'Running'],
   ['restore', true, 'Succeeded'],
-  ['upgrade-kubernetes', true, 'Failed'],
+  ['update', true, 'Succeeded'],
+  ['upgrade-kubernetes', true, 'Succeeded'],
+  ['upgrade', true, 'Failed'],
 ])('a halted upgrade does not fail later unrelated operations: %s, done: %s, %s', (kind, complete, is) => {
   const operation = anOperationRow(kind, { state: 'Pending' });
   const halted = { type: 'TalosUpToDate', status: 'False', reason: 'RolledBack', message: '' } as const;
@@ -520,5 +528,29 @@ describe("the wait of a cluster's platform config", () => {
     ["the agents' restart beside a locked machine", [[agents('Locked', 'Applying')]]],
   ])('ends at the time of %s', (_, passes) => {
     expect(waitAfter(passes)).toEqual({ from: minute(0).toISOString(), until: minute(1).toISOString() });
+  });
+});
+
+describe('a Talos upgrade that halts', () => {
+  const halted = { type: 'TalosUpToDate', status: 'False', reason: 'RolledBack', message: '' } as const;
+  const statesOf = (kinds: string[], platformVersions: 'talosVersion'[] = []): unknown => {
+    const operations = kinds.map((kind) => anOperationRow(kind, { id: kind }));
+    const cluster = { maintenance: { requested: 0, settled: 0, platformVersions } };
+    const written = statusWrite(
+      rows([], { cluster, operations }),
+      plan({ conditions: [halted], complete: true }),
+      T0,
+    );
+    return written?.operations.map(({ state }) => state);
+  };
+
+  it('fails both operations of its sync, and a sync that took their place', () => {
+    expect(statesOf(['upgrade', 'upgrade-kubernetes'])).toEqual(['Failed', 'Failed']);
+    expect(statesOf(['update'])).toEqual(['Failed']);
+  });
+
+  it("fails no rotation, and no tenant's sync if the platform began it", () => {
+    expect(statesOf(['rotate-ca'])).toEqual(['Succeeded']);
+    expect(statesOf(['update'], ['talosVersion'])).toEqual(['Succeeded']);
   });
 });

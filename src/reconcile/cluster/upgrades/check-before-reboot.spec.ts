@@ -31,7 +31,9 @@ test.each<[string, string[], (MachineFacts | Error)[]]>([
   const happened: string[] = [];
   const tools = stepTools({
     store: {
+      load: async () => rows,
       changeMachine: async () => undefined,
+      recordUpgradeStart: async () => undefined,
       recordUpgradeEnd: async () => void happened.push('cleared'),
     },
     talos: {

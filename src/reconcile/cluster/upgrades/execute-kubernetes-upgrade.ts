@@ -16,7 +16,7 @@ import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { kubernetesOf } from './machine-kubernetes';
-import { renderForMachine } from '../config/render-for-machine';
+import { renderForMachine, appliedAt } from '../config/render-for-machine';
 import { sendConfig } from '../config/send-config';
 import { findMachine, findSet, targetOf } from '../step-target';
 import type { MachineKubernetes, PulledImages } from '../../../domain/planner/model/stored/machine-upgrade';
@@ -117,7 +117,7 @@ export async function upgradeComponent(
   const next = await renderForMachine(tools, rows, withVersions(machine, versions), 'live');
   const { outcome, message } = await sendConfig(tools, lease, next, 'live');
   if (outcome === 'applied') {
-    return store.recordConfig(lease, machineId, { configHash: next.hash, configAppliedAt: now() });
+    return store.recordConfig(lease, machineId, appliedAt(next, now()));
   }
   const failure = 'ComponentRefused';
   const detail = `${machine.hostname}: rejected ${name} ${to}: ${oneLine(message)}`;

@@ -6,9 +6,9 @@ import type { ClusterStep } from '../../../domain/planner/model/cluster-step';
 import { DomainError } from '../../../domain/shared/errors';
 import type { InstallerEnd, TalosUpgrade } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterRow, MachineRow } from '../cluster-rows';
 import { executeStep } from '../execute-step';
 import type { StepTools } from '../step-tools';
+import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 
 const OLD = '1.13.0';
 const NEW = A_SPEC.talosVersion;
@@ -41,6 +41,8 @@ class Worker {
   imageStore: string | undefined;
   readonly happened: string[] = [];
   row: MachineRow;
+  /** What a command changes while the installer runs. */
+  changedMeanwhile: Partial<ClusterRow> = {};
 
   constructor(
     row: Partial<MachineRow> = {},
@@ -52,10 +54,13 @@ class Worker {
     });
   }
 
-  async run(step: object): Promise<void> {
+  private rows(change: Partial<ClusterRow> = {}): ClusterRows {
     const sets = [aSetRow({ name: 'pool', role: 'worker' })];
-    const rows = clusterRows({ cluster: this.cluster, sets, machines: [this.row] });
-    await executeStep(this.tools(), step as ClusterStep, rows, {} as Lease).catch((error: unknown) => {
+    return clusterRows({ cluster: { ...this.cluster, ...change }, sets, machines: [this.row] });
+  }
+
+  async run(step: object): Promise<void> {
+    await executeStep(this.tools(), step as ClusterStep, this.rows(), {} as Lease).catch((error: unknown) => {
       if (!(error instanceof DomainError)) {
         throw error;
       }
@@ -90,6 +95,8 @@ class Worker {
       store: {
         changeMachine: (_lease, _id, values) =>
           change(Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value ?? undefined]))),
+        load: async () => this.rows(this.changedMeanwhile),
+        recordUpgradeStart: (_lease, _cluster, _id, upgrade) => change({ upgrade }),
         recordUpgradeEnd: (_lease, _id, failure) =>
           change({ upgrade: failure && this.row.upgrade ? { ...this.row.upgrade, failure } : undefined }),
         recordRepair: (_lease, _machine, repair) => change({ repair }),
@@ -197,4 +204,15 @@ describe('with an installed image', () => {
     await worker.run(step);
     expect(worker.happened).toEqual(happened);
   });
+});
+
+test.each([
+  ['an abort', ABORTED],
+  ['a withdrawal', { isTalosWithdrawn: true }],
+] as const)('%s while the installer runs stops the reboot into its image', async (_what, change) => {
+  const worker = new Worker();
+  worker.changedMeanwhile = change;
+  await worker.run(UPGRADE);
+  expect(worker.happened).toEqual(['installer', 'SPEC_CHANGED']);
+  expect(worker.row).toMatchObject({ upgrade: undefined, installerRun: INSTALLED });
 });

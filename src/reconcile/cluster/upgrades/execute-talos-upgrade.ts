@@ -17,6 +17,7 @@ import { guardInstaller, keepUnrecordedRun } from './guard-installer';
 import { WorkerLags } from '../../../domain/shared/worker-lags';
 import { describeWait } from '../../../domain/planner/status/causes/read-wait';
 import { installerStoreOf } from '../../../domain/machines/installer-store';
+import { isAttemptOver } from '../../../domain/planner/observe/changes/given-up';
 
 /** How often the check before the reboot is made while answers are missing. */
 const QUORUM_CHECKS = 3;
@@ -41,15 +42,25 @@ export async function upgradeTalos(
     }
   };
   const schematic = schematicId === undefined ? {} : { schematicId };
-  const sent = { kind: 'upgrade', target: to, bootId, recordsInstaller: true, ...schematic } as const;
+  // If the boot loader fell back by itself, the slot that runs may not be the default, and the installer overwrites it.
+  const wayBack = machine.upgrade?.failure === 'RolledBack' ? {} : { from };
+  const sent = {
+    kind: 'upgrade',
+    target: to,
+    bootId,
+    recordsInstaller: true,
+    ...wayBack,
+    ...schematic,
+  } as const;
   await keepUnrecordedRun(tools, lease, machine);
   await handOver();
   const what = from === to ? `another image of Talos ${to}` : `Talos ${from} to ${to}`;
   await store
     .withEvent(normal('UpgradeStarted', `${machine.hostname}: ${what}`))
-    .changeMachine(lease, machineId, { upgrade: { ...sent, sentAt: now() } });
+    .recordUpgradeStart(lease, rows.cluster, machineId, { ...sent, sentAt: now() });
   const input = machineConfigInput(rows, findSet(rows, machine.setId), machine, settings);
   const beforeReboot = async (): Promise<void> => {
+    await requireOpenAttempt(tools, rows);
     await requireQuorumBeforeReboot(tools, rows, machine);
     await handOver();
     // The installer has finished, so restart the timeout within which the machine must reboot.
@@ -75,6 +86,17 @@ export async function upgradeTalos(
     () => store.changeMachine(lease, machineId, { upgrade: { ...sent, sentAt: now() } }),
     (error: unknown) => clearUnsentUpgrade(tools, machine, lease, error),
   );
+}
+
+/** The upgrade may have been aborted, or its release withdrawn, while the installer ran. Its image is then undone. */
+async function requireOpenAttempt(
+  { store, settings, now }: StepTools,
+  { cluster }: ClusterRows,
+): Promise<void> {
+  const rows = await store.load(cluster.id);
+  if (rows !== undefined && isAttemptOver(buildSnapshot(rows, settings, now()))) {
+    throw new DomainError('stale', 'SPEC_CHANGED', 'the upgrade has been given up');
+  }
 }
 
 /** Checks etcd quorum again before an upgrade's reboot: the installer took minutes, and Talos does not check it. */
@@ -125,7 +147,7 @@ async function clearUnsentUpgrade(
   }
   if (
     error instanceof DomainError &&
-    ['MACHINE_NEEDED', 'MACHINE_REBOOTED', 'WORKER_LAGS'].includes(error.code)
+    ['MACHINE_NEEDED', 'MACHINE_REBOOTED', 'SPEC_CHANGED', 'WORKER_LAGS'].includes(error.code)
   ) {
     await store.recordUpgradeEnd(lease, machine.id, null);
   }

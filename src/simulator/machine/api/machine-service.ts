@@ -1,7 +1,6 @@
-import { X509Certificate } from 'node:crypto';
+import { X509Certificate, randomUUID } from 'node:crypto';
 import { issueOwnCertificate } from '../../control-plane/render-component';
 import { PUBLIC_FILE, servingChain } from '../../control-plane/serving-chain';
-import { randomUUID } from 'node:crypto';
 import { status, type Server } from '@grpc/grpc-js';
 import { ContainerDriver } from '../../../generated/proto/talos/common/common';
 import {
@@ -21,6 +20,7 @@ import { pullImage } from '../lifecycle/pull-image';
 import { statusEvents } from './status-events';
 import { upgradeMachine } from '../lifecycle/upgrade-machine';
 import { usageCalls } from './usage-calls';
+import { flipDefaultSlot } from '../lifecycle/boot-slots';
 
 export function machineService(server: Server, machine: Machine): void {
   const implementation: MachineServiceServer = {
@@ -94,7 +94,7 @@ async function readPublicChain({ config, kube }: Machine): Promise<string | unde
 
 function lifecycleCalls(
   machine: Machine,
-): Pick<MachineServiceServer, 'reboot' | 'reset' | 'shutdown' | 'upgrade'> {
+): Pick<MachineServiceServer, 'reboot' | 'rollback' | 'reset' | 'shutdown' | 'upgrade'> {
   const acted = (): { messages: { metadata: undefined; actorId: string }[] } => ({
     messages: [{ metadata: undefined, actorId: randomUUID() }],
   });
@@ -103,6 +103,13 @@ function lifecycleCalls(
       requireStaying(machine);
       machine.reboot();
       return acted();
+    }),
+    rollback: unary(machine, 'Rollback', () => {
+      if (!flipDefaultSlot(machine)) {
+        throw new TalosError(status.UNKNOWN, 'previous UKI not found');
+      }
+      machine.reboot();
+      return { messages: [{ metadata: undefined }] };
     }),
     shutdown: unary(machine, 'Shutdown', () => {
       requireStaying(machine);

@@ -15,6 +15,25 @@ export function installToOtherSlot(machine: Disk, image: BootImage): void {
   machine.save();
 }
 
+/** Talos's Rollback only flips the default slot, so a second call flips it back. False if the other slot is empty. */
+export function flipDefaultSlot(machine: Disk): boolean {
+  const { record } = machine;
+  const { written, fallback, previous } = record;
+  if (written === undefined && previous === undefined) {
+    return false;
+  }
+  if (written === undefined) {
+    Object.assign(record, { written: previous });
+  } else if (fallback === undefined) {
+    record.previous = written;
+    delete record.written;
+  } else {
+    Object.assign(record, { written: fallback, fallback: written });
+  }
+  machine.save();
+  return true;
+}
+
 /** At power-on, boots the default slot, or the other one if that fails. */
 export function bootDefaultSlot(machine: Disk): void {
   const { record } = machine;
@@ -27,6 +46,7 @@ export function bootDefaultSlot(machine: Disk): void {
     machine.log(`upgrade to ${written.version}: the new image failed to boot (injected fault)`);
   }
   const booted = fails ? fallback : written;
+  record.previous = fails ? written : (fallback ?? runningImageOf(record));
   if (booted !== undefined) {
     record.installedVersion = booted.version;
     record.installedSchematic = booted.schematic;
@@ -36,3 +56,9 @@ export function bootDefaultSlot(machine: Disk): void {
   delete record.fallback;
   machine.save();
 }
+
+const runningImageOf = (record: Disk['record']): BootImage => ({
+  version: record.installedVersion ?? record.talosVersion,
+  schematic: record.installedSchematic ?? record.schematicId,
+  image: record.installedImage,
+});

@@ -28,6 +28,8 @@ export const ConfigRejection = z.object({
   onlyNewMachines: z.literal(true).optional(),
   /** In such a record: the ID of the machine whose halt protects the running ones. */
   haltedOn: z.string().optional(),
+  /** In such a record: an earlier Talos than this wanted one rejected the patches, so another release tries them again. */
+  wantedTalos: z.string().optional(),
   /** How often this config has been rolled back on the machine. */
   rollbacks: z.number().optional(),
   /** How often installing Talos with this config failed, leaving the machine in maintenance mode. */
@@ -43,6 +45,8 @@ export const MACHINE_CONFIG_COLUMNS = {
   configHash: z.string(),
   /** When it accepted that config. To learn whether it has accepted one, use `installation`. */
   configAppliedAt: z.date(),
+  /** The Talos release for which that config was rendered. Releases up to 0.8.0 did not record it. */
+  configTalos: z.string(),
   configRejection: ConfigRejection,
   configChange: ConfigChange,
 };

@@ -27,6 +27,8 @@ export type UpgradeReplacement = Stored<typeof UpgradeReplacement>;
 export const SentUpgrade = z.object({
   kind: z.enum(['upgrade', 'config']),
   target: z.string(),
+  /** The release that the upgrade leaves in the other boot slot. Absent if that is not known. */
+  from: z.string().optional(),
   sentAt: z.date(),
   schematicId: z.string().optional(),
   /** The machine's boot ID before the upgrade. A different boot ID means that it has rebooted. */
@@ -38,6 +40,28 @@ export const SentUpgrade = z.object({
   successorFault: z.string().optional(),
 });
 export type SentUpgrade = Stored<typeof SentUpgrade>;
+
+/** A machine's latest call of Talos's Rollback. It is recorded before the call. */
+export const TalosRollback = z.object({
+  /** The image that the machine leaves, or must not start. */
+  version: z.string(),
+  schematicId: z.string().optional(),
+  /** The release in the other boot slot. */
+  to: z.string(),
+  /** The boot in which it was sent. */
+  bootId: z.string(),
+  sentAt: z.date(),
+  /** How many calls this attempt at the release has had, each in another boot. */
+  calls: z.number(),
+  /** Absent if it is unknown whether the call arrived. */
+  answer: z.enum(['accepted', 'refused']).optional(),
+  /** When a plain reboot followed, because the machine stayed up. */
+  rebootedAt: z.date().optional(),
+  /** `started`: the machine came back with the image that it was to leave. */
+  outcome: z.enum(['returned', 'started', 'failed']).optional(),
+  endedAt: z.date().optional(),
+});
+export type TalosRollback = Stored<typeof TalosRollback>;
 
 export const ComponentFailure = z.enum(['ComponentTimedOut', 'ComponentRefused']);
 export type ComponentFailure = Stored<typeof ComponentFailure>;
@@ -82,6 +106,7 @@ export const MACHINE_UPGRADE_COLUMNS = {
   imageReplacement: ImageReplacement,
   upgrade: SentUpgrade,
   upgradeReplacement: UpgradeReplacement,
+  talosRollback: TalosRollback,
   /** It may be from an earlier boot; see `pendingRun`. */
   installerRun: InstallerRun,
 };

@@ -11,6 +11,8 @@ export const UpgradeHold = Hold.extend({
   /** The upgrade's target versions at the time it was paused or aborted. */
   talosVersion: z.string(),
   kubernetesVersion: z.string(),
+  /** Since the abort, someone has asked for the config changes, so their reboots go on. */
+  allowsReboots: z.literal(true).optional(),
 });
 export type UpgradeHold = Stored<typeof UpgradeHold>;
 
@@ -53,6 +55,8 @@ export const ROLLOUT_COLUMNS = {
   /** When a user last retried a halted upgrade. Failures before that time are ignored. */
   upgradeRetriedAt: z.date(),
   upgradeHold: UpgradeHold,
+  /** Each halt and abort sets it, and a person's sync or retry. Releases up to 0.8.0 did not; see `holdsOtherChanges`. */
+  takesBackSince: z.date(),
   failedChanges: FailedChanges,
   healthChecks: HealthCheckRound,
 };

@@ -3,9 +3,9 @@ import { oncePer } from '../../../shared/once-per';
 import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
 import { awaitedWindow } from './observe-window';
-import { awaitsUpgrade } from './upgrade-hold';
 import { activeMachines, rolloutMachines } from '../supply/member-machines';
 import type { ConfigRejection } from '../../model/stored/machine-config';
+import { awaitsUpgrade } from './awaits-upgrade';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;

@@ -1,12 +1,10 @@
 /** What the control plane's machines show about the template's Talos release. */
-import { compareVersions, readVersion } from '../../../versions/parse-version';
+import { compareVersions } from '../../../versions/parse-version';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { stayingControlPlane } from '../etcd/control-plane-removals';
 import { hasWorkingComponents } from '../health/observe-components';
 import { isOverloaded } from '../health/observe-overload';
-
-export const runningVersionOf = ({ facts }: Pick<MachineView, 'facts'>): string | undefined =>
-  facts?.contact === 'configured' && readVersion(facts.talosVersion ?? '') ? facts.talosVersion : undefined;
+import { runningVersionOf } from './observe-talos-versions';
 
 export function runsTarget({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   const version = runningVersionOf(machine);

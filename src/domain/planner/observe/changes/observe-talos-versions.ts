@@ -4,10 +4,21 @@ import { compareVersions, readVersion } from '../../../versions/parse-version';
 import { isMachineReady, lacksOnlyExtension } from '../health/machine-health';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { rolloutMachines } from '../supply/member-machines';
-import { haltedRelease } from './standing-failures';
+import { haltedRelease, isAttemptedAfter } from './standing-failures';
+import { hasMachineFault, lacksNode } from '../../../machines/evaluate-machine-health';
+import { hasWorkingComponents } from '../health/observe-components';
+import { isOverloaded } from '../health/observe-overload';
+import type { TalosRollback } from '../../model/stored/machine-upgrade';
 
 /** A machine's Talos version compared with the target. It is `unknown` if not reported since the latest config. */
 export type VersionState = 'current' | 'behind' | 'ahead' | 'unknown';
+
+export const runningVersionOf = ({ facts }: Pick<MachineView, 'facts'>): string | undefined =>
+  facts?.contact === 'configured' && readVersion(facts.talosVersion ?? '') ? facts.talosVersion : undefined;
+
+/** A machine that does not answer is taken to have the release of its config. */
+export const knownVersionOf = (machine: Pick<MachineView, 'facts' | 'configTalos'>): string | undefined =>
+  runningVersionOf(machine) ?? machine.configTalos;
 
 /** When the template names an image, a machine with the target version but another image is behind. */
 export function talosVersionState(machine: MachineView, target: string, schematicId?: string): VersionState {
@@ -22,9 +33,43 @@ export function talosVersionState(machine: MachineView, target: string, schemati
   return order > 0 ? 'ahead' : order < 0 || isOther ? 'behind' : 'current';
 }
 
-/** Whether a Talos upgrade or reboot was sent to a machine that still exists, and its outcome is not recorded yet. */
-export const isUpgrading = ({ upgrade, gone }: MachineView): boolean =>
-  upgrade !== undefined && upgrade.failure === undefined && !gone;
+export const isRollingBackTalos = ({ talosRollback, gone }: MachineView): boolean =>
+  talosRollback !== undefined && talosRollback.outcome === undefined && !gone;
+
+/** Whether a Talos upgrade, rollback or reboot was sent to a machine that still exists, and its outcome is not recorded yet. */
+export const isUpgrading = (machine: MachineView): boolean =>
+  (machine.upgrade !== undefined && machine.upgrade.failure === undefined && !machine.gone) ||
+  isRollingBackTalos(machine);
+
+/** The rollback that followed the machine's latest upgrade. */
+export const rollbackOfUpgrade = ({
+  upgrade,
+  talosRollback,
+}: Pick<MachineView, 'upgrade' | 'talosRollback'>): TalosRollback | undefined =>
+  upgrade !== undefined && talosRollback !== undefined && talosRollback.sentAt >= upgrade.sentAt
+    ? talosRollback
+    : undefined;
+
+/**
+ * Whether a member still runs the release with which it did not come back. An overload, a missing Node and a waiting
+ * extension have causes that the earlier release would have too.
+ */
+export function isBrokenByRelease(machine: MachineView): boolean {
+  const { role, upgrade, facts } = machine;
+  if (role !== 'control-plane' || upgrade?.kind !== 'upgrade' || upgrade.failure !== 'UpgradeTimedOut') {
+    return false;
+  }
+  const lacksOnlyNode =
+    facts !== undefined &&
+    (facts.nodeReady === false || lacksNode(facts)) &&
+    !hasMachineFault(facts, role) &&
+    hasWorkingComponents(machine);
+  return (
+    facts?.bootId !== upgrade.bootId &&
+    talosVersionState(machine, upgrade.target, upgrade.schematicId) === 'current' &&
+    !(lacksOnlyNode || isOverloaded(machine) || lacksOnlyExtension(machine))
+  );
+}
 
 /** Whether the machine has rebooted into its target Talos version and is healthy, although that is not recorded yet. */
 export function hasReturned(machine: MachineView): boolean {
@@ -52,20 +97,34 @@ export interface Rollout {
   readonly failed: readonly MachineView[];
   /** Also true if the machine on which the release has failed is gone. */
   readonly isHalted: boolean;
+  /** Machines that lack the target, including those that are rebooting or do not answer. */
+  readonly lacking: readonly MachineView[];
+  /** A machine is to get a release that has been withdrawn. One that runs it can still get another image of it. */
+  readonly isWithdrawn: boolean;
   /** Machines that run a newer Talos than the target. */
   readonly ahead: readonly MachineView[];
 }
 
-/** Whether a machine's Talos upgrade to the current target failed, and was neither retried nor recovered. */
+/**
+ * Whether a machine's Talos upgrade to the current target failed, and was neither retried nor recovered. A retry counts
+ * only once the machine has left the release that broke it.
+ */
 function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
-  const { upgrade } = machine;
-  const { upgradeRetriedAt: retriedAt, spec } = cluster;
+  const { upgrade, wantedSchematic } = machine;
+  const { talosVersion } = cluster.spec;
+  if (
+    upgrade?.failure === undefined ||
+    upgrade.target !== talosVersion ||
+    upgrade.schematicId !== wantedSchematic
+  ) {
+    return false;
+  }
+  const failedAt = rollbackOfUpgrade(machine)?.endedAt ?? upgrade.sentAt;
   return (
-    upgrade?.failure !== undefined &&
-    upgrade.target === spec.talosVersion &&
-    upgrade.schematicId === machine.wantedSchematic &&
-    (retriedAt === undefined || retriedAt < upgrade.sentAt) &&
-    talosVersionState(machine, spec.talosVersion, machine.wantedSchematic) !== 'current'
+    isBrokenByRelease(machine) ||
+    isRollingBackTalos(machine) ||
+    (!isAttemptedAfter(cluster, failedAt) &&
+      talosVersionState(machine, talosVersion, wantedSchematic) !== 'current')
   );
 }
 
@@ -76,12 +135,15 @@ export const observeRollout = oncePer((snapshot: ClusterSnapshot): Rollout => {
     living.filter((m) => talosVersionState(m, target, m.wantedSchematic) === wanted);
   const inFlight = living.filter(isUpgrading);
   const failed = living.filter((m) => hasFailed(snapshot, m));
+  const older = living.filter((m) => compareVersions(knownVersionOf(m) ?? target, target) < 0);
   return {
     target,
     behind: standing('behind').filter((m) => !inFlight.includes(m)),
     inFlight,
     failed,
     isHalted: failed.length > 0 || haltedRelease(snapshot.cluster) !== undefined,
+    lacking: [...new Set([...standing('behind'), ...older])],
+    isWithdrawn: snapshot.cluster.isTalosWithdrawn === true && older.some(({ locked }) => !locked),
     ahead: standing('ahead'),
   };
 });

@@ -2,12 +2,13 @@
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import { hasFailedCheck } from './failed-checks';
 import { observeKubernetes } from './observe-kubernetes';
-import { isUpgrading, observeRollout } from './observe-talos-versions';
+import { isUpgrading } from './observe-talos-versions';
 import { isDepartureUnderWay } from '../../../machines/departure';
 import { mustLeaveFirst } from './leaving-in-rotation';
 import { behind } from './observe-rotation';
 import { runningReplacement } from './observe-upgrade-replacement';
-import { upgradeHoldOf } from './upgrade-hold';
+import { isKubernetesLeftWaiting } from './given-up';
+import { requestedKubernetesHold } from './requested-hold';
 
 export function hasPlannedWork(snapshot: ClusterSnapshot): boolean {
   const { restore, caRotation } = snapshot.cluster;
@@ -36,6 +37,8 @@ function isUpgradingKubernetes(snapshot: ClusterSnapshot): boolean {
   const holdsOnlyWorkers =
     hasFailedCheck(snapshot, 'Kubernetes') && due.every(({ machine }) => machine.role === 'worker');
   const hasStopped =
-    failed.length > 0 || observeRollout(snapshot).isHalted || upgradeHoldOf(snapshot)?.kind === 'aborted';
+    failed.length > 0 ||
+    isKubernetesLeftWaiting(snapshot) ||
+    requestedKubernetesHold(snapshot)?.kind === 'aborted';
   return inFlight.length > 0 || (due.length > 0 && !holdsOnlyWorkers && !hasStopped);
 }

@@ -2,18 +2,22 @@
 import { nextAttempt } from '../../../clusters/maintenance-window';
 import { firstFew } from '../../../shared/first-few';
 import { formatTime } from '../../../shared/format-time';
-import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { talosVersionState } from './observe-talos-versions';
 import { isRequested } from './observe-window';
 import { rolloutMachines } from '../supply/member-machines';
 import type { BlockedDrain } from '../../model/stored/rollout';
+import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
 
 export const DISRUPTION_BUDGET = 'DisruptionBudget';
 
 type Kind = BlockedDrain['kind'];
 
 /** Whether the platform chose the target Talos version, and not every machine has been seen to run it. */
-export const isPlatformUpgradeOpen = ({ cluster: { maintenance, spec } }: ClusterSnapshot): boolean =>
+export const isPlatformUpgradeOpen = ({
+  cluster: { maintenance, spec },
+}: {
+  readonly cluster: Pick<ClusterView, 'maintenance' | 'spec'>;
+}): boolean =>
   maintenance?.platformVersions?.includes('talosVersion') === true &&
   maintenance.reachedTalos !== spec.talosVersion;
 

@@ -9,8 +9,9 @@ import {
 } from '../../model/cluster-snapshot';
 import { hasConfig } from '../health/machine-health';
 import type { RunningReplacement } from './observe-upgrade-replacement';
-import { upgradeHoldOf } from './upgrade-hold';
 import { isReleaseProven } from './observe-release';
+import { upgradeHoldOf } from './requested-hold';
+import { observeRollout } from './observe-talos-versions';
 
 /** What rules a replacement out, also after it has begun. */
 export function whyNotReplace(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
@@ -42,8 +43,9 @@ export function whyUnwanted(
   if (snapshot.cluster.spec.talosVersion !== target) {
     return 'the template has another Talos version now';
   }
-  if (upgradeHoldOf(snapshot) !== undefined && !(successor && hasConfig(successor))) {
-    return 'upgrades are on hold';
+  const { isWithdrawn } = observeRollout(snapshot);
+  if ((isWithdrawn || upgradeHoldOf(snapshot) !== undefined) && !(successor && hasConfig(successor))) {
+    return isWithdrawn ? 'the release has been withdrawn' : 'upgrades are on hold';
   }
   // A machine that is down gets a repair instead of a successor, because only a repair may use the provider's reserve.
   if (successor === undefined && hasOutage(old, 'silence')) {

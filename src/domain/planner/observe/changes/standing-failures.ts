@@ -1,10 +1,11 @@
 /** Which recorded failures still apply, and which of them halt their change. */
 import type { ClusterView, MachineView } from '../../model/cluster-snapshot';
 import type { FailedAttempts, FailedRelease, Failure } from '../../model/failed-changes';
+import { upgradeHoldOf } from './requested-hold';
 
 export type FailingCluster = Pick<
   ClusterView,
-  'failedChanges' | 'upgradeRetriedAt' | 'generation' | 'spec' | 'move'
+  'failedChanges' | 'upgradeRetriedAt' | 'generation' | 'spec' | 'move' | 'maintenance'
 >;
 
 const isRetried = ({ at }: Failure, { upgradeRetriedAt }: FailingCluster): boolean =>
@@ -16,19 +17,25 @@ export function failedRelease({ failedChanges, spec }: FailingCluster): FailedRe
   return failure?.talosVersion === spec.talosVersion ? failure : undefined;
 }
 
-/** A retry ends the halt. So does a sync, if the tenant can remove the cause. */
+/** Whether a retry, or a sync with another version or image, has begun a new attempt at a release since then. */
+export const isAttemptedAfter = ({ upgradeRetriedAt, maintenance }: FailingCluster, at: Date): boolean =>
+  [upgradeRetriedAt, maintenance?.talosChosenAt].some((began) => began !== undefined && began > at);
+
 export function haltedRelease(cluster: FailingCluster): FailedRelease | undefined {
   const failure = failedRelease(cluster);
-  const isCorrected = failure?.cause === 'tenant' && failure.generation !== cluster.generation;
-  return failure === undefined || isCorrected || isRetried(failure, cluster) ? undefined : failure;
+  return failure === undefined || isAttemptedAfter(cluster, failure.at) ? undefined : failure;
 }
 
-/** New workers get the template's release until it has failed, because their pools replace them without losing service. */
+/** New workers get the template's release until it is in doubt, because their pools replace them without losing service. */
 export function releaseForNewMachines(
-  cluster: FailingCluster & Pick<ClusterView, 'workingRelease'>,
+  cluster: FailingCluster & Pick<ClusterView, 'workingRelease' | 'upgradeHold' | 'isTalosWithdrawn'>,
   role: MachineView['role'],
 ): string {
-  const isHeldBack = role === 'control-plane' || failedRelease(cluster) !== undefined;
+  const isHeldBack =
+    role === 'control-plane' ||
+    failedRelease(cluster) !== undefined ||
+    cluster.isTalosWithdrawn === true ||
+    upgradeHoldOf({ cluster })?.kind === 'aborted';
   return (isHeldBack ? cluster.workingRelease : undefined) ?? cluster.spec.talosVersion;
 }
 

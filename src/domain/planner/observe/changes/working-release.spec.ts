@@ -1,7 +1,8 @@
 import { A_SPEC, T0, type SnapshotBuilder } from '../../../../../test/support/a-cluster';
 import { withFailedRelease } from '../../../../../test/support/a-failed-change';
 import { LATE, living } from '../../../../../test/support/a-running-control-plane';
-import { canTakeOver, lastWorkingRelease, prefersTarget } from './working-release';
+import { lastWorkingRelease, prefersTarget } from './working-release';
+import { canTakeOver } from '../../../backups/can-take-over';
 
 const RUNNING = A_SPEC.talosVersion;
 const TARGET = '1.13.10';

@@ -2,9 +2,6 @@
  * Only a Talos upgrade brings a control plane a release with which no member works, because only it has the guards for one.
  * A repair, restore, resize or move uses the last working release, and the upgrade follows.
  */
-import { etcdMinorOf } from '../../../backups/check-restore';
-import { SHIPPED_RELEASES } from '../../../versions/shipped-releases';
-import { isWithin, kubernetesRange } from '../../../versions/kubernetes-range';
 import { compareVersions, minorsUp } from '../../../versions/parse-version';
 import type {
   ClusterView,
@@ -13,12 +10,12 @@ import type {
   RemediationView,
 } from '../../model/cluster-snapshot';
 import { hasWorkingComponents } from '../health/observe-components';
-import { runningVersionOf } from './observe-release';
 import { isReplacedForUpgrade } from './observe-upgrade-replacement';
 import { failedRelease, haltedRelease, type FailingCluster } from './standing-failures';
 import { hasOutage } from '../../../machines/machine-outages';
 import { isOverloaded } from '../health/observe-overload';
-import { upgradeHoldOf } from './upgrade-hold';
+import { runningVersionOf } from './observe-talos-versions';
+import { upgradeHoldOf } from './requested-hold';
 
 /** A repair whose machines have failed this often with the last working release tries the template's. */
 const ATTEMPTS_WITH_WORKING_RELEASE = 2;
@@ -78,22 +75,5 @@ export function prefersTarget(
     remediations.some(
       ({ attempt, endedAt }) => endedAt === undefined && attempt > ATTEMPTS_WITH_WORKING_RELEASE,
     )
-  );
-}
-
-export interface ClusterData {
-  /** The Talos version whose etcd wrote the data that a new member reads, if it is known. */
-  readonly writtenBy: string | undefined;
-  readonly kubernetesVersion: string;
-}
-
-export function canTakeOver(
-  version: string,
-  { writtenBy = version, kubernetesVersion }: ClusterData,
-): boolean {
-  const range = kubernetesRange(version, { catalogue: SHIPPED_RELEASES });
-  return (
-    compareVersions(etcdMinorOf(version), etcdMinorOf(writtenBy)) >= 0 &&
-    (range === undefined || isWithin(range, kubernetesVersion))
   );
 }

@@ -96,6 +96,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
  */
 export const isRemediable = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   lacksOnlyExtension(machine) ||
+  isUnhealthyFromKubernetes(machine) ||
   (machine.facts?.contact === 'configured' && healthProblem(snapshot, machine)?.overdue === true);
 
 /**

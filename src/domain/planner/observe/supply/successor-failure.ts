@@ -12,7 +12,7 @@ import {
 import type { Symptom } from '../../model/failed-changes';
 import { currentRejection, waitsForReboot } from '../changes/config-status';
 import { isChangeInFlight } from '../changes/observe-config-change';
-import { formerRelease, isReleaseProven, runningVersionOf, runsTarget } from '../changes/observe-release';
+import { formerRelease, isReleaseProven, runsTarget } from '../changes/observe-release';
 import { failedRelease, haltedRelease } from '../changes/standing-failures';
 import { findBrokenPair } from '../etcd/broken-pair';
 import { isVoter } from '../etcd/control-plane-removals';
@@ -25,6 +25,7 @@ import { isProviderOffline } from './observe-requests';
 import { observeSuccession, type Succession, type Successor } from './observe-succession';
 import { findDefect, type Defect } from './observe-successor';
 import { isBeingRemoved } from './read-departure';
+import { runningVersionOf } from '../changes/observe-talos-versions';
 
 /** How long a voter may take to pass its checks. Two voters tolerate no failure. */
 export const SECOND_VOTER_LIMIT_MS = 10 * MINUTE_MS;
@@ -126,8 +127,10 @@ function hasUnprovenRelease(
   }
   // A machine that does not answer has the release of its config, which a sync may have changed since.
   const { configHash = machine.desiredConfigHash, desiredConfigHash, hasWorkingRelease } = machine;
+  const wanted = snapshot.cluster.spec.talosVersion;
   const hasTarget =
-    configHash === desiredConfigHash || request?.talosVersion === snapshot.cluster.spec.talosVersion;
+    (machine.configTalos ?? wanted) === wanted &&
+    (configHash === desiredConfigHash || request?.talosVersion === wanted);
   const isInstalledWithTarget = change === 'upgrade' || (hasTarget && !hasWorkingRelease);
   return runningVersionOf(machine) === undefined ? isInstalledWithTarget : runsTarget(snapshot, machine);
 }

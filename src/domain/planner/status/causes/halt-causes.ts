@@ -8,7 +8,7 @@ import { haltReasonOf } from '../../observe/changes/standing-failures';
 import { describeComponentFailure } from '../../upgrades/kubernetes-condition';
 import { mayHoldVolume } from '../../upgrades/plan-upgrade-replacement';
 import { OPERATOR_COMMANDS, TENANT_COMMANDS } from '../advised-commands';
-import { adviseOnUpgrade, adviseOnFailure } from '../halt-advice';
+import { adviseOnUpgrade, adviseOnFailure, adviseOnFailedRelease, adviseOnRelease } from '../halt-advice';
 import { tellOperators, tellTenant, tenantActs, platformActs } from '../remedies';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
 
@@ -49,7 +49,8 @@ export const HALT_CAUSES: CauseRules<HaltWait> = {
       `${upgrade.successorFault ?? `the upgrade to ${upgrade.target} failed`}; the rollout is halted`,
     actor: 'either',
     remedy: RETRY,
-    advise: ({ machine }, snapshot) => adviseOnUpgrade(snapshot, machine, 'the kernel logs'),
+    advise: ({ machine }, snapshot) =>
+      adviseOnRelease(snapshot, adviseOnUpgrade(snapshot, machine, 'the kernel logs')),
     stuck: { kind: 'Machine', after: 0, waitsFor: ({ failure }) => failure },
     notifyAfterMs: 0,
   },
@@ -67,7 +68,7 @@ export const HALT_CAUSES: CauseRules<HaltWait> = {
     text: ({ failure }) => `${failure.message}; the rollout is halted`,
     actor: 'either',
     remedy: RETRY,
-    advise: ({ failure }, snapshot) => adviseOnFailure(snapshot, failure),
+    advise: ({ failure }, snapshot) => adviseOnFailedRelease(snapshot, failure),
     stuck: { kind: 'Machine', after: 0, waitsFor: ({ failure }) => haltReasonOf(failure) },
     notifyAfterMs: 0,
   },

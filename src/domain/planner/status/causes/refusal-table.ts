@@ -101,6 +101,7 @@ export const REFUSALS: Readonly<Record<RefusalReason, RefusalRule>> = {
   MinorSkipped: { summary: 'the upgrade would skip a minor version', remedy: 'Replace the machine.' },
   UpgradePaused: { summary: 'the rollout is paused', remedy: 'Resume the rollout.' },
   UpgradeAborted: { summary: 'the rollout was aborted', remedy: 'Retry it, or choose another version.' },
+  UpgradeWithdrawn: { summary: 'the Talos release has been withdrawn', remedy: 'Choose another release.' },
   UpgradeOutsideWindow: passing('the maintenance window is closed'),
   UpgradeDisruptionBudget: {
     summary: "a PodDisruptionBudget blocks the platform's maintenance",

@@ -3,7 +3,6 @@ import { EXTENSION_CONFIG_MAP } from '../../../rotation/credential-record';
 import { firstFew } from '../../../shared/first-few';
 import { formatTime } from '../../../shared/format-time';
 import type { RotationWait } from '../../model/wait';
-import { TENANT_COMMANDS } from '../advised-commands';
 import { offerForce } from '../stuck-advice';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
 
@@ -25,12 +24,6 @@ export const ROTATION_CAUSES: CauseRules<RotationWait> = {
     summary: 'the CA rotation goes on once the failed machines that are kept are gone',
     text: ({ hostnames }) =>
       `CA rotation is waiting for failed machines to be unprotected and removed: ${firstFew(hostnames)}`,
-    actor: 'nobody',
-  },
-  RotationAwaitsUpgrade: {
-    summary: 'the CA rotation goes on once the halted Talos upgrade is resolved',
-    tenantText: ({ on }) =>
-      `the CA rotation is blocked by a halted Talos upgrade: run "${TENANT_COMMANDS.retry(on)}"`,
     actor: 'nobody',
   },
   RotationAwaitsRestore: { summary: 'CA rotation is waiting for the restore', actor: 'nobody' },

@@ -20,6 +20,16 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
     text: ({ machine, upgrade }, snapshot) => describeReboot(upgrade) + describeBootWait(snapshot, machine),
     actor: 'nobody',
   },
+  RollingBackTalos: {
+    summary: 'the machine is returning to its previous Talos image',
+    text: ({ to }) => `returning to Talos ${to}`,
+    actor: 'nobody',
+  },
+  UpgradeWithdrawn: {
+    summary: 'the wanted Talos release has been withdrawn, so no machine is upgraded to it',
+    text: ({ version }) => `Talos ${version} has been withdrawn, so the machine is not upgraded`,
+    actor: 'nobody',
+  },
   UpgradingComponents: {
     summary: "the machine's Kubernetes components are being upgraded",
     text: ({ machine, why }) => `${describeSent(machine)}: ${why}`,
@@ -66,7 +76,7 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
     summary: 'Talos is upgraded before Kubernetes',
     text: ({ isHalted }, { cluster: { spec } }) => {
       const why = isHalted
-        ? `the upgrade to Talos ${spec.talosVersion} has halted`
+        ? `it needs Talos ${spec.talosVersion}, and that upgrade has stopped`
         : `needs Talos ${spec.talosVersion} first`;
       return `the upgrade to Kubernetes ${spec.kubernetesVersion} is blocked: ${why}`;
     },

@@ -123,7 +123,9 @@ function judgeServing(snapshot: ClusterSnapshot): Verdict {
     return judgeMachines(snapshot, failed, missing, machines.length);
   }
   const isOverloading = machines.some(isOverloaded);
-  if (isOverloading || haltedRelease(snapshot.cluster)?.symptom === 'Overloaded') {
+  const halt = haltedRelease(snapshot.cluster);
+  // A later sync may have cured the overload, although the upgrade stays halted.
+  if (isOverloading || (halt?.symptom === 'Overloaded' && halt.generation === snapshot.cluster.generation)) {
     const trouble = isOverloading ? 'an API server keeps running' : "the upgrade's new API server ran";
     const message = `${SERVING}, but ${trouble} out of memory.`;
     // Each restart serves for a while, and must not make the next kill a new outage to announce.
