@@ -23,6 +23,7 @@ export function reconcileSettings(values: ConfigValues): StepTools['settings'] {
     platformNetworks: values.PLATFORM_NETWORKS,
     startupLimitMs: values.MACHINE_STARTUP_MINUTES * 60_000,
     outageLimitMs: values.MACHINE_OUTAGE_SECONDS * 1000,
+    trialMs: values.COMPONENT_TRIAL_SECONDS * 1000,
     upgradesInPlace: !values.UPGRADE_BY_REPLACEMENT,
     hasBackupStore: hasBackupStore(values),
     backupsOff: values.BACKUPS === 'off' && !hasBackupStore(values),

@@ -25,6 +25,10 @@ const inherit = (dir: string, env: Env): Env => ({
   ...env,
 });
 
+/** A real controller manager starts its controllers within seconds of taking the lease, and a simulated one at once. */
+const simulatedTrialSeconds = (): string =>
+  process.env.COMPONENT_TRIAL_SECONDS || (process.env.SIMULATOR_KUBERNETES === 'simulated' ? '1' : '15');
+
 const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
   machineNetwork === undefined
     ? {
@@ -46,6 +50,8 @@ const machinesEnv = ({ host, machineNetwork }: Network, ports: Ports): Env =>
         CONTROL_PLANE_NODES: process.env.CONTROL_PLANE_NODES ?? 'registered',
         // Allow the demo tenant's simulated machines.
         TENANT_MACHINE_NETWORKS: '127.0.0.0/8',
+        // Machines that join through LINK_URL may be real.
+        ...(!process.env.LINK_URL && { COMPONENT_TRIAL_SECONDS: simulatedTrialSeconds() }),
         // A restore drill needs a snapshot of a real etcd.
         BACKUP_DRILLS: process.env.BACKUP_DRILLS || String(process.env.SIMULATOR_ETCD === 'real'),
       }

@@ -19,6 +19,7 @@ import { DiscoveryClients } from './discovery/discovery-clients';
 import { EngineChooser, type EtcdChoice } from './etcd/choose-engine';
 import type { EtcdEngine, RunningEtcdMember } from './etcd/etcd-engine';
 import { EMPTY_SCHEMATIC, identifySchematic, ImageFactory } from './image-factory/image-factory';
+import { LeaderElections } from './kubernetes/components/leader-election';
 import type { Fault, ReleaseFault } from './machine/faults';
 import { KeptDisks } from './machine/storage/kept-disks';
 import { MachineFiles, type MachineRecord } from './machine/machine-record';
@@ -89,6 +90,7 @@ export class SimulatedDataCenter implements MachineEnvironment {
   readonly memory: MemoryBudget;
   readonly oomKills: boolean;
   readonly brokenReleases = new Map<string, ReleaseFault>();
+  readonly elections = new LeaderElections();
   readonly ports: PortChooser;
   private readonly warnings = new Set<string>();
   private readonly machines = new Map<string, SimulatedMachine>();

@@ -15,6 +15,7 @@ import type {
   RemediationView,
   WantedMachineView,
 } from '../../src/domain/planner/model/cluster-snapshot';
+import { componentsOf, isComponentWorking } from '../../src/domain/planner/observe/health/observe-components';
 import { readDeparture } from '../../src/domain/planner/observe/supply/read-departure';
 import type { UnregisteredSchematic } from '../../src/domain/schematic/schematic';
 import { UNSET_CLUSTER_VIEW, UNSET_MACHINE_VIEW } from './unset-facts';
@@ -264,6 +265,7 @@ export class SnapshotBuilder {
     const machines = this.machines
       .map((m): MachineView => (m.configAppliedAt ? { ...m, installation: 'ConfigApplied' } : m))
       .map((m) => withOutages(m, this.now))
+      .map(withRuns)
       .map((m) =>
         m.facts?.etcd === undefined || m.facts.etcd.members.length > 0
           ? m
@@ -322,6 +324,17 @@ function withOutages(machine: MachineView, now: Date): MachineView {
   const outage = { since, probes: OUTAGE_PROBES, ...(isConfirmed && { confirmed: true }) };
   const outages = Object.fromEntries(failingKinds(facts, role).map((kind) => [kind, outage]));
   return { ...machine, history: { ...history, outages } };
+}
+
+/** A member's ready components have run and led for long, unless the test gives its `history.runs`. */
+function withRuns(machine: MachineView): MachineView {
+  if (machine.role === 'worker' || machine.history.runs !== undefined) {
+    return machine;
+  }
+  const run = { changedAt: T0, readySince: T0, hasRun: true, hasLed: true } as const;
+  const working = componentsOf(machine).filter((name) => isComponentWorking(machine, name));
+  const runs = Object.fromEntries(working.map((name) => [name, run]));
+  return working.length === 0 ? machine : { ...machine, history: { ...machine.history, runs } };
 }
 
 /** Workers run neither etcd nor the Kubernetes API. */

@@ -30,7 +30,7 @@ export async function startWorker(
   { modules = [], intervals, override = (builder) => builder }: WorkerOptions = {},
 ): Promise<TestingModule> {
   // Standbys get the same nodes as the clusters of the test API.
-  const config = loadConfig({ CONTROL_PLANE_NODES: 'registered', ...env });
+  const config = loadConfig({ CONTROL_PLANE_NODES: 'registered', COMPONENT_TRIAL_SECONDS: '1', ...env });
   const imports = [PlatformModule.withConfig(config, new Metrics()), WorkerModule, ...modules];
   const worker = await override(withShortKeys(Test.createTestingModule({ imports })))
     .overrideProvider(JobIntervals)

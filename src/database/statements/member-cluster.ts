@@ -1,4 +1,5 @@
 import { MEMBER_CONDITIONS } from '../../domain/fleet-upgrades/fleet-member';
+import { ELECTED_COMPONENTS } from '../../domain/kubernetes/leader-leases';
 import { HALTS } from '../../domain/planner/status/condition-queries';
 import { Prisma } from '../../generated/prisma/client';
 import { IS_EXPOSED } from './exposed-clusters';
@@ -38,6 +39,11 @@ const HAS_LEASE_WEBHOOK = Prisma.sql`
   SELECT bool_or(x.facts @> '{"blockingWebhooks": [{"blocks": ["leases"]}]}')
   FROM machines x WHERE x.cluster_id = c.id AND x.gone_at IS NULL`;
 
+const LACKS_LEADER_PROOF = Prisma.sql`
+  EXISTS (SELECT FROM machines x, jsonb_each(x.history -> 'runs') AS run
+          WHERE x.cluster_id = c.id AND x.gone_at IS NULL AND run.key = ANY (${[...ELECTED_COMPONENTS]}::text[])
+          GROUP BY run.key HAVING NOT bool_or(run.value ? 'hasLed'))`;
+
 const ROLLED_BACK_DURING_KILLS = Prisma.sql`
   SELECT x.config_rejection -> 'duringKills' FROM machines x
   WHERE x.cluster_id = c.id AND x.config_rejection @> '{"rolledBack": true}' ORDER BY x.config_rejection ->> 'at' DESC LIMIT 1`;
@@ -67,6 +73,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,
     'konnectivityKilledAt', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${KONNECTIVITY_KILLED_AT}) END,
     'hasLeaseWebhook', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${HAS_LEASE_WEBHOOK}) END,
+    'lacksLeaderProof', CASE WHEN m.state IN ('Waiting', 'Upgrading') THEN ${LACKS_LEADER_PROOF} END,
     'rolledBackDuringKills', CASE WHEN m.state = 'Upgrading' THEN (${ROLLED_BACK_DURING_KILLS}) END,
     'timing', jsonb_strip_nulls(jsonb_build_object('window', c.spec -> 'maintenanceWindow',
       'postponedUntil', c.maintenance -> 'postponedUntil', 'noticeUntil', m.notice_until)),

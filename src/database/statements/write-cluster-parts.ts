@@ -1,5 +1,7 @@
 import { firstTargetOf, turnoverAfterSync, type StoredPool, Turnover } from '../../domain/clusters/turnover';
 import { DEFERRALS } from '../../domain/planner/status/condition-queries';
+import { hasCrashingComponent } from '../../domain/machines/component-runs';
+import { MachineHistory } from '../../domain/machines/machine-history';
 import type { SetTargets } from '../../domain/clusters/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
@@ -146,8 +148,13 @@ async function readUnlistedWorkersPatches(
   return dropped.filter(({ machineId }) => unlisted.some(({ id }) => id === machineId)).map(({ id }) => id);
 }
 
+async function hasCrashingMember(client: Prisma.TransactionClient, clusterId: string): Promise<boolean> {
+  const machines = await client.machine.findMany({ where: { clusterId, goneAt: null }, select: { history: true } });
+  return machines.some((row) => hasCrashingComponent(readNullable(row, 'history', MachineHistory) ?? {}));
+}
+
 /**
- * Saves a cluster's current patches and features for rollbacks, if every machine has applied them. Call it once new
+ * Saves a cluster's current patches and features for rollbacks, if every machine has applied them and none crashes. Call it once new
  * patches work, and before the template or the platform's config changes.
  */
 export async function keepGoodPatches(client: Prisma.TransactionClient, id: string): Promise<void> {
@@ -188,7 +195,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
     (c) =>
       c.type === 'TalosUpToDate' && c.status === 'False' && ![...held, 'VersionAhead'].includes(c.reason),
   );
-  if (isApplied && !isUpgrading && observedGeneration === generation) {
+  if (isApplied && !isUpgrading && observedGeneration === generation && !(await hasCrashingMember(client, id))) {
     const patches = await client.configPatch.findMany({
       where: { clusterId: id, origin: 'tenant' },
       orderBy: [{ weight: 'asc' }, { id: 'asc' }],

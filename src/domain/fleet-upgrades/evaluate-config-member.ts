@@ -8,6 +8,7 @@ import type { Condition } from '../shared/condition';
 import type { ConditionType } from '../shared/condition-names';
 import {
   DEGRADED_LIMIT_MS,
+  done,
   hasOwnChange,
   hasRecentKill,
   hasSettled,
@@ -99,7 +100,7 @@ function checkRollout(cluster: MemberCluster, now: Date): Outcome {
   }
   const outcome: Outcome =
     missing.length === 0 && unready === undefined
-      ? { state: 'Done', message: '' }
+      ? done(cluster)
       : { state: 'Upgrading', message: missing[0]?.message ?? '' };
   return checkAgents(cluster, now) ?? outcome;
 }

@@ -2,6 +2,7 @@
 import { HALTS } from '../planner/status/condition-queries';
 import {
   degraded,
+  done,
   hasOverload,
   isBlockedByWebhook,
   isLongDegraded,
@@ -87,7 +88,7 @@ function checkUpgrade(cluster: MemberCluster, now: Date): Outcome {
     return degraded(cluster);
   }
   return missing.length === 0 && SERVING.includes(cluster.state)
-    ? { state: 'Done', message: '' }
+    ? done(cluster)
     : { state: 'Upgrading', message: held ?? missing[0]?.message ?? '' };
 }
 

@@ -30,6 +30,7 @@ export const MEMBER_CAUSES = [
   'Superseded',
   'Unfinished',
   'InternalError',
+  'Unproven',
 ] as const;
 export type MemberCause = (typeof MEMBER_CAUSES)[number];
 
@@ -109,6 +110,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly konnectivityKilledAt?: string | null;
   /** An admission webhook that intercepts leases can stop its controllers. */
   readonly hasLeaseWebhook?: boolean | null;
+  /** Its controller manager or scheduler has led on no member since it last changed. */
+  readonly lacksLeaderProof?: boolean | null;
   /** Its latest config rollback began while kills cut off such a webhook. */
   readonly rolledBackDuringKills?: boolean | null;
   /** Set once the control plane has the versions. `blocked` means that a worker is down and none is being upgraded. */
@@ -202,6 +205,12 @@ export const hasOverload = ({ conditions }: MemberCluster): boolean =>
 /** Whether the tenant's own change, or the data that filled etcd, explains why the cluster is unhealthy. */
 export const hasTenantCause = (cluster: MemberCluster): boolean =>
   hasOwnChange(cluster) || readyOf(cluster)?.reason === 'NoSpace';
+
+/** A cluster whose changed components have not led has only shown that they start, so it is no canary. */
+export const done = ({ lacksLeaderProof }: MemberCluster): Outcome =>
+  lacksLeaderProof === true
+    ? { state: 'Done', cause: 'Unproven', message: 'no member was seen to hold the leader leases, so the cluster does not count toward its stage' }
+    : { state: 'Done', message: '' };
 
 export const unhealthy = (cluster: MemberCluster): Outcome => ({
   state: 'Failed',

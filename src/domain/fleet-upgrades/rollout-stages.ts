@@ -1,9 +1,9 @@
 /** Which stage a fleet upgrade is in, and how many clusters that stage allows. */
 import type { FleetMember } from './fleet-member';
 
-/** A cluster that failed for its tenant's reasons says nothing about the release, so another takes its place. */
-export const hasEnded = ({ state, isTenantFailure }: FleetMember): boolean =>
-  state === 'Done' || (state === 'Failed' && isTenantFailure !== true);
+/** A cluster that failed for its tenant's reasons, or whose components have not led, says nothing about the release, so another takes its place. */
+export const hasEnded = ({ state, cause, isTenantFailure }: FleetMember): boolean =>
+  (state === 'Done' && cause !== 'Unproven') || (state === 'Failed' && isTenantFailure !== true);
 
 interface Stage {
   /** The stage number, from 1. Stages without a cluster have no number, as in the preview. */

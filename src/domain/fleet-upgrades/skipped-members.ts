@@ -35,6 +35,7 @@ const REASONS: Readonly<Record<MemberCause, string>> = {
   Restored: 'not restored again',
   NoRestoreNeeded: 'no restore needed',
   Degraded: 'degraded',
+  Unproven: 'unproven',
 };
 
 const REFUSALS: Readonly<Partial<Record<string, MemberCause>>> = {

@@ -1,4 +1,5 @@
-/** The leases that the leading controller manager and scheduler hold. A held lease shows that the component works. */
+/** The leases that the leading controller manager and scheduler hold. */
+import type { LeaseFact } from '../machines/machine-facts';
 import { COMPONENT_NAMES } from './components';
 
 export const ELECTED_COMPONENTS: readonly string[] = [
@@ -33,3 +34,9 @@ export const isHeld = (
   { holderIdentity = '', renewTime = '', leaseDurationSeconds = 0 }: LeaseSpec,
   now: Date,
 ): boolean => holderIdentity !== '' && now.getTime() - Date.parse(renewTime) <= leaseDurationSeconds * 1000;
+
+/** An identity is the hostname, `_`, and a UUID that each process draws when it starts. */
+export function holderOf({ holderIdentity = '', renewTime = '' }: LeaseSpec): LeaseFact {
+  const [hostname = '', process = ''] = holderIdentity.split(/_(?=[^_]*$)/);
+  return { hostname, process, renewal: renewTime };
+}

@@ -1,7 +1,8 @@
 /**
- * Verifies a config change on one machine. Talos's readiness is no evidence: the kubelet fetches static pods every 20 seconds
- * and Talos reads their status every 15, so it describes the old pods for up to 35 seconds. A change is verified when every
- * component whose spec changed runs as a new process, and every check that passed before the change passes again.
+ * Checks that a config change is in effect on one machine. Talos's readiness is no evidence: the kubelet fetches static pods every 20 seconds
+ * and Talos reads their status every 15, so it describes the old pods for up to 35 seconds. It is in effect when every
+ * component whose spec changed runs as a new process, and every check that passed before the change passes again. The
+ * changed components of a control plane must then pass `testComponents`.
  */
 import { z } from 'zod';
 import type { ConditionDraft } from '../shared/condition';
@@ -22,7 +23,7 @@ export const NO_EVIDENCE_WAIT_MS = 90_000;
 
 const API_SERVER = 'kube-apiserver';
 const KUBELET = 'kubelet';
-const API_CHECK = 'APIServerReady';
+export const API_CHECK = 'APIServerReady';
 const API_SERVER_CRASHES = 2;
 /** Restart limit of the controller manager and scheduler, which exit a few times during an API server restart. */
 const CLIENT_CRASHES = 5;
@@ -35,6 +36,8 @@ export const Baseline = z.object({
   components: ComponentInstances,
   /** Static pod spec digests. Available before pod statuses, for example just after a reboot. */
   podSpecs: z.record(z.string(), z.string()).optional(),
+  /** A changed component must lead. Absent if release 0.8.0 sent the config, so that upgrading Quorate restarts nothing. */
+  testsLeases: z.literal(true).optional(),
 });
 export type Baseline = Stored<typeof Baseline>;
 
@@ -54,6 +57,9 @@ export const ConfigChange = z.object({
 });
 export type ConfigChange = Stored<typeof ConfigChange>;
 
+/** A change that one member has verified, while others have yet to. It has the Talos version on which it was verified. */
+export const VerifiedChange = ConfigChange.extend({ talosVersion: z.string().optional() });
+
 export interface ChangeProblem {
   readonly message: string;
   readonly component?: string;
@@ -67,11 +73,11 @@ export const baselineOf = (facts: MachineFacts | undefined, role: MachineRole): 
     .filter(({ status }) => status === 'True')
     .map(({ type }) => type),
   components: instancesOf(facts),
-  ...(facts?.staticPodSpecs !== undefined && { podSpecs: facts.staticPodSpecs }),
+  ...(facts?.staticPodSpecs !== undefined && { podSpecs: facts.staticPodSpecs, testsLeases: true }),
 });
 
 /**
- * What keeps the change from being verified; undefined when it is.
+ * What keeps the change from being in effect; undefined when it is.
  * @param ageMs the time from sending the config to the probe that gave `facts`.
  */
 export function findChangeProblem(

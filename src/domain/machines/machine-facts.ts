@@ -77,6 +77,15 @@ export const ContainerFact = z.object({
 });
 export type ContainerFact = Stored<typeof ContainerFact>;
 
+/** The holder of a leader lease. Its identity is its machine's hostname, `_`, and a UUID that each process draws anew. */
+export const LeaseFact = z.object({
+  hostname: z.string(),
+  process: z.string(),
+  /** When the holder last renewed it, by the holder's clock. Only a change of this value means something. */
+  renewal: z.string(),
+});
+export type LeaseFact = Stored<typeof LeaseFact>;
+
 /** By Quorate's clock, the machine's certificate is `expired` or `early`. By the machine's, Quorate's is `refused`. */
 export const CertificateFault = z.union([
   z.object({ is: z.enum(['expired', 'early']), at: z.string() }),
@@ -155,6 +164,8 @@ export const MachineFacts = z.object({
   leaderless: z.array(z.string()).optional(),
   /** Those of them whose lease was read, and has expired. */
   expiredLeases: z.array(z.string()).optional(),
+  /** The leases that were read, held or expired, by component. */
+  leases: z.record(z.string(), LeaseFact).optional(),
   /** The API server could not reach a ready worker, because its konnectivity server has no agent. */
   lacksAgents: z.literal(true).optional(),
   /** The konnectivity server is down because it was killed for lack of memory. */

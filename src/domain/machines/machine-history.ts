@@ -2,10 +2,11 @@
 import { z } from 'zod';
 import { Overlay } from '../schematic/schematic';
 import { waitsForExtension } from './boot-waits';
+import { ComponentRuns, trackRuns, TRIAL_MS, type RestartedContainers, type RunProbe } from './component-runs';
 import { isDiskFull } from './disk-space';
 import { advanceDisk, type DiskState } from './installation';
 import type { MachineFacts } from './machine-facts';
-import { evaluateMachineHealth, lacksNode, worksWhileBooting } from './evaluate-machine-health';
+import { evaluateMachineHealth, lacksNode, worksWhileBooting, type MachineRole } from './evaluate-machine-health';
 import {
   failingKinds,
   isSilent,
@@ -56,6 +57,8 @@ export const MachineHistory = StartupProgress.extend({
   /** When the first probe found both APIs unreachable. It dates other evidence; only `outages` justifies a step. */
   silentSince: z.date().optional(),
   outages: z.partialRecord(word<OutageKind>(), Outage).optional(),
+  /** How long the control-plane components have run and led. */
+  runs: ComponentRuns.optional(),
   /** When the machine became unhealthy; absent while healthy or unknown. */
   unhealthySince: z.date().optional(),
   /** When a probe last failed because the SideroLink server was down. Health timeouts restart from here. */
@@ -111,13 +114,25 @@ export interface Known {
   readonly unlisted?: true;
 }
 
-/** Updates a machine's history from a probe. `outageLimitMs` is how long an outage takes to be confirmed. */
+interface Restarted {
+  readonly kubernetes?: { readonly restarted?: RestartedContainers | undefined } | undefined;
+}
+
+/** Each is undefined for its default. */
+export interface HistoryLimits {
+  /** How long an outage takes to be confirmed. */
+  readonly outageLimitMs?: number | undefined;
+  /** How long a control-plane component must run, and lead, before it counts as working. */
+  readonly trialMs?: number | undefined;
+}
+
+/** Updates a machine's history from a probe. */
 export function remember(
-  { history, factsAt, facts: previous, resetSentAt, unlisted }: Known,
+  { history, factsAt, facts: previous, resetSentAt, unlisted, kubernetes }: Known & Restarted,
   facts: MachineFacts,
   role: 'control-plane' | 'worker',
   at: Date,
-  outageLimitMs = OUTAGE_LIMIT_MS,
+  { outageLimitMs = OUTAGE_LIMIT_MS, trialMs = TRIAL_MS }: HistoryLimits = {},
 ): MachineHistory {
   const unobservedMs = Math.max(0, at.getTime() - (factsAt?.getTime() ?? 0) - MAX_PROBE_GAP_MS);
   const timing = { at, unobservedMs, limitMs: outageLimitMs };
@@ -176,6 +191,7 @@ export function remember(
     ...(isDiskFull(history.hasFullDisk === true, facts.diskSpace) && { hasFullDisk: true }),
     ...rememberChain(history, facts, status === 'True'),
     ...rememberOutages(history, facts, timing),
+    ...rememberRuns(history, role, { facts, at, trialMs, restarted: kubernetes?.restarted }),
     ...(healthyAt && { healthyAt }),
     ...(unhealthySince && { unhealthySince }),
   };
@@ -191,6 +207,11 @@ export const afterUnplannedTime = (
   at: Date,
 ): MachineHistory =>
   Math.max(unobservedMs, queuedMs) > MAX_PROBE_GAP_MS ? { ...history, resumedAt: at, heldUpAt: at } : history;
+
+function rememberRuns(history: MachineHistory, role: MachineRole, probe: RunProbe): MachineHistory {
+  const runs = role === 'control-plane' ? trackRuns(history.runs, probe) : undefined;
+  return runs === undefined ? {} : { runs };
+}
 
 function rememberLongProbe(history: MachineHistory, facts: MachineFacts, at: Date): MachineHistory {
   const longProbeAt = facts.hadLongDeadline === true ? at : history.longProbeAt;

@@ -4,6 +4,7 @@
  */
 import { planConfigReboots } from './config/plan-config-reboots';
 import { planConfigRollout } from './config/plan-config-rollout';
+import { planLeaseMoves } from './disruption/plan-lease-moves';
 import { afterPatchBackup } from './disruption/await-backup';
 import type { DisruptionRow } from './disruption/choose-disruption';
 import {
@@ -59,6 +60,7 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'Replacement', decide: asRepair(holdForReplacement) },
   { name: 'UnwipedMachine', decide: asRepair(planUnwipedMachines) },
   { name: 'WaitingRestore', decide: holdForRestore },
+  { name: 'LeaseMove', decide: planLeaseMoves },
   { name: 'ConfigRollout', decide: planConfigRollout },
   {
     name: 'ImageRollback',

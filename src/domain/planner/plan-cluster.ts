@@ -56,6 +56,8 @@ import { withLongProbes } from './remediation/probe-before-reboot';
 import { withUrgency } from './status/urgency';
 import { withListedClaims } from './provision/await-claims';
 import { awaitProviders } from './provision/await-providers';
+import { hasUntriedPatches } from './observe/changes/open-trials';
+import { stalledControllers } from './observe/health/observe-controllers';
 import type { Explain } from './model/plan';
 import type { Wait } from './model/wait';
 import { diagnoseWaits } from './status/diagnose-waits';
@@ -158,6 +160,9 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     !hasHalted(conditions) &&
     waiting.length === 0 &&
     isTrue(conditions, 'DiscoveryClean') &&
+    // The probes of an idle cluster would miss the end of both. A standby has no alarm that keeps it awake.
+    stalledControllers(snapshot).length === 0 &&
+    !hasUntriedPatches(snapshot) &&
     !awaitsHandshake(snapshot);
   return {
     steps,

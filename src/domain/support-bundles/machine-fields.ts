@@ -116,6 +116,7 @@ const FACTS = {
   kubernetesReady: VALUE,
   leaderless: COMPONENT,
   expiredLeases: COMPONENT,
+  leases: mapOf(COMPONENT, { hostname: NAME, process: NAME, renewal: NAME }),
   lacksAgents: VALUE,
   blockingWebhooks: { configuration: NAME, blocks: WORD },
   servingRequests: {
@@ -182,6 +183,22 @@ const HISTORY = {
     volumes: OUTAGE,
     machine: OUTAGE,
   },
+  runs: mapOf(COMPONENT, {
+    bootId: NAME,
+    spec: NAME,
+    changedAt: VALUE,
+    container: NAME,
+    isOutdated: VALUE,
+    readySince: VALUE,
+    hasRun: VALUE,
+    restarts: VALUE,
+    crashes: VALUE,
+    term: { process: NAME, firstRenewal: NAME, since: VALUE, hasLasted: VALUE },
+    hasLed: VALUE,
+    unreadSince: VALUE,
+    lacksLease: VALUE,
+    expired: WORD,
+  }),
   unhealthySince: VALUE,
   linkOutageAt: VALUE,
   resumedAt: VALUE,
@@ -200,6 +217,22 @@ const HISTORY = {
   milestones: WORD,
   progressAt: VALUE,
 };
+
+const CONFIG_CHANGE = {
+    hash: NAME,
+    sentAt: VALUE,
+    baseline: {
+      bootId: NAME,
+      passing: WORD,
+      components: mapOf(COMPONENT, INSTANCE),
+      podSpecs: mapOf(COMPONENT, NAME),
+      testsLeases: VALUE,
+    },
+    previous: { hash: NAME, sealed: NAME },
+    isRollback: VALUE,
+    undoesSentAt: VALUE,
+    rollbacks: VALUE,
+  };
 
 export const MACHINE_FIELDS: AllFields<MachineView> = {
   id: NAME,
@@ -238,20 +271,8 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   newPatches: WORD,
   hasWorkingRelease: VALUE,
   configRejection: CONFIG_REJECTION,
-  configChange: {
-    hash: NAME,
-    sentAt: VALUE,
-    baseline: {
-      bootId: NAME,
-      passing: WORD,
-      components: mapOf(COMPONENT, INSTANCE),
-      podSpecs: mapOf(COMPONENT, NAME),
-    },
-    previous: { hash: NAME, sealed: NAME },
-    isRollback: VALUE,
-    undoesSentAt: VALUE,
-    rollbacks: VALUE,
-  },
+  configChange: CONFIG_CHANGE,
+  verifiedChange: { ...CONFIG_CHANGE, talosVersion: VERSION },
   upgrade: {
     kind: WORD,
     target: VERSION,
@@ -297,6 +318,8 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
       failure: WORD,
     },
     kubeletRestartedAt: VALUE,
+    leaseMoves: mapOf(COMPONENT, { count: VALUE, process: NAME, at: VALUE }),
+    restarted: mapOf(COMPONENT, { id: NAME, at: VALUE }),
   },
   locked: VALUE,
   kept: HOLD,

@@ -133,7 +133,7 @@ export class KubernetesNodes extends ClusterNodes {
 
   async isAutoscalerRunning(via: ConfiguredTarget): Promise<boolean> {
     const lease = { namespace: AUTOSCALER.namespace, name: AUTOSCALER.lease };
-    return (await readLease(await this.targetOf(via), lease, Date.now() + TIMEOUT_MS)) === 'held';
+    return (await readLease(await this.targetOf(via), lease, Date.now() + TIMEOUT_MS))?.isHeld === true;
   }
 
   approveServingRequest(via: ConfiguredTarget, request: Pick<ServingRequest, 'name' | 'uid'>): Promise<void> {

@@ -10,6 +10,7 @@ import {
   type ConfigMode,
   type ConfigVerdict,
   type LogSource,
+  type PodContainer,
   type MachineImage,
   type ResetOptions,
   type RunningImage,
@@ -29,6 +30,7 @@ import { applyConfig, readConfig, stageConfig } from './machine-config-calls';
 import { probeMachine } from './probe/probe-machine';
 import { pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
+import { restartContainer } from './restart-container';
 import { readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
 import { TalosConnection, unary } from './connection/talos-connection';
@@ -154,6 +156,10 @@ export class GrpcTalosMachines extends TalosMachines {
         this.commandDeadline(SERVICE_TIMEOUT_MS),
       ),
     );
+  }
+
+  restartContainer(target: ConfiguredTarget, container: PodContainer): Promise<void> {
+    return this.command(target, (connection) => restartContainer(connection, container, this.commandDeadline()));
   }
 
   reboot(target: ConfiguredTarget): Promise<void> {

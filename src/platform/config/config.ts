@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { TRIAL_MS } from '../../domain/machines/component-runs';
 import { OUTAGE_LIMIT_MS } from '../../domain/machines/machine-outages';
 import { STARTUP_LIMIT_MS } from '../../domain/machines/startup-progress';
 import { checkOperatorPatch, operatorPatch } from '../../domain/platform-config/operator-patch';
@@ -210,6 +211,15 @@ export const ConfigSchema = z.object({
     .default(OUTAGE_LIMIT_MS / 1000)
     .describe(
       'How long a machine must fail every probe before its [outage is confirmed](../how-to/remediation.md#evidence), 1 to 900. Go below the default only in tests.',
+    ),
+  COMPONENT_TRIAL_SECONDS: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(120)
+    .default(TRIAL_MS / 1000)
+    .describe(
+      'How long a changed control-plane component must run, and hold its lease, before [the change works](../how-to/config-rollouts.md#when-a-change-works), 1 to 120. Go below the default only in tests.',
     ),
   MANAGED_CONTROL_PLANES: flag.default(true).describe('Enables managed control planes.'),
   PROVIDER_ALIASES: z

@@ -6,6 +6,7 @@ import { isTrue } from '../../domain/planner/status/condition-queries';
 import { failingCondition } from '../../domain/planner/status/failing-condition';
 import { lookAhead } from '../../domain/planner/status/look-ahead';
 import { planCluster } from '../../domain/planner/plan-cluster';
+import { hasUntriedPatches } from '../../domain/planner/observe/changes/open-trials';
 import type { MachineWatches } from '../ports/machine-watches';
 import type { BulkLimit } from '../runtime/bulk-limit';
 import { areAllHealthy, type ObjectWatch } from '../runtime/idle-watch';
@@ -53,6 +54,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
       now,
       secrets: bundle,
       outageLimitMs: settings.outageLimitMs,
+      trialMs: settings.trialMs,
       ...delays,
     });
     if (hasNewTimeout(loaded, seen)) {
@@ -90,14 +92,14 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     return lookAhead(snapshot, plan, limitMs);
   }
 
-  async writeStatus({ rows }: ObservedCluster, plan: ClusterPlan, lease: Lease): Promise<boolean> {
+  async writeStatus({ rows, snapshot }: ObservedCluster, plan: ClusterPlan, lease: Lease): Promise<boolean> {
     const status = statusWrite(rows, plan, this.tools.now());
     if (status !== undefined) {
       await this.tools.store.writeStatus(lease, status);
     }
     // A control plane that is rebuilt starts with the last good patches, so they cannot wait for the next sync.
     const isApplied = plan.complete && isTrue(plan.conditions, 'ConfigUpToDate');
-    if (isApplied && rows.sets.some((set) => hasNewPatches(rows, set))) {
+    if (isApplied && rows.sets.some((set) => hasNewPatches(rows, set)) && !hasUntriedPatches(snapshot)) {
       await this.tools.store.keepGoodPatches(lease);
     }
     return status !== undefined;

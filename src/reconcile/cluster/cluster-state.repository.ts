@@ -136,7 +136,7 @@ export interface RestoreRefusal {
 
 /** A partial update of a machine's Kubernetes state. `sent: null` clears the upgrade in progress. */
 export type KubernetesChange = Partial<
-  Pick<MachineKubernetes, 'versions' | 'images' | 'kubeletRestartedAt'>
+  Pick<MachineKubernetes, 'versions' | 'images' | 'kubeletRestartedAt' | 'leaseMoves' | 'restarted'>
 > & {
   readonly sent?: SentComponent | null;
 };

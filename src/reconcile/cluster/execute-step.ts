@@ -24,6 +24,7 @@ import { normal, oneLine } from './step-events';
 import { abandonMachines, shutDownMachine } from './moves/execute-abandonment';
 import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
 import { deferDrain, drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
+import { moveLease } from './disruption/execute-lease-move';
 import { restartKubelet } from './remediation/execute-node-return';
 import {
   endComponent,
@@ -124,6 +125,10 @@ export async function executeStep(
       return store.allocateMachine(lease, cluster, step.machineId, step.setId, step.hostname);
     case 'ApplyConfig':
       return applyConfig(tools, step, rows, lease);
+    case 'ForgetPreviousConfig':
+      return tools.store.changeMachine(lease, step.machineId, { verifiedChange: null });
+    case 'MoveLease':
+      return moveLease(tools, step, rows, lease);
     case 'EndConfigChange':
       return endConfigChange(tools, step, rows, lease);
     case 'RollBackConfig':

@@ -137,6 +137,11 @@ export interface LogSource {
   readonly nodeName: string;
 }
 
+export interface PodContainer extends LogSource {
+  /** The first 12 characters of the container's ID. */
+  readonly id: string;
+}
+
 /** The Talos API of machines. Each call ends within its own deadline. */
 export abstract class TalosMachines {
   /**
@@ -228,6 +233,12 @@ export abstract class TalosMachines {
    * @throws DomainError `unavailable` when the machine does not answer.
    */
   abstract restartKubelet(target: ConfiguredTarget): Promise<void>;
+
+  /**
+   * Stops a static pod's container, which the kubelet then replaces. Does nothing if that container no longer runs.
+   * @throws DomainError `unavailable` when the machine does not answer.
+   */
+  abstract restartContainer(target: ConfiguredTarget, container: PodContainer): Promise<void>;
 
   /** @throws DomainError `unavailable` when the machine does not answer. */
   abstract reboot(target: ConfiguredTarget): Promise<void>;

@@ -2,7 +2,7 @@ import { timingSafeEqual, createHash } from 'node:crypto';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { z } from 'zod';
-import { FAULT_KINDS } from '../machine/faults';
+import { FAULT_KINDS, RELEASE_FAULTS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
 import { POWER_SWITCHES } from './control-api-types';
 import { UnsupportedMachineError, type DataCenter } from './data-center';
@@ -56,6 +56,10 @@ const FaultBody = z.strictObject({
   machine: text.optional(),
   kind: z.enum(FAULT_KINDS),
   delayMs: z.number().int().min(0).max(600_000).optional(),
+});
+const ReleaseFaultBody = z.strictObject({
+  talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
+  kind: z.enum([...RELEASE_FAULTS, 'none']),
 });
 const PowerBody = z.strictObject({ action: z.enum(POWER_SWITCHES) });
 const RemovalQuery = z.object({
@@ -139,6 +143,20 @@ function cutOff({ partition }: DataCenter, site: string | undefined): ControlRes
     : { code: 204 };
 }
 
+/** It applies to the components that start afterwards, until the simulator restarts. */
+function breakRelease(
+  { brokenReleases }: DataCenter,
+  { talosVersion, kind }: z.output<typeof ReleaseFaultBody>,
+): ControlResponse {
+  const version = talosVersion.replace(/^v/, '');
+  if (kind === 'none') {
+    brokenReleases.delete(version);
+  } else {
+    brokenReleases.set(version, kind);
+  }
+  return { code: 204 };
+}
+
 async function route(
   dataCenter: DataCenter,
   method: string,
@@ -157,6 +175,9 @@ async function route(
       fault.delayMs === undefined ? { kind: fault.kind } : { kind: fault.kind, delayMs: fault.delayMs },
     );
     return found ? { code: 204 } : problem(404, `there is no machine ${machine}`);
+  }
+  if (call === 'PUT /release-faults') {
+    return breakRelease(dataCenter, ReleaseFaultBody.parse(await body()));
   }
   if (call === 'PUT /partition') {
     return cutOff(dataCenter, PartitionBody.parse(await body()).site);

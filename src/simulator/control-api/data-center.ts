@@ -8,12 +8,14 @@ import type {
   RemovalTerms,
 } from './control-api-types';
 import type { SitePartition } from '../site-partition';
-import type { Fault } from '../machine/faults';
+import type { Fault, ReleaseFault } from '../machine/faults';
 
 export interface DataCenter {
   readonly imageFactory: ImageFactory;
   readonly keptDisks: KeptDisks;
   readonly partition: SitePartition | undefined;
+  /** By Talos version, without `v`. */
+  readonly brokenReleases: Map<string, ReleaseFault>;
   info(): SimulatorInfo;
   list(site?: string): MachineView[];
   find(ref: string): MachineView | undefined;

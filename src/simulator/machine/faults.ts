@@ -31,7 +31,11 @@ export interface Fault {
   readonly delayMs?: number;
 }
 
-/** How the simulated API server fails at each start on a broken Talos release. */
-export type ReleaseFault = 'crash' | 'out-of-memory';
+/**
+ * How simulated Kubernetes fails on a broken Talos release. With `crash` and `out-of-memory`, the API server fails at each
+ * start. With `leader-crash`, the controller manager is ready as a standby, and crashes whenever it takes the lease.
+ */
+export const RELEASE_FAULTS = ['crash', 'out-of-memory', 'leader-crash'] as const;
+export type ReleaseFault = (typeof RELEASE_FAULTS)[number];
 
 export const NO_FAULT: Fault = { kind: 'none' };

@@ -10,6 +10,7 @@ import type { MachineFiles, MachineRecord } from './machine-record';
 import type { Notifier } from './notifier';
 import type { MachineEtcd, MachineKubernetes } from './services/machine-services';
 import type { KernelLog } from './kernel-log';
+import type { LeaderElections } from '../kubernetes/components/leader-election';
 import type { Fault, ReleaseFault } from './faults';
 import type { BootBlocker } from './lifecycle/boot-blocker';
 import type { KubeBackend } from './backends/kube-backend';
@@ -44,6 +45,7 @@ export interface MachineEnvironment {
   readonly oomKills: boolean;
   /** The broken Talos releases, by their versions without `v`. */
   readonly brokenReleases: ReadonlyMap<string, ReleaseFault>;
+  readonly elections: LeaderElections;
   readonly ports: PortChooser;
   /** Shows a warning to the user who runs the installation. Repeats are dropped. */
   warn(text: string): void;

@@ -2,7 +2,9 @@
 import type { PatchSpec } from '../../../src/domain/clusters/cluster-spec';
 
 export const BREAKAGES = ['boot', 'apiServer', 'scheduler', 'controllerManager'] as const;
-export type Breakage = (typeof BREAKAGES)[number];
+/** With `leader`, the controller manager is ready as a standby, and crashes once it leads. Seeds draw only from `BREAKAGES`. */
+const ALL_BREAKAGES = [...BREAKAGES, 'leader'] as const;
+export type Breakage = (typeof ALL_BREAKAGES)[number];
 
 const FIRST_BAD_PATCH_NUMBER = 90;
 
@@ -10,22 +12,26 @@ const withPatchNumber = (version: string, number: number): string => version.rep
 
 /** The bad release in the minor version of `version`. */
 export const badRelease = (version: string, breakage: Breakage): string =>
-  withPatchNumber(version, FIRST_BAD_PATCH_NUMBER + BREAKAGES.indexOf(breakage));
+  withPatchNumber(version, FIRST_BAD_PATCH_NUMBER + ALL_BREAKAGES.indexOf(breakage));
 
 /** The release that follows the bad ones. */
 export const fixedRelease = (version: string): string => withPatchNumber(version, 99);
 
 export const breakageOfRelease = (version: string): Breakage | undefined =>
-  BREAKAGES[Number(version.slice(version.lastIndexOf('.') + 1)) - FIRST_BAD_PATCH_NUMBER];
+  ALL_BREAKAGES[Number(version.slice(version.lastIndexOf('.') + 1)) - FIRST_BAD_PATCH_NUMBER];
 
 const MARKS: Readonly<Record<Breakage, string>> = {
   boot: 'reboot-mark-stall',
   apiServer: 'NoSuchGate',
   scheduler: 'NoSchedulerGate',
   controllerManager: 'NoControllerGate',
+  leader: 'horizontal-pod-autoscaler-sync-period: 0s',
 };
 
 export function badPatch(breakage: Breakage): PatchSpec {
+  if (breakage === 'leader') {
+    return { name: 'bad', content: `cluster: {controllerManager: {extraArgs: {${MARKS.leader}}}}` };
+  }
   const content =
     breakage === 'boot'
       ? `machine: {nodeAnnotations: {boot: ${MARKS.boot}}}`
@@ -34,4 +40,4 @@ export function badPatch(breakage: Breakage): PatchSpec {
 }
 
 export const breakageOfConfig = (text: string): Breakage | undefined =>
-  BREAKAGES.find((breakage) => text.includes(MARKS[breakage]));
+  ALL_BREAKAGES.find((breakage) => text.includes(MARKS[breakage]));

@@ -2,6 +2,7 @@
 import { FIRST_AUTHORITY } from './world-secrets';
 import type { Clock } from './clock';
 import { Etcd, type Member } from './etcd';
+import { LeaderLeases } from './leader-leases';
 import type { Machine } from './machine';
 
 export const LOOK_MS = 5_000;
@@ -25,6 +26,7 @@ export class DataCenter {
   /** Only the machines cannot reach discovery until then. */
   discoveryBlockedUntil = 0;
   private founded = 0;
+  private readonly leases = new WeakMap<Etcd, LeaderLeases>();
   /** By cluster: a counter of observable changes to its machines. */
   private readonly news = new Map<string, number>();
   private readonly sights = new Map<string, string>();
@@ -128,7 +130,22 @@ export class DataCenter {
       }
     }
     this.machines.filter((m) => m.isUp && m.config !== undefined).forEach((m) => this.boot(m));
+    this.electLeaders();
     this.lookAround();
+  }
+
+  leasesOf(etcd: Etcd): LeaderLeases {
+    const leases = this.leases.get(etcd) ?? new LeaderLeases();
+    this.leases.set(etcd, leases);
+    return leases;
+  }
+
+  private electLeaders(): void {
+    const members = this.machines.filter((m) => m.exists && m.memberId !== undefined);
+    for (const etcd of this.etcds.values()) {
+      const voters = members.filter((m) => etcd.members.some(({ id, isLearner }) => id === m.memberId && !isLearner));
+      this.leasesOf(etcd).elect(etcd, voters, this.clock.now);
+    }
   }
 
   newsOf(clusterId: string): number {

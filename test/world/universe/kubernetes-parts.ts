@@ -16,6 +16,7 @@ const STATUS_POLL_MS = 15_000;
 const UNKNOWN_HEALTH_MS = 2_000;
 /** A kubelet of another minor version starts new pods at once, and stops the old ones this much later. */
 const ORPHAN_MS = 8_000;
+const BACK_OFF_MS = 10_000;
 export const STATIC_PODS = ['apiServer', 'controllerManager', 'scheduler'] as const;
 export type StaticPod = (typeof STATIC_PODS)[number];
 
@@ -29,6 +30,7 @@ interface Pod {
   readonly startsAt: number;
   /** Never, if it crashes on a bad flag. */
   readonly readyAt: number;
+  readonly restarts: number;
 }
 
 export interface Period {
@@ -79,7 +81,8 @@ export class KubernetesParts {
       const version = this.versions[name];
       // The scheduler's config is one of the files whose versions are part of the API server's spec.
       const isBad = this.breakage === name;
-      const spec = [version, cas, isBad, ...(name === 'apiServer' ? [scheduler, hasChain] : [])].join();
+      const hasBadFlag = isBad || (name === 'controllerManager' && this.breakage === 'leader');
+      const spec = [version, cas, hasBadFlag && this.breakage, ...(name === 'apiServer' ? [scheduler, hasChain] : [])].join();
       const last = this.pods[name].at(-1);
       if (version === undefined || (spec === last?.spec && !orphans)) {
         return undefined;
@@ -87,7 +90,7 @@ export class KubernetesParts {
       const listedAt = last === undefined ? now : this.nextSync(now);
       const startsAt = listedAt + (orphans ? ORPHAN_MS : 0);
       const readyAt = isBad ? Infinity : startsAt + startMs();
-      const pod = { id: `${++this.created}`, spec, version, listedAt, startsAt, readyAt };
+      const pod = { id: `${++this.created}`, spec, version, listedAt, startsAt, readyAt, restarts: 0 };
       this.pods[name] = [...this.pods[name].filter((one) => one.listedAt <= now).slice(-2), pod];
       return pod;
     });
@@ -148,6 +151,20 @@ export class KubernetesParts {
     );
   }
 
+  containerId(name: StaticPod, now: number): string | undefined {
+    return this.pods[name].findLast(({ startsAt }) => startsAt <= now)?.id;
+  }
+
+  /** The kubelet starts another container, after a back-off if this one has crashed. */
+  restartContainer(name: StaticPod, now: number, because: 'asked' | 'crash'): void {
+    const last = this.pods[name].at(-1);
+    if (last !== undefined && last.readyAt <= now) {
+      const readyAt = now + (because === 'crash' ? BACK_OFF_MS : 0);
+      const next = { id: `${++this.created}`, listedAt: now, startsAt: now, readyAt, restarts: last.restarts + 1 };
+      this.pods[name] = [...this.pods[name].slice(-2), { ...last, ...next }];
+    }
+  }
+
   restartKubelet(now: number): void {
     this.kubeletStoppedAt = now;
     this.kubeletHealthyAt = Math.max(now, this.kubeletHealthyAt);
@@ -173,5 +190,5 @@ export class KubernetesParts {
   }
 }
 
-const containerOf = ({ id, readyAt }: Pod): ContainerFact =>
-  readyAt === Infinity ? { id, restarts: 5, waiting: 'CrashLoopBackOff' } : { id, restarts: 0 };
+const containerOf = ({ id, readyAt, restarts }: Pod): ContainerFact =>
+  readyAt === Infinity ? { id, restarts: 5, waiting: 'CrashLoopBackOff' } : { id, restarts };

@@ -1,6 +1,7 @@
 /** The simulated Talos API as one server sees it, with latency, lost calls and Talos's refusals. */
 import type { WeightedPatch } from '../../../src/domain/machine-config/machine-config-input';
 import { newestKubernetesCa, trustedBundle } from '../../../src/domain/machine-config/secrets/rotate-cas';
+import { COMPONENT_NAMES } from '../../../src/domain/kubernetes/components';
 import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
 import type { KubernetesObject } from '../../../src/domain/manifest/read-manifest';
 import { DomainError } from '../../../src/domain/shared/errors';
@@ -10,6 +11,7 @@ import {
   type ConfigMode,
   type ConfiguredTarget,
   type ConfigVerdict,
+  type PodContainer,
   type RunningImage,
   type TalosTarget,
   type TalosUpgrade,
@@ -21,7 +23,7 @@ import type { Actor, Clock } from './clock';
 import type { DataCenter } from './data-center';
 import type { SeededRandom } from './seeded-random';
 import type { Etcd } from './etcd';
-import type { Period } from './kubernetes-parts';
+import { STATIC_PODS, type Period } from './kubernetes-parts';
 import type { Config, Machine } from './machine';
 import { identityIn } from './world-secrets';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
@@ -152,9 +154,11 @@ export class FakeTalosApi extends TalosMachines {
         ...(isReady && { kubernetesServes: true }),
       };
     }
-    const seen = machine.facts(secrets, center.etcdOf(machine));
+    const etcd = center.etcdOf(machine);
+    const seen = machine.facts(secrets, etcd);
     const facts = {
       ...seen,
+      ...(seen.kubernetesReady === true && etcd && center.leasesOf(etcd).facts(clock.now)),
       ...(konnectivity === true && seen.kubernetesReady === true && { blockingWebhooks: [] }),
       ...(watchesAgents === true && seen.kubernetesReady === true && { agentsSettled: true as const }),
       ...(watchesChain === true && seen.etcd && secrets && { servingChain: readChain(machine, secrets) }),
@@ -282,6 +286,19 @@ export class FakeTalosApi extends TalosMachines {
     if (machine?.answersPlatform === true) {
       machine.kubernetes.restartKubelet(this.world.clock.now);
       machine.startKubelet();
+    }
+  }
+
+  async restartContainer({ talosEndpoint }: ConfiguredTarget, { component, id }: PodContainer): Promise<void> {
+    await this.travel();
+    const { center, clock } = this.world;
+    const machine = center.byEndpoint(talosEndpoint);
+    if (machine?.answersPlatform !== true) {
+      throw unavailable('it does not answer');
+    }
+    const name = STATIC_PODS.find((one) => COMPONENT_NAMES[one] === component);
+    if (name !== undefined && machine.kubernetes.containerId(name, clock.now) === id) {
+      machine.kubernetes.restartContainer(name, clock.now, 'asked');
     }
   }
 

@@ -12,7 +12,7 @@ import {
   finalReverts,
   haltedRollouts,
   isHeldByLock,
-  isRollingBack,
+  isUndoing,
   waitsForReboot,
 } from '../observe/changes/config-status';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
@@ -120,13 +120,13 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
 /** Reports a rollback that is still running, or that cured nothing. Neither is a halt yet. */
 function undoing(snapshot: ClusterSnapshot): Cause | undefined {
   const machine = rolloutMachines(snapshot).find(
-    (m) => isRollingBack(snapshot, m) || awaitsRetry(snapshot, m),
+    (m) => isUndoing(snapshot, m) || awaitsRetry(snapshot, m),
   );
   if (machine?.configRejection === undefined) {
     return undefined;
   }
   const { hostname, configRejection } = machine;
-  const message = isRollingBack(snapshot, machine)
+  const message = isUndoing(snapshot, machine)
     ? `rolling back the config of ${hostname}: ${configRejection.message}`
     : `${hostname}: ${AWAITS_RETRY}`;
   return { reason: 'Applying', message };

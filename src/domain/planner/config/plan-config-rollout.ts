@@ -31,7 +31,9 @@ import {
   observeConfigChange,
   unreadyApiServer,
 } from '../observe/changes/observe-config-change';
+import { dueRollbacks } from '../observe/changes/verified-changes';
 import { planRevert } from './plan-revert';
+import { planVerifiedChanges } from './plan-verified-changes';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
 import { leavingToConfigure } from '../observe/changes/leaving-configs';
 import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
@@ -63,7 +65,12 @@ export function planConfigRollout(snapshot: ClusterSnapshot): Decision {
       m.configChange !== undefined &&
       (lacksNode(m.facts) || isUnverifiable(snapshot, m)),
   );
-  const controlPlane = planControlPlane(snapshot, outdated, changing ?? unverified);
+  // No other member gets a config that is being taken back.
+  const forward = dueRollbacks(snapshot).length > 0 ? outdated.filter((m) => m === changing) : outdated;
+  const controlPlane = joinContributions([
+    planVerifiedChanges(snapshot),
+    planControlPlane(snapshot, forward, changing ?? unverified),
+  ]);
   return {
     steps: controlPlane.steps.filter(({ disruptive }) => disruptive),
     followUps: [
@@ -95,12 +102,12 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
       : NOTHING;
   }
   const { id: machineId, hostname } = machine;
-  const { outcome, message, component, isFinal, curedNothing } = verdict;
+  const { outcome, message, component, isFinal, curedNothing, keepsPrevious } = verdict;
   switch (outcome) {
     case 'over':
       return {
         steps: [
-          step('EndConfigChange', hostname, message, { machineId, ...(curedNothing && { curedNothing }) }),
+          step('EndConfigChange', hostname, message, { machineId, ...(curedNothing && { curedNothing }), ...(keepsPrevious && { keepsPrevious }) }),
         ],
         waiting: [],
       };

@@ -128,8 +128,21 @@ export type ClusterStep =
         readonly verify?: true;
       }
     >
-  /** `curedNothing`: the change was a rollback, and the machine is still unhealthy. */
-  | Of<'EndConfigChange', { readonly machineId: string; readonly curedNothing?: true }>
+  /** `curedNothing`: the change was a rollback, and the machine is still unhealthy. `keepsPrevious`: other members follow. */
+  | Of<'EndConfigChange', { readonly machineId: string; readonly curedNothing?: true; readonly keepsPrevious?: true }>
+  | Of<'ForgetPreviousConfig', { readonly machineId: string }>
+  /** Restarts the container that holds a component's lease, for the `count`th time for the changed machine. */
+  | Of<
+      'MoveLease',
+      {
+        readonly machineId: string;
+        readonly forMachineId: string;
+        readonly component: string;
+        readonly containerId: string;
+        readonly process: string;
+        readonly count: number;
+      }
+    >
   /** Restores a machine's previous config. `component` is the Kubernetes component whose log may show the cause. */
   | Of<
       'RollBackConfig',

@@ -81,6 +81,8 @@ export const STEP_RULES = {
   ApplyConfig: { ...UNGUARDED, deadlineMs: 5 * MINUTE_MS, isParallel: true, secrets: 'sends' },
   EndConfigChange: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: true, operatorsSee: 'target' },
   RollBackConfig: { ...UNGUARDED, deadlineMs: 5 * MINUTE_MS, isParallel: true, operatorsSee: 'target' },
+  ForgetPreviousConfig: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: true },
+  MoveLease: { ...UNGUARDED, deadlineMs: 2 * MINUTE_MS, isParallel: false },
   RevertPatches: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false, operatorsSee: 'target' },
   RecordFailedInstall: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   RejoinMachine: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },

@@ -8,6 +8,7 @@ import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { awaitsNewMembers, isScaling, isSized } from './size-conditions';
 import { isMachineReady } from '../observe/health/machine-health';
 import { observeConfigChange } from '../observe/changes/observe-config-change';
+import { isGivingUpLease } from '../observe/changes/judge-trial';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
 import type { ConditionDraft } from '../../shared/condition';
@@ -24,7 +25,7 @@ export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
 /** Whether the only unready control-plane machines are those that restart components for a config change. */
 function isReconfiguring(snapshot: ClusterSnapshot): boolean {
   const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
-  return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending');
+  return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending' || isGivingUpLease(snapshot, m));
 }
 
 const isRequestedRestore = ({ cluster: { restore }, now }: ClusterSnapshot): boolean =>

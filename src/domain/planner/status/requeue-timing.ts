@@ -3,6 +3,7 @@ import type { ClusterPlan, Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { isMachineReady } from '../observe/health/machine-health';
 import { controlPlaneRemovals } from '../observe/etcd/control-plane-removals';
+import { openTrials } from '../observe/changes/open-trials';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue } from './condition-queries';
@@ -32,7 +33,7 @@ export function requeueAfter(
   conditions: readonly ConditionDraft[],
   waiting: Contribution['waiting'],
 ): number {
-  const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined);
+  const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined) || openTrials(snapshot).length > 0;
   if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {
     return awaitsHandshake(snapshot) ? HANDSHAKE_POLL_MS : MAX_POLL_MS;
   }
@@ -60,8 +61,10 @@ export function requeueDeletion({ machines, requests }: ClusterSnapshot, awaitsB
   return machines.every(({ requestId = '' }) => handedOver.has(requestId)) ? PROVIDER_POLL_MS : BOOT_POLL_MS;
 }
 
-function msSinceReboot({ machines, now }: ClusterSnapshot): number | undefined {
-  const sent = machines.flatMap((m) => (isUpgrading(m) && m.upgrade ? [m.upgrade.sentAt.getTime()] : []));
+function msSinceReboot(snapshot: ClusterSnapshot): number | undefined {
+  const { machines, now } = snapshot;
+  const rebooting = machines.filter((m) => isUpgrading(m) && !openTrials(snapshot).some(({ machine }) => machine === m));
+  const sent = rebooting.flatMap(({ upgrade }) => upgrade?.sentAt.getTime() ?? []);
   return sent.length === 0 ? undefined : now.getTime() - Math.max(...sent);
 }
 

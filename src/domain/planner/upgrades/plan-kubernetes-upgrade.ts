@@ -10,6 +10,7 @@ import { step } from '../model/cluster-step';
 import { whyNotHealthy } from '../disruption/disruption-safety';
 import {
   isUnhealthyFromKubernetes,
+  judgeUpgradedComponents,
   observeKubernetes,
   type KubernetesRollout,
   type OpenComponent,
@@ -54,15 +55,19 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     steps: [step('EndComponent', hostname, because, { machineId, failure })],
     waiting: [],
   });
-  const problem = whyNotUpgraded(machine, sent);
+  const trial = judgeUpgradedComponents(snapshot, machine);
+  const problem = trial?.message ?? whyNotUpgraded(machine, sent);
   if (problem === undefined) {
     return end(`upgraded ${name} to ${sent.target}`, null);
   }
   if (sent.failure !== undefined) {
     return NOTHING;
   }
+  if (trial?.isFinal === true) {
+    return end(`${name} ${sent.target} does not work: ${problem}`, 'ComponentTimedOut');
+  }
   const minutes = COMPONENT_LIMIT_MS / 60_000;
-  return hasTimedOut(snapshot, sent.sentAt, COMPONENT_LIMIT_MS)
+  return trial?.isAdvancing !== true && hasTimedOut(snapshot, sent.sentAt, COMPONENT_LIMIT_MS)
     ? end(`${name} ${sent.target} is not ready after ${minutes} minutes: ${problem}`, 'ComponentTimedOut')
     : waitFor({ on: hostname, cause: 'UpgradingComponents', machine, why: problem });
 }

@@ -3,7 +3,6 @@
  * control-plane machine goes down at a time, and none while a voter is unhealthy. Each machine is drained first. The
  * first failure halts the upgrade. `plan-upgrade-replacement.ts` can spare the only control-plane machine its reboot.
  */
-import { findUnreadyPod } from '../../machines/component-instances';
 import { isDepartureUnderWay } from '../../machines/departure';
 import { describeTimeWait } from '../../machines/describe-unready';
 import { deservesAnotherRun, mayStillRun } from '../../machines/installer-run';
@@ -30,6 +29,8 @@ import {
   type Rollout,
   isRollingBackTalos,
 } from '../observe/changes/observe-talos-versions';
+import { judgeUpgradedMember } from '../observe/changes/observe-release';
+import { hasWorkingComponents } from '../observe/health/observe-components';
 import { pendingRun } from '../observe/changes/observe-installed-image';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasTimedOut } from '../observe/health/has-timed-out';
@@ -96,8 +97,12 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
       ? end(`${describeRollback(machine, upgrade)}; its installer may not have finished`, null)
       : end(describeRollback(machine, upgrade), 'RolledBack');
   }
-  const cause = describeBootWait(snapshot, machine);
-  return hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
+  const trial = judgeUpgradedMember(snapshot, machine);
+  if (trial?.isFinal === true) {
+    return end(trial.message, 'UpgradeTimedOut');
+  }
+  const cause = describeReturn(snapshot, machine);
+  return trial?.isAdvancing !== true && hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
     ? end(
         `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${cause}`,
         'UpgradeTimedOut',
@@ -139,15 +144,22 @@ export const describeBootWait = (snapshot: ClusterSnapshot, machine: MachineView
     ? `; it is ${describeTimeWait(machine.facts)}`
     : withWaits('', snapshot, machine);
 
+/** Continues a message about an upgrade that has not ended. */
+export function describeReturn(snapshot: ClusterSnapshot, machine: MachineView): string {
+  const trial = judgeUpgradedMember(snapshot, machine);
+  return trial === undefined ? describeBootWait(snapshot, machine) : `; ${trial.message}`;
+}
+
 export const isBack = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   hasReturned(machine) && (machine.role === 'worker' || servesAgain(snapshot, machine));
 
-/** An upgraded machine's etcd member and static pods must be healthy, not only Talos, before the next machine starts. */
+/** An upgraded machine's etcd member and components must work, not only Talos, before the next machine starts. */
 function servesAgain(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const membership = observeMembership(snapshot);
   return (
-    machine.facts?.kubernetesReady === true &&
-    findUnreadyPod(machine.facts) === undefined &&
+    // A reboot for a config only has to end. The config's own verification then tries what it has changed.
+    hasWorkingComponents(machine) &&
+    judgeUpgradedMember(snapshot, machine) === undefined &&
     membership.known &&
     membership.members.some((m) => m.machineId === machine.id && !m.isLearner && m.health === 'healthy')
   );

@@ -43,7 +43,7 @@ const statementsOf = (step: bigint): readonly string[] => [
   `UPDATE service_ranges SET unverified_since = revision`,
   `UPDATE backup_schedules SET claimed_by = NULL, claimed_until = NULL`,
   // Machine configs may have changed since the last record. The reconciler reads them to find out.
-  `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
+  `UPDATE machines SET facts_at = NULL, missing_since = NULL, config_change = NULL, verified_change = NULL, config_hash = CASE WHEN config_hash IS NOT NULL THEN 'unknown' END`,
   // Revoke all logins, open invitations and sessions, or those that ended after the backup would be valid again.
   `UPDATE api_tokens SET revoked_at = now() WHERE subject IS NOT NULL AND revoked_at IS NULL`,
   `UPDATE invitations SET revoked_at = now() WHERE accepted_at IS NULL AND revoked_at IS NULL`,

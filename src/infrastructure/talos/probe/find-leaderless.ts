@@ -4,24 +4,27 @@ import type { KubernetesTarget } from '../../kubernetes/kubernetes-call';
 import { readLease } from '../../kubernetes/read-lease';
 import type { OfferedPods } from './gather-components';
 
-/** Lists the components that Talos runs with leader election, and whose lease is not known to be held. */
+/** Reads the leases of the components that Talos runs with leader election, and lists those that are not known to be held. */
 export async function findLeaderless(
   pods: OfferedPods,
   api: KubernetesTarget,
   deadline: number,
-): Promise<Pick<MachineFacts, 'leaderless' | 'expiredLeases'>> {
+): Promise<Pick<MachineFacts, 'leaderless' | 'expiredLeases' | 'leases'>> {
   if (pods === undefined) {
     return { leaderless: ELECTED_COMPONENTS };
   }
+  const elected = pods.flatMap(({ id, yaml }) => {
+    const ref = ELECTED_COMPONENTS.includes(id) ? leaseOf(id, yaml) : undefined;
+    return ref === undefined ? [] : { id, ref };
+  });
   const found = await Promise.all(
-    pods.map(async ({ id, yaml }) => {
-      const lease = ELECTED_COMPONENTS.includes(id) ? leaseOf(id, yaml) : undefined;
-      return { id, state: lease === undefined ? 'held' : await readLease(api, lease, deadline) };
-    }),
+    elected.map(async ({ id, ref }) => ({ id, lease: await readLease(api, ref, deadline) })),
   );
-  const expiredLeases = found.flatMap(({ id, state }) => (state === 'expired' ? [id] : []));
+  const expiredLeases = found.flatMap(({ id, lease }) => (lease?.isHeld === false ? [id] : []));
+  const holders = found.flatMap(({ id, lease }) => (lease === undefined ? [] : [[id, lease.holder] as const]));
   return {
-    leaderless: found.flatMap(({ id, state }) => (state === 'held' ? [] : [id])),
+    leaderless: found.flatMap(({ id, lease }) => (lease?.isHeld === true ? [] : [id])),
     ...(expiredLeases.length > 0 && { expiredLeases }),
+    ...(holders.length > 0 && { leases: Object.fromEntries(holders) }),
   };
 }

@@ -27,7 +27,8 @@ export async function rollBackConfig(
 ): Promise<void> {
   const { store, talos, now } = tools;
   const machine = findMachine(rows, step.machineId);
-  const { id, hostname, configChange: failed, facts } = machine;
+  const { id, hostname, facts } = machine;
+  const failed = machine.configChange ?? machine.verifiedChange;
   if (failed?.previous === undefined) {
     throw new Error('the plan rolls back a machine that has no previous config');
   }
@@ -41,6 +42,7 @@ export async function rollBackConfig(
       .withEvent({ type: 'Warning', reason: 'RollingBackConfig', message: `${hostname}: ${message}` })
       .changeMachine(lease, id, {
         configHash: null,
+        verifiedChange: null,
         configChange: {
           hash: previous.hash,
           sentAt: now(),
@@ -109,11 +111,11 @@ export function revertPatches(
 /** Ends the verification of a config. After a timeout, a rollback that cured nothing clears the config of blame. */
 export function endConfigChange(
   { store }: StepTools,
-  { machineId, curedNothing, because }: StepOf<'EndConfigChange'>,
+  { machineId, curedNothing, keepsPrevious, because }: StepOf<'EndConfigChange'>,
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const { hostname, configRejection, setId, facts } = findMachine(rows, machineId);
+  const { hostname, configRejection, configChange, setId, facts } = findMachine(rows, machineId);
   const isUnverified =
     findSet(rows, setId).role === 'control-plane' &&
     facts?.kubernetesReady === true &&
@@ -123,6 +125,10 @@ export function endConfigChange(
     return store
       .withEvent({ type: 'Warning', reason: 'ConfigNotVerified', message })
       .changeMachine(lease, machineId, { configChange: null });
+  }
+  if (keepsPrevious === true && configChange !== undefined) {
+    const verifiedChange = { ...configChange, talosVersion: facts?.talosVersion };
+    return store.changeMachine(lease, machineId, { configChange: null, verifiedChange });
   }
   if (curedNothing !== true || configRejection?.timedOut !== true) {
     return store.changeMachine(lease, machineId, { configChange: null });

@@ -58,6 +58,8 @@ export interface ConfigSettings {
   readonly startupLimitMs?: number;
   /** How long a machine's outage takes to be confirmed; absent for the default. */
   readonly outageLimitMs?: number;
+  /** How long a changed control-plane component must run and lead; absent for the default. */
+  readonly trialMs?: number;
   /** No Talos upgrade replaces a machine. */
   readonly upgradesInPlace?: boolean;
   readonly hasBackupStore?: boolean;

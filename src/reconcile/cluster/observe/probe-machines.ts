@@ -1,7 +1,7 @@
 /** Probes a cluster's machines before planning. An unreachable machine is a probe result, not an error. */
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { needsLongDeadline } from '../../../domain/machines/long-probes';
-import { afterUnplannedTime, remember } from '../../../domain/machines/machine-history';
+import { afterUnplannedTime, remember, type HistoryLimits } from '../../../domain/machines/machine-history';
 import { isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
@@ -22,11 +22,9 @@ const SILENT_MS = 60_000;
 /** About as long as an ordinary probe of a silent machine takes. */
 const SAME_ROUND_MS = 5_000;
 
-export interface ProbeTerms {
+export interface ProbeTerms extends HistoryLimits {
   readonly now: () => Date;
   readonly secrets: SecretsBundle | undefined;
-  /** How long an outage takes to be confirmed; undefined for the default. */
-  readonly outageLimitMs?: number | undefined;
   /** For how long every reconcile has missed a probe. All machines then get a long deadline. */
   readonly unobservedMs?: number | undefined;
   readonly queuedMs?: number | undefined;
@@ -117,7 +115,7 @@ class Probes {
   }
 
   async run(machines: readonly MachineRow[], isLong: (machine: MachineRow) => boolean): Promise<void> {
-    const { now, secrets, outageLimitMs } = this.terms;
+    const { now, secrets } = this.terms;
     const probe = async (machine: MachineRow): Promise<void> => {
       const target = {
         ...this.targetOf(machine, now()),
@@ -132,7 +130,7 @@ class Probes {
       const { role } = target;
       const facts = refuseImpostor(machine.id, found);
       const at = now();
-      const history = afterUnplannedTime(remember(machine, facts, role, at, outageLimitMs), this.terms, at);
+      const history = afterUnplannedTime(remember(machine, facts, role, at, this.terms), this.terms, at);
       this.missed.delete(machine.id);
       this.latest.set(machine.id, { machineId: machine.id, machine, role, facts, history, at });
     };
@@ -190,7 +188,7 @@ function withNodeReadiness(
   seen: readonly Probe[],
   terms: ProbeTerms,
 ): Promise<SeenFacts[]> {
-  const { secrets, outageLimitMs } = terms;
+  const { secrets } = terms;
   const { machines } = withFacts(before, seen);
   const peer = machines.find((m) => !m.gone && m.facts?.kubernetesReady === true);
   return Promise.all(
@@ -216,7 +214,7 @@ function withNodeReadiness(
       }
       // The history needs Kubernetes's answer too, or it would never confirm the outage of a dead machine's Node.
       const complete = { ...facts, nodeReady };
-      const remembered = remember(machine, complete, role, at, outageLimitMs);
+      const remembered = remember(machine, complete, role, at, terms);
       return { ...one, facts: complete, history: afterUnplannedTime(remembered, terms, at) };
     }),
   );

@@ -37,7 +37,7 @@ export async function probeBeforeReboot(
   const { now, settings, store } = tools;
   const machine = findMachine(rows, machineId);
   const { secrets } = await targetOf(tools, rows, machine);
-  const terms = { now, secrets, outageLimitMs: settings.outageLimitMs };
+  const terms = { now, secrets, outageLimitMs: settings.outageLimitMs, trialMs: settings.trialMs };
   const { seen, isComplete } = await probeLong(tools, rows, machine, terms);
   if (!isComplete) {
     throw new WorkerLags();

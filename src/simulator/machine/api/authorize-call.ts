@@ -29,6 +29,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   EtcdDefragment: OPERATORS,
   ImagePull: OPERATORS,
   Reboot: OPERATORS,
+  Restart: OPERATORS,
   Shutdown: OPERATORS,
 };
 

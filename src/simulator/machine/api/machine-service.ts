@@ -45,6 +45,16 @@ export function machineService(server: Server, machine: Machine): void {
     containers: unary(machine, 'Containers', ({ namespace }) => ({
       messages: [{ metadata: undefined, containers: listContainers(machine, namespace) }],
     })),
+    restart: unary(machine, 'Restart', async ({ namespace, id }) => {
+      const container = listContainers(machine, namespace).find((one) => one.id === id);
+      if (container === undefined) {
+        throw new TalosError(status.UNKNOWN, `container "${id}" not found`);
+      }
+      if (container.status === 'CONTAINER_RUNNING') {
+        await machine.kube?.stopContainer(container.name);
+      }
+      return { messages: [{ metadata: undefined }] };
+    }),
     logs: serverStream(machine, 'Logs', (request) => readLog(machine, request)),
     dmesg: serverStream(machine, 'Dmesg', async () => readKernelLog(machine)),
     events: serverStream(machine, 'Events', async ({ tailEvents }, _caller, gone) =>

@@ -8,6 +8,7 @@ import { allowedEnvironment, filterExtraArgs } from '../../control-plane/extra-a
 import { KubeletIdentity, type ServingApi } from '../../control-plane/kubelet-identity';
 import { describeKill, untilOutOfMemory } from '../../control-plane/oom-killer';
 import { renderComponent } from '../../control-plane/render-component';
+import { withHostname } from '../../control-plane/with-hostname';
 import { socketUrl } from '../../etcd/client-socket';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import { SupervisedProcess } from '../../../platform/supervised-process';
@@ -131,9 +132,10 @@ export class RealBackend implements KubeBackend {
     const dir = path.join(this.machine.world.files.kubernetesDir(this.machine.record.ref), name);
     const { talosMinor } = this.machine;
     const args = await this.render(name, config, { dir, port, upstreamUrl, talosMinor });
+    const command = name === 'kube-apiserver' ? [program, ...args] : await withHostname(this.machine.hostname, [program, ...args]);
     const client = await ApiClient.create(config, port);
     signal.throwIfAborted();
-    const child = new SupervisedProcess([program, ...args], output, allowedEnvironment(config.cluster, name));
+    const child = new SupervisedProcess(command, output, allowedEnvironment(config.cluster, name));
     const running = new AbortController();
     const end = (): void => {
       running.abort();

@@ -9,7 +9,6 @@ import { StoreOfMembers } from '../../etcd/store-of-members';
 import type { KubeObject } from '../../kubernetes/kube-object';
 import { startKubelet, type Kubelet } from '../../kubernetes/components/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../kubernetes/kubernetes-api';
-import { runForLeader } from '../../kubernetes/components/leader-election';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import type {
   BackendChoice,
@@ -19,6 +18,7 @@ import type {
   Manifests,
   RunningKubelet,
 } from './kube-backend';
+import type { ReleaseFault } from '../faults';
 import type { Machine } from '../machine-environment';
 
 /** Throws what the real component would exit with. */
@@ -54,13 +54,22 @@ function exitWithoutAuthentication(name: string, { documents }: ContainerRequest
   }
 }
 
-function exitOnBrokenRelease({ world, talosVersion, kernelLog, record }: Machine): void {
-  const fault = world.brokenReleases.get(talosVersion.replace(/^v/, ''));
+const releaseFaultOf = ({ world, talosVersion }: Machine): ReleaseFault | undefined =>
+  world.brokenReleases.get(talosVersion.replace(/^v/, ''));
+
+/** The controller manager starts its controllers only when it leads, so a standby runs with a flag that one of them rejects. */
+const crashesAsLeader = (machine: Machine, { cluster }: NodeConfig): boolean =>
+  releaseFaultOf(machine) === 'leader-crash' ||
+  extraArgs(cluster, 'kube-controller-manager')['horizontal-pod-autoscaler-sync-period']?.join() === '0s';
+
+function exitOnBrokenRelease(machine: Machine): void {
+  const { kernelLog, record } = machine;
+  const fault = releaseFaultOf(machine);
   if (fault === 'out-of-memory') {
     const victim = { pid: String(1000 + kernelLog.records.length), memoryBytes: record.memoryBytes };
     kernelLog.write(describeKill('kube-apiserver', victim));
   }
-  if (fault !== undefined) {
+  if (fault === 'crash' || fault === 'out-of-memory') {
     throw new Error(fault === 'crash' ? 'segmentation fault' : 'killed');
   }
 }
@@ -78,16 +87,24 @@ export class SimulatedBackend implements KubeBackend {
     const api = name === 'kube-apiserver' ? await this.startApi(config) : undefined;
     output(`${name} v${config.components[name]} is simulated and writes no log`);
     const running = new AbortController();
-    if (api === undefined && extraArgs(config.cluster, name)['leader-elect']?.join() !== 'false') {
-      const { hostname: identity, world } = this.machine;
-      void runForLeader(
-        { store: this.store(), component: name, identity, startMs: world.podSyncMs },
-        running.signal,
-      );
-    }
     let exit: (code: number) => void;
+    const exited = new Promise<number>((resolve) => (exit = resolve));
+    const onLeading = (): void => {
+      if (name === 'kube-controller-manager' && crashesAsLeader(this.machine, config)) {
+        output('panic: non-positive interval for NewTicker');
+        running.abort();
+        exit(2);
+      }
+    };
+    if (extraArgs(config.cluster, name)['leader-elect']?.join() === 'false') {
+      onLeading();
+    } else if (api === undefined) {
+      const { hostname, world } = this.machine;
+      const candidate = { store: this.store(), component: name, hostname, startMs: world.podSyncMs, onLeading };
+      void world.elections.run(candidate, running.signal);
+    }
     return {
-      exited: new Promise((resolve) => (exit = resolve)),
+      exited,
       isReady: () => true,
       stop: async () => {
         running.abort();

@@ -147,6 +147,10 @@ export class KubeServices {
     this.startKubelet();
   }
 
+  async stopContainer(name: string): Promise<void> {
+    await this.pods.get(name)?.stopContainer();
+  }
+
   async startApi(): Promise<void> {
     const { etcd, isCutOff, alive } = this.machine;
     if (etcd?.member !== undefined && !isCutOff && !alive.aborted) {

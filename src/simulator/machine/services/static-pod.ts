@@ -78,6 +78,11 @@ export class StaticPodRunner {
     await this.loop;
   }
 
+  /** Stops the container and leaves the pod, so that another container starts. */
+  async stopContainer(): Promise<void> {
+    await this.container?.stop('graceful');
+  }
+
   state(): StaticPodState {
     const { name, image } = this.spec;
     const { containerID, startedAt, restartCount = 0 } = this.latest ?? {};

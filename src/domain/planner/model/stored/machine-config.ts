@@ -1,6 +1,6 @@
 /** What a machine stores about its config. */
 import { z } from 'zod';
-import { ConfigChange } from '../../../machines/config-change';
+import { ConfigChange, VerifiedChange } from '../../../machines/config-change';
 import type { Stored } from '../../../shared/stored';
 
 /** Why the latest config failed on a machine. */
@@ -49,4 +49,5 @@ export const MACHINE_CONFIG_COLUMNS = {
   configTalos: z.string(),
   configRejection: ConfigRejection,
   configChange: ConfigChange,
+  verifiedChange: VerifiedChange,
 };

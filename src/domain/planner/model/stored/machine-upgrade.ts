@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { COMPONENTS, ComponentVersions } from '../../../kubernetes/components';
 import { ComponentInstances } from '../../../machines/component-instances';
+import { RestartedContainers } from '../../../machines/component-runs';
 import { InstallerRun } from '../../../machines/installer-run';
 import type { Stored } from '../../../shared/stored';
 
@@ -90,6 +91,10 @@ export const PulledImages = z.object({
 });
 export type PulledImages = Stored<typeof PulledImages>;
 
+/** By component: how often Quorate has freed its lease for this machine, and the process that it restarted last. */
+export const LeaseMoves = z.record(z.string(), z.object({ count: z.number(), process: z.string(), at: z.date() }));
+export type LeaseMoves = Stored<typeof LeaseMoves>;
+
 /** A machine's configured Kubernetes versions and upgrade progress. */
 export const MachineKubernetes = z.object({
   versions: ComponentVersions,
@@ -99,6 +104,8 @@ export const MachineKubernetes = z.object({
   sent: SentComponent.optional(),
   /** When the kubelet was last restarted to register its Node again. Recorded before the restart. */
   kubeletRestartedAt: z.date().optional(),
+  leaseMoves: LeaseMoves.optional(),
+  restarted: RestartedContainers.optional(),
 });
 export type MachineKubernetes = Stored<typeof MachineKubernetes>;
 

@@ -3,6 +3,7 @@ import { oncePer } from '../../../shared/once-per';
 import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
 import { awaitedWindow } from './observe-window';
+import { dueRollbacks } from './verified-changes';
 import { activeMachines, rolloutMachines } from '../supply/member-machines';
 import type { ConfigRejection } from '../../model/stored/machine-config';
 import { awaitsUpgrade } from './awaits-upgrade';
@@ -56,22 +57,33 @@ export function awaitsRetry({ cluster }: ClusterSnapshot, machine: MachineView):
 }
 
 /** Whether a machine is on its way back to its previous config. One that stays unreachable is not waited for. */
-export const isRollingBack = ({ now }: ClusterSnapshot, { configChange, gone }: MachineView): boolean =>
+const isRollingBack = ({ now }: ClusterSnapshot, { configChange, gone }: MachineView): boolean =>
   !gone &&
   configChange?.isRollback === true &&
   now.getTime() - configChange.sentAt.getTime() < ROLLBACK_LIMIT_MS;
+
+/** Whether another member is returning from the config that failed on this one, or is about to. */
+const awaitsOtherRollbacks = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.role === 'control-plane' &&
+  machine.configRejection?.rolledBack === true &&
+  snapshot.now.getTime() - machine.configRejection.at.getTime() < ROLLBACK_LIMIT_MS &&
+  (dueRollbacks(snapshot).length > 0 ||
+    snapshot.machines.some((m) => m.setId === machine.setId && isRollingBack(snapshot, m)));
+
+export const isUndoing = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isRollingBack(snapshot, machine) || awaitsOtherRollbacks(snapshot, machine);
 
 /** Returns a machine's rejection of its config, unless its rollback is still running or will lead to a retry. */
 export const finalRejection = (
   snapshot: ClusterSnapshot,
   machine: MachineView,
 ): ConfigRejection | undefined =>
-  isRollingBack(snapshot, machine) || awaitsRetry(snapshot, machine) ? undefined : currentRejection(machine);
+  isUndoing(snapshot, machine) || awaitsRetry(snapshot, machine) ? undefined : currentRejection(machine);
 
 /** Lists why sets have reverted to their last good patches, once their rollbacks have ended. */
 export const finalReverts = (snapshot: ClusterSnapshot): readonly ConfigRejection[] =>
   snapshot.sets
-    .filter(({ id }) => !snapshot.machines.some((m) => m.setId === id && isRollingBack(snapshot, m)))
+    .filter(({ id }) => !snapshot.machines.some((m) => m.setId === id && isUndoing(snapshot, m)))
     .flatMap(({ revert }) => revert ?? []);
 
 /** A config that was rolled back is retried only as `awaitsRetry` says: each attempt takes a component down. */

@@ -1,5 +1,6 @@
 /** Decides whether to wait for, accept or roll back an unverified config change. */
 import {
+  API_CHECK,
   findChangeProblem,
   hasSamePods,
   isNodeMissingForOtherReasons,
@@ -11,6 +12,8 @@ import {
 } from '../../../machines/config-change';
 import { headcount } from '../../../quorum/etcd-membership';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { changedComponents, configTrial } from './change-trials';
+import { controlPlaneMachines, judgeTrial, type TrialProblem } from './judge-trial';
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from '../health/is-available';
 import { hasConfig, mayReturn } from '../health/machine-health';
@@ -21,11 +24,15 @@ import { activeMachines } from '../supply/member-machines';
 /** How long a reachable machine may take to become healthy with a new config. */
 export const CONFIG_CHANGE_LIMIT_MS = 10 * 60_000;
 
-export interface ChangeVerdict extends ChangeProblem {
+type Problem = ChangeProblem & Partial<Pick<TrialProblem, 'isAdvancing' | 'moves'>>;
+
+export interface ChangeVerdict extends Problem {
   /** What to do about a config change. A `stalled` one cannot be verified now, and must not block repairs. */
   readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
   /** The change was a rollback, and the machine is still unhealthy. */
   readonly curedNothing?: true;
+  /** The config is verified here, and can still fail on another member. */
+  readonly keepsPrevious?: true;
 }
 
 /** Evaluates a machine's unverified config change. Undefined if it has none. */
@@ -82,7 +89,30 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
   if (found === undefined && isUnverifiable(snapshot, machine)) {
     return awaitPodStatuses(snapshot, machine, change);
   }
-  return judge(snapshot, machine, change, found);
+  const isTried = role === 'control-plane' && change.isRollback !== true && found?.isFinal !== true;
+  const trial = isTried ? judgeTrial(snapshot, configTrial(snapshot, machine, change)) : undefined;
+  if (trial === undefined || (found !== undefined && trial.isFinal !== true)) {
+    return judge(snapshot, machine, change, found);
+  }
+  if (trial.isAdvancing === true) {
+    return { ...trial, outcome: 'pending' };
+  }
+  const verdict = judge(snapshot, machine, change, trial);
+  // The config has brought the API server back, so the previous one is worse whatever else fails.
+  return verdict.outcome !== 'pending' && !change.baseline.passing.includes(API_CHECK)
+    ? { ...trial, outcome: 'over' }
+    : verdict;
+}
+
+function verified(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): ChangeVerdict {
+  const keepsPrevious =
+    change.previous !== undefined &&
+    change.isRollback !== true &&
+    change.baseline.passing.includes(API_CHECK) &&
+    snapshot.cluster.caRotation?.turnsLeft === undefined &&
+    changedComponents(change, machine).length > 0 &&
+    controlPlaneMachines(snapshot).length > 1;
+  return { outcome: 'over', message: 'the config is verified', ...(keepsPrevious && { keepsPrevious }) };
 }
 
 /** A managed control plane's config is not verified without pod statuses: a crashing scheduler would go unnoticed. */
@@ -120,7 +150,7 @@ function judge(
   const { facts, factsAt = change.sentAt, role, configHash } = machine;
   if (problem === undefined) {
     return configHash === change.hash || factsAt.getTime() - change.sentAt.getTime() >= NO_EVIDENCE_WAIT_MS
-      ? { outcome: 'over', message: 'the config is verified' }
+      ? verified(snapshot, machine, change)
       : { outcome: 'pending', message: 'the config was not acknowledged' };
   }
   if (isOverloadedAnyway(machine, change)) {

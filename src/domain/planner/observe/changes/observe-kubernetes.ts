@@ -3,6 +3,9 @@ import { COMPONENTS, type KubernetesComponent } from '../../../kubernetes/compon
 import { oncePer } from '../../../shared/once-per';
 import { compareVersions, minorsUp, sameVersion } from '../../../versions/parse-version';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { kubernetesTrial } from './change-trials';
+import { judgeTrial, type TrialProblem } from './judge-trial';
+import { hasCrashingComponent } from '../../../machines/component-runs';
 import { sentComponents, whyNotUpgraded } from './verify-components';
 import { memberMachines } from '../supply/member-machines';
 import { isDepartureUnderWay } from '../../../machines/departure';
@@ -87,7 +90,7 @@ function openPart(
     sent !== undefined &&
     sentComponents(sent).includes(component) &&
     !isAhead(snapshot, from) &&
-    !isComponentUpgraded(machine) &&
+    !isComponentUpgraded(snapshot, machine) &&
     !hasFailed(snapshot, machine);
   return isBehind || isRetried ? { machine, component, from } : undefined;
 }
@@ -99,19 +102,32 @@ function isAhead({ cluster: { managed, spec } }: ClusterSnapshot, version: strin
 }
 
 /** Whether a machine's Kubernetes upgrade to the current target failed, and was neither retried nor recovered. */
-function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
+function hasFailed(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { sent } = machine.kubernetes;
-  const { upgradeRetriedAt: retriedAt, spec } = cluster;
+  const { upgradeRetriedAt: retriedAt, spec } = snapshot.cluster;
   return (
     sent?.failure !== undefined &&
     sameVersion(sent.target, spec.kubernetesVersion) &&
     (retriedAt === undefined || retriedAt < sent.sentAt) &&
-    !isComponentUpgraded(machine)
+    !isComponentUpgraded(snapshot, machine)
   );
 }
 
+/** What a member's upgraded components have yet to show. Undefined also while they do not run the new version. */
+export function judgeUpgradedComponents(snapshot: ClusterSnapshot, machine: MachineView): TrialProblem | undefined {
+  const { sent } = machine.kubernetes;
+  if (sent === undefined || machine.role === 'worker') {
+    return undefined;
+  }
+  const problem = judgeTrial(snapshot, kubernetesTrial(machine, sent));
+  return problem?.isFinal === true || isInEffect(machine) ? problem : undefined;
+}
+
+const isComponentUpgraded = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  isInEffect(machine) && judgeUpgradedComponents(snapshot, machine) === undefined;
+
 /** Whether the upgraded Kubernetes components run their new version, and all that they restarted is back. */
-export function isComponentUpgraded(machine: MachineView): boolean {
+function isInEffect(machine: MachineView): boolean {
   const { sent } = machine.kubernetes;
   return sent !== undefined && whyNotUpgraded(machine, sent) === undefined;
 }
@@ -121,7 +137,7 @@ export function isUnhealthyFromKubernetes(machine: MachineView): boolean {
   const { kubernetes, facts } = machine;
   return (
     kubernetes.sent?.failure !== undefined &&
-    !isComponentUpgraded(machine) &&
+    (!isInEffect(machine) || hasCrashingComponent(machine.history)) &&
     facts?.contact === 'configured' &&
     facts.stage === 'running' &&
     facts.services?.['etcd']?.healthy !== false

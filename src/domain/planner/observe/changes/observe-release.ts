@@ -1,21 +1,38 @@
 /** What the control plane's machines show about the template's Talos release. */
+import { hasCrashingComponent } from '../../../machines/component-runs';
 import { compareVersions } from '../../../versions/parse-version';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { stayingControlPlane } from '../etcd/control-plane-removals';
-import { hasWorkingComponents } from '../health/observe-components';
 import { isOverloaded } from '../health/observe-overload';
-import { runningVersionOf } from './observe-talos-versions';
+import { testComponents, type Member } from '../health/test-components';
+import { releaseTrial } from './change-trials';
+import { controlPlaneMachines, judgeTrial, type TrialProblem } from './judge-trial';
+import { hasReturned, runningVersionOf } from './observe-talos-versions';
 
 export function runsTarget({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   const version = runningVersionOf(machine);
   return version !== undefined && compareVersions(version, cluster.spec.talosVersion) === 0;
 }
 
+export const worksWithItsRelease = <M extends Member>(members: readonly M[], machine: M): boolean =>
+  testComponents(members, releaseTrial(machine)).length === 0;
+
+/** What a member that has returned from its upgrade in place has yet to show. */
+export const judgeUpgradedMember = (snapshot: ClusterSnapshot, machine: MachineView): TrialProblem | undefined =>
+  machine.role === 'control-plane' &&
+  machine.upgrade?.kind === 'upgrade' &&
+  (hasReturned(machine) || (isOnTarget(machine) && hasCrashingComponent(machine.history)))
+    ? judgeTrial(snapshot, releaseTrial(machine))
+    : undefined;
+
+const isOnTarget = ({ upgrade, facts }: MachineView): boolean =>
+  facts?.bootId !== upgrade?.bootId && facts?.talosVersion === upgrade?.target;
+
 /** Whether a member works with the release. */
 export const isReleaseProven = (snapshot: ClusterSnapshot): boolean =>
   stayingControlPlane(snapshot).some(
     (m) =>
-      runsTarget(snapshot, m) && m.facts?.stage === 'running' && hasWorkingComponents(m) && !isOverloaded(m),
+      runsTarget(snapshot, m) && m.facts?.stage === 'running' && worksWithItsRelease(controlPlaneMachines(snapshot), m) && !isOverloaded(m),
   );
 
 /** The release that the control plane ran before the template's. `tried` has had the template's. */

@@ -9,7 +9,7 @@ import type {
   MachineView,
   RemediationView,
 } from '../../model/cluster-snapshot';
-import { hasWorkingComponents } from '../health/observe-components';
+import { worksWithItsRelease } from './observe-release';
 import { isReplacedForUpgrade } from './observe-upgrade-replacement';
 import { failedRelease, haltedRelease, type FailingCluster } from './standing-failures';
 import { hasOutage } from '../../../machines/machine-outages';
@@ -20,7 +20,7 @@ import { upgradeHoldOf } from './requested-hold';
 /** A repair whose machines have failed this often with the last working release tries the template's. */
 const ATTEMPTS_WITH_WORKING_RELEASE = 2;
 
-type Member = Pick<MachineView, 'gone' | 'facts' | 'history' | 'requestId' | 'upgradeReplacement'>;
+type Member = Pick<MachineView, 'gone' | 'facts' | 'factsAt' | 'history' | 'requestId' | 'upgradeReplacement'>;
 
 export interface ControlPlaneRecords {
   readonly cluster: FailingCluster & Pick<ClusterView, 'maintenance' | 'restore' | 'upgradeHold'>;
@@ -31,7 +31,7 @@ export interface ControlPlaneRecords {
 
 export const newestWorkingRelease = (members: readonly Member[]): string | undefined =>
   members
-    .filter(hasWorkingComponents)
+    .filter((member) => worksWithItsRelease(members, member))
     .flatMap((member) => runningVersionOf(member) ?? [])
     .sort(compareVersions)
     .at(-1);

@@ -2,6 +2,7 @@
  * The rule that guards a cluster's service. A machine that may work is not given up, unless enough other machines of its
  * set are seen to work: as many as the set wants, or as it had before it grew.
  */
+import { hasCrashingComponent } from '../../../machines/component-runs';
 import { isDepartureUnderWay } from '../../../machines/departure';
 import { hasOutage } from '../../../machines/machine-outages';
 import { counted } from '../../../shared/counted';
@@ -86,7 +87,7 @@ function floorOfMember(
   const fillsGap = snapshot.remediations.some(
     ({ replacementRequestId: id }) => id !== undefined && id === machine.requestId,
   );
-  const isWhole = hasWorkingComponents(machine) && isMachineReady(machine) && !isOverloaded(machine);
+  const isWhole = hasWorkingComponents(machine) && !hasCrashingComponent(machine.history) && isMachineReady(machine) && !isOverloaded(machine);
   const hasFailed = !isOutdated && !fillsGap && !isWhole;
   const earlier = members.filter(({ firstSeenAt }) => firstSeenAt < machine.firstSeenAt).length;
   return hasFailed && earlier > 0 ? Math.min(replicas, earlier) : replicas;

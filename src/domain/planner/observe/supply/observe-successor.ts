@@ -20,6 +20,9 @@ import {
   isComponentBroken,
   isComponentWorking,
 } from '../health/observe-components';
+import { releaseTrial } from '../changes/change-trials';
+import { judgeTrial, type TrialProblem } from '../changes/judge-trial';
+import { observeSuccession } from './observe-succession';
 import { activeMachines } from './member-machines';
 
 /** How long a successor is awaited for something that the tenant can block, such as its agents or its Node. */
@@ -36,7 +39,8 @@ export function whyNotServing(
   if (successor === undefined || !isVoter(observeMembership(snapshot), successor.id)) {
     return 'it is not a healthy etcd voter yet';
   }
-  const defect = findDefect(successor, old);
+  const isTried = old !== undefined && !isAlike(successor, old);
+  const defect = findDefect(successor, old) ?? (isTried ? judgeSuccessor(snapshot, successor) : undefined);
   // The other waits only spare the clients of an old machine that serves.
   if (defect !== undefined || old === undefined || hasOutage(old, 'serving')) {
     return defect?.message;
@@ -47,6 +51,19 @@ export function whyNotServing(
   return lacksAgents(snapshot, successor)
     ? 'it has no konnectivity agent'
     : whyWorkersCannotUse(snapshot, successor);
+}
+
+/** What a successor has yet to show if it has another release or other patches than a machine that it replaces. */
+export function judgeSuccessor(snapshot: ClusterSnapshot, successor: MachineView): TrialProblem | undefined {
+  const { olds = [], successors = [] } = observeSuccession(snapshot) ?? {};
+  const isNew = (machine: MachineView): boolean => successors.some((one) => one.machine === machine);
+  if (!isNew(successor) || olds.every((old) => isAlike(successor, old))) {
+    return undefined;
+  }
+  const hasChange = (other: MachineView): boolean =>
+    isAlike(successor, other) ||
+    (isNew(other) && other.newPatches === successor.newPatches && releaseTrial(successor).hasChange(other));
+  return judgeTrial(snapshot, { machine: successor, hasChange });
 }
 
 export interface Defect {

@@ -23,7 +23,7 @@ import { lacksDiscovery } from '../health/observe-discovery';
 import { BOOT_BLOCKED, healthProblems, startupLimitOf } from '../health/unhealthy-machines';
 import { isProviderOffline } from './observe-requests';
 import { observeSuccession, type Succession, type Successor } from './observe-succession';
-import { findDefect, type Defect } from './observe-successor';
+import { findDefect, judgeSuccessor, type Defect } from './observe-successor';
 import { isBeingRemoved } from './read-departure';
 import { runningVersionOf } from '../changes/observe-talos-versions';
 
@@ -225,6 +225,19 @@ function whyNotRunning(
   const defect = defects.find((one) => one !== undefined);
   return defect !== undefined && hasLasted(snapshot, machine, defect)
     ? { symptom: defect.symptom, words: `did not take over, because ${defect.message}` }
+    : whyTrialFailed(snapshot, machine, defect);
+}
+
+/** A component that crashes as the leader is ready between its crashes, so it has no outage that could last. */
+function whyTrialFailed(snapshot: ClusterSnapshot, machine: MachineView, defect: Defect | undefined): Fault | undefined {
+  const problem = isChangeInFlight(snapshot, machine) ? undefined : judgeSuccessor(snapshot, machine);
+  if (problem === undefined || problem.isAdvancing === true) {
+    return undefined;
+  }
+  const starts = Object.values(machine.history.runs ?? {}).map(({ changedAt }) => changedAt);
+  const isOverdue = defect === undefined && starts.every((at) => hasTimedOut(snapshot, at, SECOND_VOTER_LIMIT_MS));
+  return problem.isFinal === true || isOverdue
+    ? { symptom: 'ComponentDown', words: `did not take over, because its ${problem.message}` }
     : undefined;
 }
 

@@ -5,7 +5,7 @@ import type { UpgradeWait } from '../../model/wait';
 import { describeBudgetHold, DISRUPTION_BUDGET } from '../../observe/changes/platform-work';
 import { describeHold } from '../../observe/changes/upgrade-hold';
 import { describeSent } from '../../upgrades/plan-kubernetes-upgrade';
-import { describeReboot, describeBootWait } from '../../upgrades/plan-talos-upgrade';
+import { describeReboot, describeReturn } from '../../upgrades/plan-talos-upgrade';
 import { describeReplacement } from '../../upgrades/plan-upgrade-replacement';
 import { TENANT_COMMANDS, OPERATOR_COMMANDS } from '../advised-commands';
 import { tenantActs, tellOperators } from '../remedies';
@@ -17,7 +17,7 @@ const BLOCKED = "the platform's maintenance is blocked by a PodDisruptionBudget"
 export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   UpgradingTalos: {
     summary: 'the machine is rebooting for a Talos upgrade or a config',
-    text: ({ machine, upgrade }, snapshot) => describeReboot(upgrade) + describeBootWait(snapshot, machine),
+    text: ({ machine, upgrade }, snapshot) => describeReboot(upgrade) + describeReturn(snapshot, machine),
     actor: 'nobody',
   },
   RollingBackTalos: {

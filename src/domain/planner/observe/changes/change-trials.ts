@@ -1,0 +1,52 @@
+/** For a config and for each kind of upgrade in place: which components it changes, and which members have it. */
+import { COMPONENT_NAMES } from '../../../kubernetes/components';
+import { API_CHECK, lacksPodStatuses, type ConfigChange } from '../../../machines/config-change';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { SentComponent } from '../../model/stored/machine-upgrade';
+import { API_SERVER } from '../health/observe-components';
+import type { Member, Trial } from '../health/test-components';
+import { sentComponents } from './verify-components';
+
+export const changedComponents = ({ baseline }: ConfigChange, { facts }: MachineView): readonly string[] =>
+  Object.entries(facts?.staticPodSpecs ?? {})
+    .filter(([name, spec]) => (baseline.podSpecs?.[name] ?? baseline.components[name]?.spec ?? spec) !== spec)
+    .map(([name]) => name);
+
+/** A rotation restarts every component. It waits for no lease, and for no component that was down before. */
+export function configTrial(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): Trial {
+  const { cluster } = snapshot;
+  const { baseline } = change;
+  const isRotating = cluster.caRotation?.turnsLeft !== undefined;
+  const hasServer = baseline.passing.includes(API_CHECK) || machine.facts?.kubernetesReady === true;
+  const isTested = (name: string): boolean =>
+    name === API_SERVER ||
+    (!lacksPodStatuses(machine.facts) && (!isRotating || baseline.components[name]?.ready === true));
+  const hasOwnPatches = ({ id }: MachineView): boolean =>
+    cluster.spec.machines.some(({ machineId, patches }) => machineId === id && patches.length > 0);
+  return {
+    machine,
+    components: hasServer ? changedComponents(change, machine).filter(isTested) : [],
+    hasChange: (other) =>
+      other.configHash === other.desiredConfigHash &&
+      other.newPatches !== 'deferred' &&
+      ![machine, other].some(hasOwnPatches),
+    ignoresLeases: isRotating || baseline.testsLeases !== true,
+  };
+}
+
+/** A Talos release or image changes every component. */
+export const releaseTrial = <M extends Member>(machine: M): Trial<M> => ({
+  machine,
+  hasChange: ({ facts }) =>
+    facts?.talosVersion === machine.facts?.talosVersion && facts?.schematicId === machine.facts?.schematicId,
+});
+
+export function kubernetesTrial(machine: MachineView, sent: SentComponent): Trial {
+  const upgraded = sentComponents(sent);
+  return {
+    machine,
+    components: upgraded.map((component) => COMPONENT_NAMES[component]),
+    hasChange: ({ facts }) =>
+      upgraded.every((one) => facts?.kubernetesVersions?.[one] === machine.facts?.kubernetesVersions?.[one]),
+  };
+}

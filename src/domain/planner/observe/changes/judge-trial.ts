@@ -1,0 +1,106 @@
+/** What follows from the test of a changed member: to wait, to move a lease to it, or to give the change up. */
+import { MINUTE_MS } from '../../../shared/units';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { LeaseMoves } from '../../model/stored/machine-upgrade';
+import { testComponents, type Shortfall, type Trial } from '../health/test-components';
+
+/** Any standby may win a free lease, so one move is often not enough. */
+export const MAX_LEASE_MOVES = 5;
+/** A lease expires 15 seconds after its holder has stopped, and the kubelet may delay a restart. */
+const LEASE_MOVE_MS = MINUTE_MS;
+
+export interface LeaseMove {
+  readonly component: string;
+  readonly holder: MachineView;
+  readonly containerId: string;
+  /** The process that holds the lease. */
+  readonly process: string;
+  /** The number of this move, from 1. */
+  readonly count: number;
+}
+
+export interface TrialProblem {
+  readonly component: string;
+  readonly message: string;
+  /** A component keeps crashing, so waiting will not help. */
+  readonly isFinal?: true;
+  /** Nothing has failed, and the trial only needs its time or a move. A time limit must not end it. */
+  readonly isAdvancing?: true;
+  readonly moves: readonly LeaseMove[];
+}
+
+export const controlPlaneMachines = ({ machines }: ClusterSnapshot): readonly MachineView[] =>
+  machines.filter(({ role, gone }) => role === 'control-plane' && !gone);
+
+/** Undefined once the trial is passed. */
+export function judgeTrial(snapshot: ClusterSnapshot, trial: Trial): TrialProblem | undefined {
+  const { machine } = trial;
+  const members = controlPlaneMachines(snapshot);
+  const open = testComponents(members, trial).filter((one) => !isLeftToNextMember(members, trial, one));
+  const failing = open.filter((one) => !isAdvancing(snapshot, machine, one));
+  const worst = open.find(({ state }) => state === 'crashing') ?? failing[0] ?? open[0];
+  if (worst === undefined) {
+    return undefined;
+  }
+  const mayLead = open.every(({ state }) => state !== 'down' && state !== 'crashing');
+  return {
+    component: worst.component,
+    message: worst.message,
+    ...(worst.state === 'crashing' && { isFinal: true }),
+    ...(failing.length === 0 && { isAdvancing: true }),
+    moves: mayLead ? open.flatMap((one) => nextMove(snapshot, machine, one) ?? []) : [],
+  };
+}
+
+/** The moves that were made for the component's current spec and boot. */
+function movesOf({ kubernetes, history }: MachineView, component: string): LeaseMoves[string] | undefined {
+  const moves = kubernetes.leaseMoves?.[component];
+  const changedAt = history.runs?.[component]?.changedAt;
+  return moves !== undefined && changedAt !== undefined && moves.at >= changedAt ? moves : undefined;
+}
+
+/** Unchanged members can keep winning the lease from each other. The next changed member then has better odds. */
+function isLeftToNextMember(
+  members: readonly MachineView[],
+  { machine, hasChange }: Trial,
+  { component, state }: Shortfall,
+): boolean {
+  const { count = 0, process } = movesOf(machine, component) ?? {};
+  return (
+    state === 'standby' &&
+    count >= MAX_LEASE_MOVES &&
+    machine.facts?.leases?.[component]?.process !== process &&
+    machine.history.runs?.[component]?.crashes === undefined &&
+    members.filter((other) => other !== machine && !hasChange(other)).length > 1
+  );
+}
+
+const isMoving = ({ now }: ClusterSnapshot, machine: MachineView, component: string): boolean =>
+  now.getTime() - (movesOf(machine, component)?.at.getTime() ?? -Infinity) < LEASE_MOVE_MS;
+
+function isAdvancing(snapshot: ClusterSnapshot, machine: MachineView, shortfall: Shortfall): boolean {
+  const { component, state } = shortfall;
+  if (state === 'standby' || state === 'leaderless') {
+    return isMoving(snapshot, machine, component) || nextMove(snapshot, machine, shortfall) !== undefined;
+  }
+  return state === 'starting';
+}
+
+function nextMove(snapshot: ClusterSnapshot, machine: MachineView, shortfall: Shortfall): LeaseMove | undefined {
+  if (shortfall.state !== 'standby') {
+    return undefined;
+  }
+  const { component, holder } = shortfall;
+  const { count = 0, process: restarted } = movesOf(machine, component) ?? {};
+  const process = machine.facts?.leases?.[component]?.process;
+  const containerId = holder.facts?.containers?.[component]?.id;
+  // The lease names a restarted process until it expires.
+  const isPending = process === restarted && isMoving(snapshot, machine, component);
+  return process === undefined || containerId === undefined || isPending || count >= MAX_LEASE_MOVES
+    ? undefined
+    : { component, holder, containerId, process, count: count + 1 };
+}
+
+/** Whether Quorate has just restarted a component of the machine. */
+export const isGivingUpLease = ({ now }: ClusterSnapshot, { kubernetes }: MachineView): boolean =>
+  Object.values(kubernetes.restarted ?? {}).some(({ at }) => now.getTime() - at.getTime() < LEASE_MOVE_MS);

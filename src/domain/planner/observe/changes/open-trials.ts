@@ -1,0 +1,38 @@
+/** Finds the members whose change has yet to pass its trial, whichever kind of change it is. */
+import { lacksPodStatuses } from '../../../machines/config-change';
+import { oncePer } from '../../../shared/once-per';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { API_SERVER, componentsOf } from '../health/observe-components';
+import { testComponents } from '../health/test-components';
+import { judgeSuccessor } from '../supply/observe-successor';
+import { controlPlaneMachines, type TrialProblem } from './judge-trial';
+import { observeConfigChange } from './observe-config-change';
+import { judgeUpgradedComponents } from './observe-kubernetes';
+import { judgeUpgradedMember } from './observe-release';
+
+export interface OpenTrial extends Pick<TrialProblem, 'moves'> {
+  readonly machine: MachineView;
+}
+
+export const openTrials = oncePer((snapshot: ClusterSnapshot): readonly OpenTrial[] =>
+  controlPlaneMachines(snapshot).flatMap((machine) => {
+    const problem =
+      observeConfigChange(snapshot, machine) ??
+      judgeUpgradedMember(snapshot, machine) ??
+      judgeUpgradedComponents(snapshot, machine) ??
+      judgeSuccessor(snapshot, machine);
+    return problem?.isAdvancing === true ? { machine, moves: problem.moves ?? [] } : [];
+  }),
+);
+
+/** Whether the control plane has new patches that work on no member yet. A machine's first config is not verified. */
+export function hasUntriedPatches(snapshot: ClusterSnapshot): boolean {
+  const members = controlPlaneMachines(snapshot);
+  return (
+    members.some(({ newPatches }) => newPatches !== undefined) &&
+    members.every((machine) => {
+      const components = lacksPodStatuses(machine.facts) ? [API_SERVER] : componentsOf(machine);
+      return testComponents(members, { machine, components, hasChange: () => true }).length > 0;
+    })
+  );
+}
