@@ -149,7 +149,10 @@ async function readUnlistedWorkersPatches(
 }
 
 async function hasCrashingMember(client: Prisma.TransactionClient, clusterId: string): Promise<boolean> {
-  const machines = await client.machine.findMany({ where: { clusterId, goneAt: null }, select: { history: true } });
+  const machines = await client.machine.findMany({
+    where: { clusterId, goneAt: null },
+    select: { history: true },
+  });
   return machines.some((row) => hasCrashingComponent(readNullable(row, 'history', MachineHistory) ?? {}));
 }
 
@@ -195,7 +198,12 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
     (c) =>
       c.type === 'TalosUpToDate' && c.status === 'False' && ![...held, 'VersionAhead'].includes(c.reason),
   );
-  if (isApplied && !isUpgrading && observedGeneration === generation && !(await hasCrashingMember(client, id))) {
+  if (
+    isApplied &&
+    !isUpgrading &&
+    observedGeneration === generation &&
+    !(await hasCrashingMember(client, id))
+  ) {
     const patches = await client.configPatch.findMany({
       where: { clusterId: id, origin: 'tenant' },
       orderBy: [{ weight: 'asc' }, { id: 'asc' }],

@@ -209,7 +209,12 @@ export const hasTenantCause = (cluster: MemberCluster): boolean =>
 /** A cluster whose changed components have not led has only shown that they start, so it is no canary. */
 export const done = ({ lacksLeaderProof }: MemberCluster): Outcome =>
   lacksLeaderProof === true
-    ? { state: 'Done', cause: 'Unproven', message: 'no member was seen to hold the leader leases, so the cluster does not count toward its stage' }
+    ? {
+        state: 'Done',
+        cause: 'Unproven',
+        message:
+          'no member was seen to hold the leader leases, so the cluster does not count toward its stage',
+      }
     : { state: 'Done', message: '' };
 
 export const unhealthy = (cluster: MemberCluster): Outcome => ({

@@ -76,7 +76,8 @@ export function trackRuns(known: ComponentRuns | undefined, probe: RunProbe): Co
   }
   const server = trackProcess(API_SERVER, known?.[API_SERVER], probe, false);
   // The other components exit whenever their API server is away.
-  const isServerSteady = kubernetesReady === true && known?.[API_SERVER]?.hasRun === true && server.hasRun === true;
+  const isServerSteady =
+    kubernetesReady === true && known?.[API_SERVER]?.hasRun === true && server.hasRun === true;
   const elected = ELECTED_COMPONENTS.filter((name) => name in (staticPodSpecs ?? known ?? {})).map((name) => {
     const run = trackProcess(name, known?.[name], probe, isServerSteady);
     return [name, trackLease(name, run, probe)] as const;
@@ -142,8 +143,12 @@ function countTime(run: ComponentRun, probe: RunProbe): ComponentRun {
   return { ...run, readySince, ...(hasPassed(readySince, probe) && { hasRun: true }) };
 }
 
-const withoutProcess = ({ readySince: _since, hasRun: _run, term: _term, ...run }: ComponentRun): ComponentRun =>
-  run;
+const withoutProcess = ({
+  readySince: _since,
+  hasRun: _run,
+  term: _term,
+  ...run
+}: ComponentRun): ComponentRun => run;
 
 const withoutMark = ({ isOutdated: _isOutdated, ...run }: ComponentRun): ComponentRun => run;
 
@@ -181,7 +186,9 @@ function extendTerm(
   if (known?.process !== process) {
     return { process, firstRenewal: renewal, since: probe.at };
   }
-  return renewal !== known.firstRenewal && hasPassed(known.since, probe) ? { ...known, hasLasted: true } : known;
+  return renewal !== known.firstRenewal && hasPassed(known.since, probe)
+    ? { ...known, hasLasted: true }
+    : known;
 }
 
 /** One exit can follow a short loss of etcd, or an earlier outage of the API server. */

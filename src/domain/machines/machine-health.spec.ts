@@ -111,7 +111,7 @@ describe('health history', () => {
     const away = remember({ history: seen, factsAt: at(0) }, down, 'control-plane', at(1));
     const still = remember({ history: away, factsAt: at(1) }, down, 'control-plane', at(2));
     const back = remember({ history: still, factsAt: at(2) }, healthy, 'control-plane', at(3));
-    expect([seen, still, back]).toEqual([
+    expect([seen, still, back].map(({ runs: _runs, ...rest }) => rest)).toEqual([
       { memberId: 'aa', disk: 'booted', healthyAt: at(0) },
       {
         memberId: 'aa',

@@ -2,11 +2,22 @@
 import { z } from 'zod';
 import { Overlay } from '../schematic/schematic';
 import { waitsForExtension } from './boot-waits';
-import { ComponentRuns, trackRuns, TRIAL_MS, type RestartedContainers, type RunProbe } from './component-runs';
+import {
+  ComponentRuns,
+  trackRuns,
+  TRIAL_MS,
+  type RestartedContainers,
+  type RunProbe,
+} from './component-runs';
 import { isDiskFull } from './disk-space';
 import { advanceDisk, type DiskState } from './installation';
 import type { MachineFacts } from './machine-facts';
-import { evaluateMachineHealth, lacksNode, worksWhileBooting, type MachineRole } from './evaluate-machine-health';
+import {
+  evaluateMachineHealth,
+  lacksNode,
+  worksWhileBooting,
+  type MachineRole,
+} from './evaluate-machine-health';
 import {
   failingKinds,
   isSilent,

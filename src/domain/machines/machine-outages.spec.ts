@@ -10,7 +10,11 @@ function isConfirmed(probes: readonly (readonly [number, MachineFacts])[], limit
   const known = probes.reduce<Known>(
     (earlier, [second, facts]) => {
       const factsAt = new Date(Date.UTC(2026, 0, 1) + second * 1000);
-      return { facts, factsAt, history: remember(earlier, facts, 'worker', factsAt, { outageLimitMs: limitMs }) };
+      return {
+        facts,
+        factsAt,
+        history: remember(earlier, facts, 'worker', factsAt, { outageLimitMs: limitMs }),
+      };
     },
     { history: {} },
   );

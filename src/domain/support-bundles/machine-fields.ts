@@ -219,20 +219,20 @@ const HISTORY = {
 };
 
 const CONFIG_CHANGE = {
-    hash: NAME,
-    sentAt: VALUE,
-    baseline: {
-      bootId: NAME,
-      passing: WORD,
-      components: mapOf(COMPONENT, INSTANCE),
-      podSpecs: mapOf(COMPONENT, NAME),
-      testsLeases: VALUE,
-    },
-    previous: { hash: NAME, sealed: NAME },
-    isRollback: VALUE,
-    undoesSentAt: VALUE,
-    rollbacks: VALUE,
-  };
+  hash: NAME,
+  sentAt: VALUE,
+  baseline: {
+    bootId: NAME,
+    passing: WORD,
+    components: mapOf(COMPONENT, INSTANCE),
+    podSpecs: mapOf(COMPONENT, NAME),
+    testsLeases: VALUE,
+  },
+  previous: { hash: NAME, sealed: NAME },
+  isRollback: VALUE,
+  undoesSentAt: VALUE,
+  rollbacks: VALUE,
+};
 
 export const MACHINE_FIELDS: AllFields<MachineView> = {
   id: NAME,

@@ -159,7 +159,9 @@ export class GrpcTalosMachines extends TalosMachines {
   }
 
   restartContainer(target: ConfiguredTarget, container: PodContainer): Promise<void> {
-    return this.command(target, (connection) => restartContainer(connection, container, this.commandDeadline()));
+    return this.command(target, (connection) =>
+      restartContainer(connection, container, this.commandDeadline()),
+    );
   }
 
   reboot(target: ConfiguredTarget): Promise<void> {

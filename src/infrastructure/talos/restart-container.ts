@@ -13,6 +13,11 @@ export async function restartContainer(
     (one) => one.status === RUNNING && one.id.endsWith(`:${id}`),
   );
   if (running !== undefined) {
-    await unary(connection.machine, MachineServiceService.restart, { ...KUBERNETES, id: running.id }, deadline);
+    await unary(
+      connection.machine,
+      MachineServiceService.restart,
+      { ...KUBERNETES, id: running.id },
+      deadline,
+    );
   }
 }

@@ -2,6 +2,7 @@
 import type { ReplacementCase } from '../replacements/replace-under-fault';
 import { WAYS } from '../replacements/ways';
 import type { Incident, NamedScenario } from '../scenario';
+import { LEADER_CRASH_SCENARIOS } from './leader-crash-scenarios';
 
 const MINUTE = 60_000;
 
@@ -66,6 +67,7 @@ export const OUTCOME_SCENARIOS: readonly NamedScenario[] = [
     command: { kind: 'protectMachine', luck: 0.9008 / 997 },
   }),
   FAILING_UPGRADE,
+  ...LEADER_CRASH_SCENARIOS,
   replacing('A resize to a failing release never halted', {
     ...badUpgrade('apiServer'),
     way: 'a resize to s',

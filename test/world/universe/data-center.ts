@@ -143,7 +143,9 @@ export class DataCenter {
   private electLeaders(): void {
     const members = this.machines.filter((m) => m.exists && m.memberId !== undefined);
     for (const etcd of this.etcds.values()) {
-      const voters = members.filter((m) => etcd.members.some(({ id, isLearner }) => id === m.memberId && !isLearner));
+      const voters = members.filter((m) =>
+        etcd.members.some(({ id, isLearner }) => id === m.memberId && !isLearner),
+      );
       this.leasesOf(etcd).elect(etcd, voters, this.clock.now);
     }
   }

@@ -82,7 +82,12 @@ export class KubernetesParts {
       // The scheduler's config is one of the files whose versions are part of the API server's spec.
       const isBad = this.breakage === name;
       const hasBadFlag = isBad || (name === 'controllerManager' && this.breakage === 'leader');
-      const spec = [version, cas, hasBadFlag && this.breakage, ...(name === 'apiServer' ? [scheduler, hasChain] : [])].join();
+      const spec = [
+        version,
+        cas,
+        hasBadFlag && this.breakage,
+        ...(name === 'apiServer' ? [scheduler, hasChain] : []),
+      ].join();
       const last = this.pods[name].at(-1);
       if (version === undefined || (spec === last?.spec && !orphans)) {
         return undefined;
@@ -160,7 +165,13 @@ export class KubernetesParts {
     const last = this.pods[name].at(-1);
     if (last !== undefined && last.readyAt <= now) {
       const readyAt = now + (because === 'crash' ? BACK_OFF_MS : 0);
-      const next = { id: `${++this.created}`, listedAt: now, startsAt: now, readyAt, restarts: last.restarts + 1 };
+      const next = {
+        id: `${++this.created}`,
+        listedAt: now,
+        startsAt: now,
+        readyAt,
+        restarts: last.restarts + 1,
+      };
       this.pods[name] = [...this.pods[name].slice(-2), { ...last, ...next }];
     }
   }

@@ -28,16 +28,26 @@ export class LeaderLeases {
   /** Call it regularly, with the machines of the etcd cluster. */
   elect(etcd: Etcd, machines: readonly Machine[], now: number): void {
     const serving = machines.filter(
-      (m) => m.isUp && !m.isStalled && m.kubernetes.isReady('apiServer', now) && etcd.seenFrom(m.id).leaderId !== undefined,
+      (m) =>
+        m.isUp &&
+        !m.isStalled &&
+        m.kubernetes.isReady('apiServer', now) &&
+        etcd.seenFrom(m.id).leaderId !== undefined,
     );
     for (const name of ELECTED) {
-      this.advance(name, serving.filter(({ kubernetes }) => kubernetes.isReady(name, now)), now);
+      this.advance(
+        name,
+        serving.filter(({ kubernetes }) => kubernetes.isReady(name, now)),
+        now,
+      );
     }
   }
 
   facts(now: number): Pick<MachineFacts, 'leases' | 'expiredLeases'> {
     const terms = [...this.terms];
-    const expiredLeases = terms.flatMap(([name, term]) => (now - term.renewedAt > LEASE_MS ? COMPONENT_NAMES[name] : []));
+    const expiredLeases = terms.flatMap(([name, term]) =>
+      now - term.renewedAt > LEASE_MS ? COMPONENT_NAMES[name] : [],
+    );
     const leases = terms.map(([name, { hostname, process, renewedAt }]): [string, LeaseFact] => [
       COMPONENT_NAMES[name],
       { hostname, process, renewal: String(renewedAt) },
@@ -47,9 +57,17 @@ export class LeaderLeases {
 
   private advance(name: Elected, candidates: readonly Machine[], now: number): void {
     const term = this.terms.get(name);
-    if (term !== undefined && candidates.includes(term.machine) && term.process === processOf(term.machine, name, now)) {
+    if (
+      term !== undefined &&
+      candidates.includes(term.machine) &&
+      term.process === processOf(term.machine, name, now)
+    ) {
       term.renewedAt = now;
-      if (name === 'controllerManager' && term.machine.breakage === 'leader' && now - term.since >= CRASHES_AFTER_MS) {
+      if (
+        name === 'controllerManager' &&
+        term.machine.breakage === 'leader' &&
+        now - term.since >= CRASHES_AFTER_MS
+      ) {
         term.machine.kubernetes.restartContainer(name, now, 'crash');
       }
       return;
@@ -58,7 +76,13 @@ export class LeaderLeases {
     const machine = candidates[(candidates.findIndex((m) => m === term?.machine) + 1) % candidates.length];
     if (machine !== undefined && now - (term?.renewedAt ?? -Infinity) >= LEASE_MS) {
       const hostname = machine.config?.hostname ?? '';
-      this.terms.set(name, { machine, hostname, process: processOf(machine, name, now), since: now, renewedAt: now });
+      this.terms.set(name, {
+        machine,
+        hostname,
+        process: processOf(machine, name, now),
+        since: now,
+        renewedAt: now,
+      });
     }
   }
 }

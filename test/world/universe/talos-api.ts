@@ -289,7 +289,10 @@ export class FakeTalosApi extends TalosMachines {
     }
   }
 
-  async restartContainer({ talosEndpoint }: ConfiguredTarget, { component, id }: PodContainer): Promise<void> {
+  async restartContainer(
+    { talosEndpoint }: ConfiguredTarget,
+    { component, id }: PodContainer,
+  ): Promise<void> {
     await this.travel();
     const { center, clock } = this.world;
     const machine = center.byEndpoint(talosEndpoint);

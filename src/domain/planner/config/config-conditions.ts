@@ -119,9 +119,7 @@ function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
 
 /** Reports a rollback that is still running, or that cured nothing. Neither is a halt yet. */
 function undoing(snapshot: ClusterSnapshot): Cause | undefined {
-  const machine = rolloutMachines(snapshot).find(
-    (m) => isUndoing(snapshot, m) || awaitsRetry(snapshot, m),
-  );
+  const machine = rolloutMachines(snapshot).find((m) => isUndoing(snapshot, m) || awaitsRetry(snapshot, m));
   if (machine?.configRejection === undefined) {
     return undefined;
   }

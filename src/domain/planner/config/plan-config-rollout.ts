@@ -107,7 +107,11 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
     case 'over':
       return {
         steps: [
-          step('EndConfigChange', hostname, message, { machineId, ...(curedNothing && { curedNothing }), ...(keepsPrevious && { keepsPrevious }) }),
+          step('EndConfigChange', hostname, message, {
+            machineId,
+            ...(curedNothing && { curedNothing }),
+            ...(keepsPrevious && { keepsPrevious }),
+          }),
         ],
         waiting: [],
       };

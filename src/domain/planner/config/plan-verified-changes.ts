@@ -32,5 +32,8 @@ function rollBackNext(snapshot: ClusterSnapshot): Contribution {
     return waitFor({ on: machine.hostname, cause: 'ConfigAwaitsApiServer', other: down.hostname });
   }
   const fields = { machineId: machine.id, ...(component !== undefined && { component }) };
-  return { steps: [{ ...step('RollBackConfig', machine.hostname, because, fields), disruptive: true }], waiting: [] };
+  return {
+    steps: [{ ...step('RollBackConfig', machine.hostname, because, fields), disruptive: true }],
+    waiting: [],
+  };
 }

@@ -13,11 +13,16 @@ export function planLeaseMoves(snapshot: ClusterSnapshot): Decision {
   const { machine, moves } = trial;
   // A plan has one move, because each writes the record of all components.
   const followUps = moves.slice(0, 1).map(({ holder, ...move }) =>
-    step('MoveLease', holder.hostname, `the changed ${move.component} of ${machine.hostname} must lead once`, {
-      machineId: holder.id,
-      forMachineId: machine.id,
-      ...move,
-    }),
+    step(
+      'MoveLease',
+      holder.hostname,
+      `the changed ${move.component} of ${machine.hostname} must lead once`,
+      {
+        machineId: holder.id,
+        forMachineId: machine.id,
+        ...move,
+      },
+    ),
   );
   return { ...NOTHING, followUps };
 }

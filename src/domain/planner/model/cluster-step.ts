@@ -129,7 +129,10 @@ export type ClusterStep =
       }
     >
   /** `curedNothing`: the change was a rollback, and the machine is still unhealthy. `keepsPrevious`: other members follow. */
-  | Of<'EndConfigChange', { readonly machineId: string; readonly curedNothing?: true; readonly keepsPrevious?: true }>
+  | Of<
+      'EndConfigChange',
+      { readonly machineId: string; readonly curedNothing?: true; readonly keepsPrevious?: true }
+    >
   | Of<'ForgetPreviousConfig', { readonly machineId: string }>
   /** Restarts the container that holds a component's lease, for the `count`th time for the changed machine. */
   | Of<

@@ -25,7 +25,12 @@ export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
 /** Whether the only unready control-plane machines are those that restart components for a config change. */
 function isReconfiguring(snapshot: ClusterSnapshot): boolean {
   const unready = snapshot.machines.filter((m) => m.role === 'control-plane' && !isMachineReady(m));
-  return unready.length > 0 && unready.every((m) => observeConfigChange(snapshot, m)?.outcome === 'pending' || isGivingUpLease(snapshot, m));
+  return (
+    unready.length > 0 &&
+    unready.every(
+      (m) => observeConfigChange(snapshot, m)?.outcome === 'pending' || isGivingUpLease(snapshot, m),
+    )
+  );
 }
 
 const isRequestedRestore = ({ cluster: { restore }, now }: ClusterSnapshot): boolean =>

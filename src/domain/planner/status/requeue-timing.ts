@@ -33,7 +33,8 @@ export function requeueAfter(
   conditions: readonly ConditionDraft[],
   waiting: Contribution['waiting'],
 ): number {
-  const isChanging = snapshot.machines.some((m) => !m.gone && m.configChange !== undefined) || openTrials(snapshot).length > 0;
+  const isChanging =
+    snapshot.machines.some((m) => !m.gone && m.configChange !== undefined) || openTrials(snapshot).length > 0;
   if (isTrue(conditions, 'Ready') && waiting.length === 0 && !isChanging) {
     return awaitsHandshake(snapshot) ? HANDSHAKE_POLL_MS : MAX_POLL_MS;
   }
@@ -63,7 +64,9 @@ export function requeueDeletion({ machines, requests }: ClusterSnapshot, awaitsB
 
 function msSinceReboot(snapshot: ClusterSnapshot): number | undefined {
   const { machines, now } = snapshot;
-  const rebooting = machines.filter((m) => isUpgrading(m) && !openTrials(snapshot).some(({ machine }) => machine === m));
+  const rebooting = machines.filter(
+    (m) => isUpgrading(m) && !openTrials(snapshot).some(({ machine }) => machine === m),
+  );
   const sent = rebooting.flatMap(({ upgrade }) => upgrade?.sentAt.getTime() ?? []);
   return sent.length === 0 ? undefined : now.getTime() - Math.max(...sent);
 }

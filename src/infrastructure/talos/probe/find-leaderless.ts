@@ -21,7 +21,9 @@ export async function findLeaderless(
     elected.map(async ({ id, ref }) => ({ id, lease: await readLease(api, ref, deadline) })),
   );
   const expiredLeases = found.flatMap(({ id, lease }) => (lease?.isHeld === false ? [id] : []));
-  const holders = found.flatMap(({ id, lease }) => (lease === undefined ? [] : [[id, lease.holder] as const]));
+  const holders = found.flatMap(({ id, lease }) =>
+    lease === undefined ? [] : [[id, lease.holder] as const],
+  );
   return {
     leaderless: found.flatMap(({ id, lease }) => (lease?.isHeld === true ? [] : [id])),
     ...(expiredLeases.length > 0 && { expiredLeases }),

@@ -18,10 +18,14 @@ export async function moveLease(
   const holder = findMachine(rows, machineId);
   const at = now();
   const earlier = findMachine(rows, forMachineId).kubernetes?.leaseMoves;
-  await store.recordKubernetes(lease, forMachineId, { leaseMoves: { ...earlier, [component]: { count, process, at } } });
+  await store.recordKubernetes(lease, forMachineId, {
+    leaseMoves: { ...earlier, [component]: { count, process, at } },
+  });
   await store
     .withEvent(normal('MovingLease', `${holder.hostname}: restarting ${component}, because ${because}`))
-    .recordKubernetes(lease, machineId, { restarted: { ...holder.kubernetes?.restarted, [component]: { id: containerId, at } } });
+    .recordKubernetes(lease, machineId, {
+      restarted: { ...holder.kubernetes?.restarted, [component]: { id: containerId, at } },
+    });
   const container = { component, nodeName: nodeNameOf(holder), id: containerId };
   await talos.restartContainer(await targetOf(tools, rows, holder), container);
 }

@@ -5,6 +5,7 @@ import { planCluster } from '../../../domain/planner/plan-cluster';
 import { talosVersionsOf } from './talos-versions';
 
 const UPGRADED = living(1).build().machines[0]?.facts as MachineFacts;
+const history = living(1).build().machines[0]?.history ?? {};
 const maintenance = { requested: 0, settled: 0, reachedTalos: '1.12.6', provenTalos: '1.13.8' };
 
 test.each([
@@ -14,7 +15,7 @@ test.each([
 ])(
   'while the workers are behind and the only member %s, the proven release is %s',
   (_, provenTalos, facts) => {
-    const rows = clusterRows({ cluster: { maintenance }, machines: [aMachineRow('a', { facts })] });
+    const rows = clusterRows({ cluster: { maintenance }, machines: [aMachineRow('a', { facts, history })] });
     const plan = { ...planCluster(living(1).build()), conditions: [] };
     expect(talosVersionsOf(rows, plan)).toEqual({ reachedTalos: '1.12.6', provenTalos });
   },

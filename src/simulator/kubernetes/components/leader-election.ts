@@ -66,9 +66,12 @@ export class LeaderElections {
     }
     let holder = identity;
     await registry.modify(kind, metadata.namespace, name, (current) => {
-      const { holderIdentity: other, renewTime: renewed } = isJsonObject(current['spec']) ? current['spec'] : {};
+      const { holderIdentity: other, renewTime: renewed } = isJsonObject(current['spec'])
+        ? current['spec']
+        : {};
       const isFresh = typeof renewed === 'string' && now - Date.parse(renewed) < LEASE_SECONDS * 1000;
-      holder = isFresh && typeof other === 'string' && this.running.get(other)?.aborted === false ? other : identity;
+      holder =
+        isFresh && typeof other === 'string' && this.running.get(other)?.aborted === false ? other : identity;
       return holder === identity ? { ...current, spec } : current;
     });
     return holder;

@@ -132,7 +132,10 @@ export class RealBackend implements KubeBackend {
     const dir = path.join(this.machine.world.files.kubernetesDir(this.machine.record.ref), name);
     const { talosMinor } = this.machine;
     const args = await this.render(name, config, { dir, port, upstreamUrl, talosMinor });
-    const command = name === 'kube-apiserver' ? [program, ...args] : await withHostname(this.machine.hostname, [program, ...args]);
+    const command =
+      name === 'kube-apiserver'
+        ? [program, ...args]
+        : await withHostname(this.machine.hostname, [program, ...args]);
     const client = await ApiClient.create(config, port);
     signal.throwIfAborted();
     const child = new SupervisedProcess(command, output, allowedEnvironment(config.cluster, name));

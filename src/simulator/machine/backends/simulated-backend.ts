@@ -100,7 +100,13 @@ export class SimulatedBackend implements KubeBackend {
       onLeading();
     } else if (api === undefined) {
       const { hostname, world } = this.machine;
-      const candidate = { store: this.store(), component: name, hostname, startMs: world.podSyncMs, onLeading };
+      const candidate = {
+        store: this.store(),
+        component: name,
+        hostname,
+        startMs: world.podSyncMs,
+        onLeading,
+      };
       void world.elections.run(candidate, running.signal);
     }
     return {

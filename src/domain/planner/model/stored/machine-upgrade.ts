@@ -92,7 +92,10 @@ export const PulledImages = z.object({
 export type PulledImages = Stored<typeof PulledImages>;
 
 /** By component: how often Quorate has freed its lease for this machine, and the process that it restarted last. */
-export const LeaseMoves = z.record(z.string(), z.object({ count: z.number(), process: z.string(), at: z.date() }));
+export const LeaseMoves = z.record(
+  z.string(),
+  z.object({ count: z.number(), process: z.string(), at: z.date() }),
+);
 export type LeaseMoves = Stored<typeof LeaseMoves>;
 
 /** A machine's configured Kubernetes versions and upgrade progress. */

@@ -86,7 +86,11 @@ function isAdvancing(snapshot: ClusterSnapshot, machine: MachineView, shortfall:
   return state === 'starting';
 }
 
-function nextMove(snapshot: ClusterSnapshot, machine: MachineView, shortfall: Shortfall): LeaseMove | undefined {
+function nextMove(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  shortfall: Shortfall,
+): LeaseMove | undefined {
   if (shortfall.state !== 'standby') {
     return undefined;
   }

@@ -114,7 +114,10 @@ function hasFailed(snapshot: ClusterSnapshot, machine: MachineView): boolean {
 }
 
 /** What a member's upgraded components have yet to show. Undefined also while they do not run the new version. */
-export function judgeUpgradedComponents(snapshot: ClusterSnapshot, machine: MachineView): TrialProblem | undefined {
+export function judgeUpgradedComponents(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): TrialProblem | undefined {
   const { sent } = machine.kubernetes;
   if (sent === undefined || machine.role === 'worker') {
     return undefined;

@@ -18,7 +18,10 @@ export const worksWithItsRelease = <M extends Member>(members: readonly M[], mac
   testComponents(members, releaseTrial(machine)).length === 0;
 
 /** What a member that has returned from its upgrade in place has yet to show. */
-export const judgeUpgradedMember = (snapshot: ClusterSnapshot, machine: MachineView): TrialProblem | undefined =>
+export const judgeUpgradedMember = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): TrialProblem | undefined =>
   machine.role === 'control-plane' &&
   machine.upgrade?.kind === 'upgrade' &&
   (hasReturned(machine) || (isOnTarget(machine) && hasCrashingComponent(machine.history)))
@@ -32,7 +35,10 @@ const isOnTarget = ({ upgrade, facts }: MachineView): boolean =>
 export const isReleaseProven = (snapshot: ClusterSnapshot): boolean =>
   stayingControlPlane(snapshot).some(
     (m) =>
-      runsTarget(snapshot, m) && m.facts?.stage === 'running' && worksWithItsRelease(controlPlaneMachines(snapshot), m) && !isOverloaded(m),
+      runsTarget(snapshot, m) &&
+      m.facts?.stage === 'running' &&
+      worksWithItsRelease(controlPlaneMachines(snapshot), m) &&
+      !isOverloaded(m),
   );
 
 /** The release that the control plane ran before the template's. `tried` has had the template's. */

@@ -20,7 +20,10 @@ import { upgradeHoldOf } from './requested-hold';
 /** A repair whose machines have failed this often with the last working release tries the template's. */
 const ATTEMPTS_WITH_WORKING_RELEASE = 2;
 
-type Member = Pick<MachineView, 'gone' | 'facts' | 'factsAt' | 'history' | 'requestId' | 'upgradeReplacement'>;
+type Member = Pick<
+  MachineView,
+  'gone' | 'facts' | 'factsAt' | 'history' | 'requestId' | 'upgradeReplacement'
+>;
 
 export interface ControlPlaneRecords {
   readonly cluster: FailingCluster & Pick<ClusterView, 'maintenance' | 'restore' | 'upgradeHold'>;

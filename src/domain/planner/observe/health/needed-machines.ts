@@ -87,7 +87,11 @@ function floorOfMember(
   const fillsGap = snapshot.remediations.some(
     ({ replacementRequestId: id }) => id !== undefined && id === machine.requestId,
   );
-  const isWhole = hasWorkingComponents(machine) && !hasCrashingComponent(machine.history) && isMachineReady(machine) && !isOverloaded(machine);
+  const isWhole =
+    hasWorkingComponents(machine) &&
+    !hasCrashingComponent(machine.history) &&
+    isMachineReady(machine) &&
+    !isOverloaded(machine);
   const hasFailed = !isOutdated && !fillsGap && !isWhole;
   const earlier = members.filter(({ firstSeenAt }) => firstSeenAt < machine.firstSeenAt).length;
   return hasFailed && earlier > 0 ? Math.min(replicas, earlier) : replicas;

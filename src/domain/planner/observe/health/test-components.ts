@@ -64,8 +64,12 @@ function testComponent<M extends Member>(
   if (isCrashing && !isBlocked) {
     return { component, state: 'crashing', message: `${component} keeps crashing` };
   }
-  const needsLease = ELECTED_COMPONENTS.includes(component) && ignoresLeases !== true && run?.lacksLease !== true;
-  return unsteady ?? (needsLease && !isProven && !isBlocked ? testLease(component, machine, changed, members) : undefined);
+  const needsLease =
+    ELECTED_COMPONENTS.includes(component) && ignoresLeases !== true && run?.lacksLease !== true;
+  return (
+    unsteady ??
+    (needsLease && !isProven && !isBlocked ? testLease(component, machine, changed, members) : undefined)
+  );
 }
 
 function testProcess(component: string, machine: Member): Shortfall<never> | undefined {
@@ -94,7 +98,9 @@ function testLease<M extends Member>(
   if (hasExpired(machine, component)) {
     return { component, state: 'leaderless', message: `${component} has not taken its lease` };
   }
-  const holder = members.find(({ facts, history }) => (facts?.hostname ?? history.hostname) === lease.hostname);
+  const holder = members.find(
+    ({ facts, history }) => (facts?.hostname ?? history.hostname) === lease.hostname,
+  );
   if (holder === undefined || changed.includes(holder)) {
     // A process outside the control plane cannot be made to give the lease up.
     return holder === undefined && runOf(machine, component)?.term?.hasLasted === true
@@ -122,7 +128,8 @@ function isLeaseBlocked(
     member.facts?.blockingWebhooks?.some(({ blocks }) => blocks.includes('leases')) === true ||
     (!changed.includes(member) && failsToLead(member, component));
   return (
-    hasExpired(machine, component) && (runOf(machine, component)?.expired === 'before' || members.some(hasCause))
+    hasExpired(machine, component) &&
+    (runOf(machine, component)?.expired === 'before' || members.some(hasCause))
   );
 }
 

@@ -229,13 +229,18 @@ function whyNotRunning(
 }
 
 /** A component that crashes as the leader is ready between its crashes, so it has no outage that could last. */
-function whyTrialFailed(snapshot: ClusterSnapshot, machine: MachineView, defect: Defect | undefined): Fault | undefined {
+function whyTrialFailed(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  defect: Defect | undefined,
+): Fault | undefined {
   const problem = isChangeInFlight(snapshot, machine) ? undefined : judgeSuccessor(snapshot, machine);
   if (problem === undefined || problem.isAdvancing === true) {
     return undefined;
   }
   const starts = Object.values(machine.history.runs ?? {}).map(({ changedAt }) => changedAt);
-  const isOverdue = defect === undefined && starts.every((at) => hasTimedOut(snapshot, at, SECOND_VOTER_LIMIT_MS));
+  const isOverdue =
+    defect === undefined && starts.every((at) => hasTimedOut(snapshot, at, SECOND_VOTER_LIMIT_MS));
   return problem.isFinal === true || isOverdue
     ? { symptom: 'ComponentDown', words: `did not take over, because its ${problem.message}` }
     : undefined;
