@@ -1,5 +1,6 @@
 /** The leases that the leading controller manager and scheduler hold. */
-import type { LeaseFact } from '../machines/machine-facts';
+import { z } from 'zod';
+import type { Stored } from '../shared/stored';
 import { COMPONENT_NAMES } from './components';
 
 export const ELECTED_COMPONENTS: readonly string[] = [
@@ -35,7 +36,15 @@ export const isHeld = (
   now: Date,
 ): boolean => holderIdentity !== '' && now.getTime() - Date.parse(renewTime) <= leaseDurationSeconds * 1000;
 
-/** An identity is the hostname, `_`, and a UUID that each process draws when it starts. */
+/** The holder of a leader lease. Its identity is its machine's hostname, `_`, and a UUID that each process draws anew. */
+export const LeaseFact = z.object({
+  hostname: z.string(),
+  process: z.string(),
+  /** When the holder last renewed it, by the holder's clock. Only a change of this value means something. */
+  renewal: z.string(),
+});
+export type LeaseFact = Stored<typeof LeaseFact>;
+
 export function holderOf({ holderIdentity = '', renewTime = '' }: LeaseSpec): LeaseFact {
   const [hostname = '', process = ''] = holderIdentity.split(/_(?=[^_]*$)/);
   return { hostname, process, renewal: renewTime };

@@ -4,10 +4,10 @@
  */
 import { z } from 'zod';
 import { COMPONENT_NAMES } from '../kubernetes/components';
-import { ELECTED_COMPONENTS } from '../kubernetes/leader-leases';
+import { ELECTED_COMPONENTS, type LeaseFact } from '../kubernetes/leader-leases';
 import type { Stored } from '../shared/stored';
 import { runsAlone } from './component-instances';
-import type { LeaseFact, MachineFacts } from './machine-facts';
+import type { MachineFacts } from './machine-facts';
 
 /** The default of `COMPONENT_TRIAL_SECONDS`. */
 export const TRIAL_MS = 60_000;

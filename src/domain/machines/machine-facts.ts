@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { DiskSpace } from './disk-space';
 import { BlockingWebhook } from '../kubernetes/blocking-webhooks';
 import { ComponentVersions } from '../kubernetes/components';
+import { LeaseFact } from '../kubernetes/leader-leases';
 import type { ObservedLink } from '../link/link-state';
 import { ServingRequest } from '../metrics-server/serving-certificates';
 import { Overlay } from '../schematic/schematic';
@@ -76,15 +77,6 @@ export const ContainerFact = z.object({
   killedAt: z.string().optional(),
 });
 export type ContainerFact = Stored<typeof ContainerFact>;
-
-/** The holder of a leader lease. Its identity is its machine's hostname, `_`, and a UUID that each process draws anew. */
-export const LeaseFact = z.object({
-  hostname: z.string(),
-  process: z.string(),
-  /** When the holder last renewed it, by the holder's clock. Only a change of this value means something. */
-  renewal: z.string(),
-});
-export type LeaseFact = Stored<typeof LeaseFact>;
 
 /** By Quorate's clock, the machine's certificate is `expired` or `early`. By the machine's, Quorate's is `refused`. */
 export const CertificateFault = z.union([

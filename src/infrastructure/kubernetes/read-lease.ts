@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { holderOf, isHeld, type LeaseRef } from '../../domain/kubernetes/leader-leases';
-import type { LeaseFact } from '../../domain/machines/machine-facts';
+import { holderOf, isHeld, type LeaseFact, type LeaseRef } from '../../domain/kubernetes/leader-leases';
 import { callKubernetes, type KubernetesTarget } from './kubernetes-call';
 import { parseResponse } from './kubernetes-response';
 

@@ -1,6 +1,5 @@
 /** A controller manager or scheduler puts its hostname into its lease, so it needs that of its simulated machine. */
-import { execFile } from 'node:child_process';
-import { programEnvironment } from '../../platform/config/program-environment';
+import { SupervisedProcess } from '../../platform/supervised-process';
 
 const SET_HOSTNAME = ['/bin/sh', '-c', 'hostname "$0" && exec "$@"'];
 /** Root needs no user namespace, and some hosts allow none. */
@@ -14,11 +13,7 @@ const inNamespace = (hostname: string, command: readonly string[]): string[] => 
 ];
 
 /** Where the host allows no UTS namespace, the command keeps the host's name, and its lease names no machine. */
-export function withHostname(hostname: string, command: readonly string[]): Promise<readonly string[]> {
-  const [program = '', ...args] = inNamespace(hostname, ['true']);
-  return new Promise((resolve) => {
-    execFile(program, args, { env: programEnvironment() }, (error) =>
-      resolve(error === null ? inNamespace(hostname, command) : command),
-    );
-  });
+export async function withHostname(hostname: string, command: readonly string[]): Promise<readonly string[]> {
+  const exitCode = await new SupervisedProcess(inNamespace(hostname, ['true']), () => undefined).exited;
+  return exitCode === 0 ? inNamespace(hostname, command) : command;
 }

@@ -1,6 +1,7 @@
 /** The leases of a cluster's controller managers and schedulers. */
 import { COMPONENT_NAMES } from '../../../src/domain/kubernetes/components';
-import type { LeaseFact, MachineFacts } from '../../../src/domain/machines/machine-facts';
+import type { LeaseFact } from '../../../src/domain/kubernetes/leader-leases';
+import type { MachineFacts } from '../../../src/domain/machines/machine-facts';
 import type { Etcd } from './etcd';
 import type { Machine } from './machine';
 

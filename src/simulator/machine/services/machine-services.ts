@@ -33,6 +33,7 @@ export interface MachineKubernetes {
   manifests(): Manifests;
   pull(image: string): Promise<void>;
   restartKubelet(signal: AbortSignal): Promise<void>;
+  stopContainer(name: string): Promise<void>;
   stopApi(): Promise<void>;
   nodeState(): Promise<NodeState | undefined>;
 }

@@ -182,7 +182,7 @@ describe('a changed standby among three members', () => {
   });
 
   test('waits for no lease in a CA rotation, and keeps no previous config', () => {
-    const given = standby().with({ caRotation: { at: T0, by: 'ann', turnsLeft: 2 } });
+    const given = standby().with({ caRotation: { at: T0, by: 'ann', reason: '', turnsLeft: 2 } });
     expect(steps(given.pass(70))).toEqual(['EndConfigChange b']);
     expect(planned(given)[0]).not.toHaveProperty('keepsPrevious');
   });
@@ -247,7 +247,10 @@ describe('members that have verified a config', () => {
   test.each<[string, (given: ProbedMembers) => unknown]>([
     ['a Talos version', (given) => given.seen('a', { talosVersion: '1.13.10' })],
     ['another config', (given) => given.marked('a', { configHash: 'later', desiredConfigHash: 'later' })],
-    ["a rotation's phase", (given) => given.with({ caRotation: { at: T0, by: 'ann', turnsLeft: 2 } })],
+    [
+      "a rotation's phase",
+      (given) => given.with({ caRotation: { at: T0, by: 'ann', reason: '', turnsLeft: 2 } }),
+    ],
   ])('never go back across %s', (_, cross) => {
     const given = failedOnLast();
     cross(given);
