@@ -59,12 +59,12 @@ const OWN: ClusterSpec = {
   controlPlane: { ...A_SPEC.controlPlane, source: { kind: 'class', className: 'a', size: 3 } },
 };
 
-/** Whoever may ask for a downgrade has asked for it, and nobody waits for a backup. */
+/** Nobody waits for a backup. */
 export function change({ from, to, policy, was, is, ...more }: Change): Answer {
   const before = { ...OWN, ...from, ...was };
   const after = { ...OWN, ...to, ...is };
   const createdWithTalos = more.createdWithTalos ?? SHIPPED_RELEASES.releases[0]?.version ?? '';
-  const living = { observedTalos: [], allowDowngrade: true, ...more, from, to };
+  const living = { observedTalos: [], ...more, from, to };
   const verdict = checkClusterVersionChange(living, { ...context(policy), managed: isManaged(before) });
   const others = [
     ...checkUnavailableFields(after).violations,

@@ -190,7 +190,7 @@ describe('refuseUnavailableChange', () => {
     ['nothing', {}, []],
     ['workers', { workers: [] }, []],
     ['Talos to a newer version', { talosVersion: '1.8.4' }, []],
-    ['Talos to an older version', { talosVersion: '1.8.1' }, ['Cluster.talos.version DOWNGRADE_UNAVAILABLE']],
+    ['Talos back to the running version', { talosVersion: '1.8.1' }, []],
     ['Kubernetes', { kubernetesVersion: '1.31.2' }, []],
     ['the tier', sized({ kind: 'managed', provider: 'default', size: 'l' }), []],
   ])('a change of %s gives the violations %j', (_what, change, expected) => {

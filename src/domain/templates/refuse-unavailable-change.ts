@@ -1,4 +1,4 @@
-/** Rejects valid changes that this release cannot perform. Listed in docs/compatibility.md. */
+/** Refuses a change that would upgrade the only etcd member without a backup. */
 import type { Violation } from '../shared/errors';
 import { listImageChanges } from '../schematic/list-image-changes';
 import { compareVersions } from '../versions/parse-version';
@@ -16,18 +16,13 @@ const TALOS_PATH = 'Cluster.talos.version';
 
 export function refuseUnavailableChange({ before, after, allowUnprotected }: WantedChange): Violation[] {
   const order = compareVersions(after.talosVersion, before.talosVersion);
-  if (order < 0) {
-    const remedy = `Set it back to v${before.talosVersion}, or create a new cluster.`;
-    const reason = 'downgrading Talos is not supported yet';
-    return [{ path: TALOS_PATH, code: 'DOWNGRADE_UNAVAILABLE', reason, remedy }];
-  }
   const [controlPlane] = listMachineSets(before);
   const isReimaged = listImageChanges(before, after).some(({ role }) => role === 'control-plane');
-  return (order === 0 && !isReimaged) || allowUnprotected || controlPlane?.replicas !== 1
+  return (order <= 0 && !isReimaged) || allowUnprotected || controlPlane?.replicas !== 1
     ? []
     : [
         {
-          path: order === 0 ? 'ControlPlane' : TALOS_PATH,
+          path: order <= 0 ? 'ControlPlane' : TALOS_PATH,
           code: 'BACKUP_REQUIRED',
           reason: 'etcd has a single member and no verified backup',
           remedy:

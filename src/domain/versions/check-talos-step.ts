@@ -1,4 +1,4 @@
-/** Checks a Talos version change: one minor at a time, and no downgrades of managed clusters. */
+/** Checks a Talos version change: one minor at a time, and no downgrades. */
 import { findRelease, type ReleaseCatalogue } from './release';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
@@ -13,7 +13,8 @@ export function checkTalosStep(
   const from = change.from.talosVersion;
   const to = change.to.talosVersion;
   if (compareVersions(to, from) < 0) {
-    return checkDowngrade(change, context, findings);
+    refuseDowngrade(change, context, findings);
+    return false;
   }
   const minors = minorsUp(from, to);
   if (minors === undefined || minors > 1) {
@@ -29,44 +30,30 @@ export function checkTalosStep(
   return true;
 }
 
-function checkDowngrade(change: VersionChange, context: VersionContext, findings: VersionFindings): boolean {
-  const from = change.from.talosVersion;
-  const to = change.to.talosVersion;
-  const refuse = (reason: string, remedy: string): false => {
-    findings.refuse(TALOS_PATH, 'DOWNGRADE_REFUSED', reason, remedy);
-    return false;
-  };
-  const step = `Talos ${from} to ${to}`;
-  const { version, obstacle } = change.inForce ?? {};
-  const isAllowed = !context.managed && change.allowDowngrade === true;
-  if (obstacle !== undefined && version === to && !isAllowed) {
-    return refuse(`${step} is a downgrade, because ${obstacle.reason}.`, obstacle.remedy);
-  }
-  const back =
-    version === undefined || version === to || obstacle !== undefined ? '' : `, or return to v${version}`;
-  const remedy = `Use v${from} or newer${back}.`;
-  if (context.managed) {
-    return refuse(`${step} is a downgrade, which managed clusters do not support.`, remedy);
-  }
-  const minors = minorsUp(from, to);
-  if (minors === undefined || minors < -1) {
-    return refuse(
-      `${step} is a downgrade of more than one minor version.`,
-      'Restore a backup into a new cluster instead.',
+/** A return to the release in force is no downgrade, and does not get here. */
+function refuseDowngrade(
+  { from, to, inForce }: VersionChange,
+  { managed }: VersionContext,
+  findings: VersionFindings,
+): void {
+  const step = `Talos ${from.talosVersion} to ${to.talosVersion} is a downgrade`;
+  const isInForce = inForce?.version === to.talosVersion;
+  if (isInForce && inForce.obstacle !== undefined) {
+    findings.refuse(
+      TALOS_PATH,
+      'DOWNGRADE_REFUSED',
+      `${step}, because ${inForce.obstacle.reason}.`,
+      inForce.obstacle.remedy,
     );
+    return;
   }
-  const { createdWithTalos } = change;
-  if (createdWithTalos !== undefined && compareVersions(minorOf(to), minorOf(createdWithTalos)) < 0) {
-    return refuse(
-      `The cluster was created with Talos ${createdWithTalos}; ${to} cannot read its state.`,
-      `Stay on ${minorOf(createdWithTalos)} or newer.`,
-    );
-  }
-  if (change.allowDowngrade !== true) {
-    return refuse(`${step} is a downgrade.`, remedy);
-  }
-  findings.warn(TALOS_PATH, 'DOWNGRADE', `${step} is a downgrade.`, 'Take a backup first.');
-  return true;
+  const mayReturn = inForce !== undefined && inForce.obstacle === undefined && !isInForce;
+  findings.refuse(
+    TALOS_PATH,
+    'DOWNGRADE_REFUSED',
+    managed ? `${step}, which managed clusters do not support.` : `${step}.`,
+    `Use v${from.talosVersion} or newer${mayReturn ? `, or return to v${inForce.version}` : ''}.`,
+  );
 }
 
 function skipped(from: string, to: string): string {

@@ -207,31 +207,16 @@ describe('change of Talos', () => {
     expect(said(checkChange({ from: pair(from), to: pair(to) }, context(true, policy)))).toBe(verdict);
   });
 
-  test('a downgrade is refused below the minimum for new clusters', () => {
-    const pair = (talosVersion: string) => ({ talosVersion, kubernetesVersion: '1.33.2' });
-    const change = { from: pair('1.11.6'), to: pair('1.10.9'), allowDowngrade: true };
-    expect(said(checkChange(change, context(false)))).toBe('allowed');
-    expect(said(checkChange(change, context(false, { generalMinimum: '1.11.0' })))).toBe('TALOS_TOO_OLD');
-    expect(said(checkChange(change, context(false, { endOfSupport: 'refuse' })))).toBe(
-      'TALOS_END_OF_SUPPORT',
-    );
-  });
-
   test.each([
-    ['1.13.9', '1.13.8', {}, 'allowed'],
-    ['1.13.9', '1.12.11', {}, 'allowed'],
-    ['1.13.9', '1.11.6', {}, 'DOWNGRADE_REFUSED'],
-    ['1.13.9', '1.12.11', { createdWithTalos: '1.13.0' }, 'DOWNGRADE_REFUSED'],
-    ['1.13.9', '1.13.8', { createdWithTalos: '1.13.9' }, 'allowed'],
-    ['1.13.2', '1.13.1', {}, 'TALOS_WITHDRAWN'],
-  ])(
-    'an explicit downgrade from %s to %s with %j gives %s, and is refused if managed',
-    (from, to, more, own) => {
-      const asked = { allowDowngrade: true, ...more };
-      expect(said(talos(from, to, false, asked))).toBe(own);
-      expect(said(talos(from, to, true, asked))).toBe('DOWNGRADE_REFUSED');
-    },
-  );
+    ['1.13.9', '1.13.8'],
+    ['1.13.9', '1.12.11'],
+    ['1.13.2', '1.13.1'],
+  ])('a downgrade from %s to %s is refused, also on own machines', (from, to) => {
+    expect([true, false].map((managed) => said(talos(from, to, managed)))).toEqual([
+      'DOWNGRADE_REFUSED',
+      'DOWNGRADE_REFUSED',
+    ]);
+  });
 
   test('a refusal names the skipped minors and the version to upgrade to first', () => {
     expect(talos('1.10.9', '1.13.9', true).violations).toMatchObject([

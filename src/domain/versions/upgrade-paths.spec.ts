@@ -22,7 +22,7 @@ const pair = fc.record({
     .map(([minor, patch]) => `1.${minor}.${patch}`),
 });
 const isAllowed = (from: VersionPair, to: VersionPair, managed: boolean): boolean =>
-  checkChange({ from, to, allowDowngrade: true }, context(managed, true)).violations.length === 0;
+  checkChange({ from, to }, context(managed, true)).violations.length === 0;
 
 test('any sequence of allowed changes to a managed cluster only upgrades, by at most one minor each', () => {
   fc.assert(

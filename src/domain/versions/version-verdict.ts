@@ -16,10 +16,8 @@ export interface VersionPair {
 export interface VersionChange {
   readonly from: VersionPair;
   readonly to: VersionPair;
-  /** The user accepted a downgrade. Ignored for managed clusters. */
-  readonly allowDowngrade?: boolean;
   readonly inForce?: ReleaseInForce | undefined;
-  /** Unmanaged clusters never go below the minor that they were created with. */
+  /** A cluster never returns below the minor version that it was created with. */
   readonly createdWithTalos?: string;
 }
 

@@ -58,16 +58,12 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
   }
 }
 
-/** Also refuses valid upgrade targets that this Quorate release cannot perform. */
+/** Adds the warning that the upgrade of an only member needs a backup. */
 function asCarriedOut(target: UpgradeTarget, before: ClusterSpec, isProtected: boolean): UpgradeTarget {
   if (!target.allowed) {
     return target;
   }
   const after = { ...before, talosVersion: target.version };
-  const [refusal] = refuseUnavailableChange({ before, after, allowUnprotected: true });
-  if (refusal !== undefined) {
-    return { ...target, allowed: false, refusal };
-  }
   const risks = refuseUnavailableChange({ before, after, allowUnprotected: isProtected });
   return { ...target, warnings: [...target.warnings, ...risks] };
 }

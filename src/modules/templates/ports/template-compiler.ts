@@ -117,7 +117,7 @@ export interface ChangeTerms {
   readonly noRevert?: boolean;
 }
 
-export interface SpecChangeRequest extends Pick<ChangeTerms, 'allowDowngrade'> {
+export interface SpecChangeRequest {
   readonly before: ClusterSpec;
   readonly after: CompiledTemplate;
   readonly createdWithTalos: string;
