@@ -156,6 +156,7 @@ class Stack {
       DATABASE_SYSTEM_URL: login('quorate_system'),
       CONTROL_PLANE_NODES: 'registered',
       SECRETS_KEY: randomBytes(32).toString('base64'),
+      COMPONENT_TRIAL_SECONDS: 1,
       BACKUP_DIR: path.join(this.dir, 'backups'),
       // Snapshots of modeled etcd cannot be restored into a real one.
       BACKUP_DRILLS: false,

@@ -10,7 +10,8 @@ const BAD_FLAG = `patches:
 
 let installation: Installation;
 beforeAll(async () => {
-  installation = await startRealInstallation();
+  // Unset, so that the default of `npm start` applies.
+  installation = await startRealInstallation({ COMPONENT_TRIAL_SECONDS: undefined });
 });
 afterAll(() => installation.remove());
 

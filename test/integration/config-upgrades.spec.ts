@@ -511,6 +511,47 @@ test('a patch that cuts off the webhooks of a cluster is not given to it again',
   expect(await patches()).toBe('old bad bad');
 });
 
+test.each([
+  ['has led on one member is the canary', { hasLed: true }, 'new old old'],
+  ['has led on no member is done, and another takes its place', {}, 'new new old'],
+])('a first cluster whose controller manager %s', async (_, proof, expected) => {
+  await startWorker('new');
+  for (const run of [{}, proof]) {
+    await addMachine(a);
+    const runs = {
+      'kube-apiserver': { changedAt: now },
+      'kube-controller-manager': { changedAt: now, ...run },
+    };
+    await api.sql.query(`UPDATE machines SET history = $1 WHERE coalesce(history, '{}') = '{}'`, [{ runs }]);
+  }
+  await report([a]);
+  await tick();
+  expect(await patches()).toBe(expected);
+});
+
+test.each([
+  [1, 1],
+  [2, 0],
+])(
+  'after %i crashes of a controller manager, %i clusters save their patches as good',
+  async (crashes, saved) => {
+    await report([a]);
+    await addMachine(a);
+    await api.sql.query('UPDATE machines SET history = $1', [
+      { runs: { 'kube-controller-manager': { changedAt: now, crashes } } },
+    ]);
+    const { rows } = await api.sql.query(
+      `UPDATE clusters SET good_patches = NULL WHERE name = $1 RETURNING id`,
+      [a],
+    );
+    await keepGoodPatches(api.app.get(SystemPrisma), rows[0].id);
+    const kept = await api.sql.query('SELECT FROM clusters WHERE name = $1 AND good_patches IS NOT NULL', [
+      a,
+    ]);
+    expect(kept.rowCount).toBe(saved);
+  },
+);
+
 async function addMachine(name: string): Promise<void> {
   await api.sql.query(
     `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)

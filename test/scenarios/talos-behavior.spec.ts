@@ -106,6 +106,21 @@ test('a config that crashes the API server is rolled back on the first machine a
   );
 });
 
+test('a flag that crashes only the leading controller manager is rolled back, after the lease was moved to it', async () => {
+  const id = await world.create('leading', 'm', 3);
+  expect(await outcome(id, 'create')).toBe('Succeeded');
+  const hashes = await column(id, 'config_hash');
+  const flag = 'cluster: {controllerManager: {extraArgs: {horizontal-pod-autoscaler-sync-period: 0s}}}';
+
+  expect(await update(id, flag)).toBe('Failed');
+
+  expect(await world.explain(id)).toContain('kube-controller-manager keeps crashing');
+  expect(await world.events(id, 'MovingLease')).not.toEqual([]);
+  expect(await column(id, 'config_hash')).toEqual(hashes);
+  expect(await update(id, flag.replace('0s', '20s'))).toBe('Succeeded');
+  expect(await column(id, 'verified_change')).toEqual([null, null, null]);
+});
+
 test('a restore succeeds while the template has a patch that Talos rejects', async () => {
   const id = await world.create('rejecting', 's', 1, 3600);
   expect(await outcome(id, 'create')).toBe('Succeeded');

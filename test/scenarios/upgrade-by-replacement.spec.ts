@@ -8,7 +8,10 @@ import { eventually } from '../support/reconcile-fixture';
 let world: ClusterFixture;
 beforeAll(async () => {
   world = await ClusterFixture.start({}, 'real');
-  world.cloud.brokenReleases.set(CRASHING, 'crash').set(OVERLOADING, 'out-of-memory');
+  world.cloud.brokenReleases
+    .set(CRASHING, 'crash')
+    .set(OVERLOADING, 'out-of-memory')
+    .set(CRASHING_LEADER, 'leader-crash');
 }, LIMIT_MS);
 afterAll(() => world.stop(), LIMIT_MS);
 
@@ -17,6 +20,7 @@ const NEW = '1.13.9';
 /** The simulated API server does not start on these releases. */
 const CRASHING = '1.13.10';
 const OVERLOADING = '1.13.11';
+const CRASHING_LEADER = '1.13.12';
 const COREFILE = '/api/v1/namespaces/kube-system/configmaps/coredns';
 
 const rows = async (text: string, id: string): Promise<object[]> =>
@@ -162,6 +166,22 @@ test(
       { stuck: [{ name: old, waitsFor: 'RolledBack' }] },
     ]);
     expect(await world.events(id, 'RolledBack')).toEqual([expect.stringContaining('stopped answering')]);
+  },
+  3 * LIMIT_MS,
+);
+
+test(
+  'a release whose controller manager crashes only as the leader fails on the successor, and the old machine stays',
+  async () => {
+    const { id, old } = await create('leading');
+    await world.upgrade(id, { talosVersion: CRASHING_LEADER }, 'upgrade');
+    await eventually('it fails', async () => (await world.operation(id, 'upgrade')) === 'Failed', LIMIT_MS);
+    await settlesOnOneMachine(id);
+
+    expect(await versionsOf(id)).toEqual([{ hostname: old, version: OLD.talosVersion }]);
+    expect(await world.events(id, 'RolledBack')).toEqual([
+      expect.stringContaining('kube-controller-manager keeps crashing'),
+    ]);
   },
   3 * LIMIT_MS,
 );

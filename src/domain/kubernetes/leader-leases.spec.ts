@@ -1,4 +1,4 @@
-import { isHeld, leaseOf } from './leader-leases';
+import { holderOf, isHeld, leaseOf } from './leader-leases';
 
 test.each([
   ['- --leader-elect=true', { namespace: 'kube-system', name: 'kube-scheduler' }],
@@ -21,3 +21,14 @@ test.each([
   const lease = { holderIdentity: 'a', leaseDurationSeconds: 15, ...spec };
   expect(isHeld(lease, new Date('2026-01-01T00:01:00Z'))).toBe(expected);
 });
+
+test.each([
+  ['cp-1_0b7e', 'cp-1', '0b7e'],
+  ['cp_1_0b7e', 'cp_1', '0b7e'],
+  ['', '', ''],
+])(
+  'the holder identity "%s" names the host "%s" and the process "%s"',
+  (holderIdentity, hostname, process) => {
+    expect(holderOf({ holderIdentity, renewTime: 'then' })).toEqual({ hostname, process, renewal: 'then' });
+  },
+);

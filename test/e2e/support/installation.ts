@@ -95,6 +95,7 @@ export class Installation {
       // A pregenerated key is lost when a test kills the server.
       KEY_POOL_SIZE: '1',
       MACHINE_OUTAGE_SECONDS: '5',
+      COMPONENT_TRIAL_SECONDS: '1',
       SIMULATOR_KUBERNETES: 'simulated',
       KUBE_GATEWAY_CLUSTER_PORTS: clusterPorts(this.port),
       ...NO_DOWNLOADS,

@@ -48,6 +48,7 @@ export class ReplicatedInstallation {
       DATABASE_POOL: '4',
       CONTROL_PLANE_NODES: 'registered',
       SECRETS_KEY: randomBytes(32).toString('base64'),
+      COMPONENT_TRIAL_SECONDS: '1',
       BACKUP_DIR: `${this.dir}/backups`,
       BACKUP_DRILLS: 'false',
       ...SAVE_CPU,
