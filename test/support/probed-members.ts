@@ -26,10 +26,10 @@ export class ProbedMembers {
   private cluster: Partial<ClusterView> = {};
   private started = 0;
 
-  /** The members a, b, c ... have run for two minutes. */
-  constructor(count: number) {
+  /** The members a, b, c ... have run for two minutes. The `outdated` ones are being replaced. */
+  constructor(count: number, outdated: readonly string[] = []) {
     const given = aCluster(count).with({ bootstrappedAt: T0, wasReady: true });
-    [...'abcde'.slice(0, count)].forEach((name) =>
+    ['a', 'b', 'c'].slice(0, count).forEach((name) =>
       given.machine(name, 'ready').seen(name, {
         hostname: name,
         staticPodSpecs: byComponent('first'),
@@ -37,6 +37,7 @@ export class ProbedMembers {
         containers: byComponent({ id: 'first', restarts: 0 }),
       }),
     );
+    outdated.forEach((name) => given.requested(name, { outdated: true }));
     this.base = given.build();
     this.base.machines.forEach((machine) => this.machines.set(machine.id, { ...machine, history: {} }));
     this.pass(120);

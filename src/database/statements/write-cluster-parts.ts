@@ -153,7 +153,7 @@ async function hasCrashingMember(client: Prisma.TransactionClient, clusterId: st
     where: { clusterId, goneAt: null },
     select: { history: true },
   });
-  return machines.some((row) => hasCrashingComponent(readNullable(row, 'history', MachineHistory) ?? {}));
+  return hasCrashingComponent(...machines.map((row) => readNullable(row, 'history', MachineHistory) ?? {}));
 }
 
 /**

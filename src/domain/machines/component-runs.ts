@@ -91,15 +91,13 @@ function trackProcess(
   probe: RunProbe,
   countsCrashes: boolean,
 ): ComponentRun {
-  const { facts, restarted } = probe;
+  const { facts } = probe;
   const run = followSpec(name, known, probe);
   const { id, restarts } = facts.containers?.[name] ?? {};
   if (id === undefined || restarts === undefined) {
     return name === API_SERVER ? trackReadiness(run, probe) : run;
   }
-  const wasAsked = run.container !== undefined && restarted?.[name]?.id === run.container;
-  const exits = restarts - (run.restarts ?? restarts) - Number(wasAsked);
-  const crashes = (run.crashes ?? 0) + (countsCrashes ? Math.max(0, exits) : 0);
+  const crashes = (run.crashes ?? 0) + (countsCrashes ? countExits(name, run, restarts, probe) : 0);
   const current = {
     ...(id === run.container ? run : withoutProcess(withoutMark(run))),
     container: id,
@@ -110,8 +108,16 @@ function trackProcess(
   if (facts.runningContainers !== undefined && !runsAlone(facts, name)) {
     return withoutProcess(current);
   }
-  const isReady = name === API_SERVER ? facts.kubernetesReady === true : facts.staticPods?.[name] === true;
-  return isReady && current.isOutdated !== true ? countTime(current, probe) : current;
+  return isReady(name, facts) && current.isOutdated !== true ? countTime(current, probe) : current;
+}
+
+const isReady = (name: string, { kubernetesReady, staticPods }: MachineFacts): boolean =>
+  (name === API_SERVER ? kubernetesReady : staticPods?.[name]) === true;
+
+/** Counts the restarts since the previous probe, without one that Quorate asked for. */
+function countExits(name: string, run: ComponentRun, restarts: number, { restarted }: RunProbe): number {
+  const wasAsked = run.container !== undefined && restarted?.[name]?.id === run.container;
+  return Math.max(0, restarts - (run.restarts ?? restarts) - Number(wasAsked));
 }
 
 /** Without a pod status, only a failed /readyz shows that the API server may have restarted. */
@@ -120,18 +126,20 @@ const trackReadiness = (run: ComponentRun, probe: RunProbe): ComponentRun =>
 
 /** Begins a new record after a reboot or a change of the spec. */
 function followSpec(name: string, known: ComponentRun | undefined, { facts, at }: RunProbe): ComponentRun {
-  const bootId = facts.bootId ?? known?.bootId;
-  const spec = facts.staticPodSpecs?.[name] ?? known?.spec;
-  if (known !== undefined && known.bootId === bootId && known.spec === spec) {
-    return known;
+  const earlier: ComponentRun = known ?? { changedAt: at };
+  const bootId = facts.bootId ?? earlier.bootId;
+  const spec = facts.staticPodSpecs?.[name] ?? earlier.spec;
+  if (earlier.bootId === bootId && earlier.spec === spec) {
+    return earlier;
   }
-  const oldContainer = known?.bootId === bootId && known?.spec !== undefined ? known.container : undefined;
+  const oldContainer =
+    earlier.bootId === bootId && earlier.spec !== undefined ? earlier.container : undefined;
   return {
     ...(bootId !== undefined && { bootId }),
     ...(spec !== undefined && { spec }),
     changedAt: at,
     ...(oldContainer !== undefined && { container: oldContainer, isOutdated: true }),
-    ...(known?.expired !== undefined && { expired: 'before' }),
+    ...(earlier.expired !== undefined && { expired: 'before' }),
   };
 }
 
@@ -166,7 +174,7 @@ function trackLease(name: string, known: ComponentRun, probe: RunProbe): Compone
   if (facts.expiredLeases?.includes(name) === true) {
     return { ...run, expired };
   }
-  if (run.readySince === undefined || facts.staticPods?.[name] !== true) {
+  if (run.readySince === undefined || !isReady(name, facts)) {
     return run;
   }
   const term = extendTerm(earlier, lease, probe);
@@ -196,5 +204,11 @@ const CRASHES = 2;
 
 export const keepsCrashing = (run: ComponentRun | undefined): boolean => (run?.crashes ?? 0) >= CRASHES;
 
-export const hasCrashingComponent = ({ runs = {} }: { readonly runs?: ComponentRuns | undefined }): boolean =>
-  Object.values(runs).some(keepsCrashing);
+/** Whether a component keeps crashing on one of these machines, and has led on none of them. */
+export const hasCrashingComponent = (
+  ...histories: readonly { readonly runs?: ComponentRuns | undefined }[]
+): boolean =>
+  ELECTED_COMPONENTS.some((name) => {
+    const runs = histories.map((history) => history.runs?.[name]);
+    return runs.some(keepsCrashing) && !runs.some((run) => run?.hasLed === true);
+  });

@@ -160,9 +160,7 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     !hasHalted(conditions) &&
     waiting.length === 0 &&
     isTrue(conditions, 'DiscoveryClean') &&
-    // The probes of an idle cluster would miss the end of both. A standby has no alarm that keeps it awake.
-    stalledControllers(snapshot).length === 0 &&
-    !hasUntriedPatches(snapshot) &&
+    !awaitsLeaders(snapshot) &&
     !awaitsHandshake(snapshot);
   return {
     steps,
@@ -178,6 +176,10 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     machines: projectMachines(snapshot),
   };
 }
+
+/** The probes of an idle cluster only find faults, so they would miss the end of both. A standby has no alarm to keep it awake. */
+const awaitsLeaders = (snapshot: ClusterSnapshot): boolean =>
+  stalledControllers(snapshot).length > 0 || hasUntriedPatches(snapshot);
 
 function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
   const attempt = awaitFinalBackup(snapshot);

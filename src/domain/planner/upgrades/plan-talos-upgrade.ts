@@ -97,17 +97,24 @@ function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution
       ? end(`${describeRollback(machine, upgrade)}; its installer may not have finished`, null)
       : end(describeRollback(machine, upgrade), 'RolledBack');
   }
+  const failure = whyFailed(snapshot, machine, upgrade);
+  return failure === undefined
+    ? waitFor({ on: hostname, cause: 'UpgradingTalos', machine, upgrade })
+    : end(failure, 'UpgradeTimedOut');
+}
+
+function whyFailed(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  { sentAt }: SentUpgrade,
+): string | undefined {
   const trial = judgeUpgradedMember(snapshot, machine);
   if (trial?.isFinal === true) {
-    return end(trial.message, 'UpgradeTimedOut');
+    return trial.message;
   }
-  const cause = describeReturn(snapshot, machine);
-  return trial?.isAdvancing !== true && hasTimedOut(snapshot, upgrade.sentAt, UPGRADE_LIMIT_MS)
-    ? end(
-        `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${cause}`,
-        'UpgradeTimedOut',
-      )
-    : waitFor({ on: hostname, cause: 'UpgradingTalos', machine, upgrade });
+  return trial?.isAdvancing !== true && hasTimedOut(snapshot, sentAt, UPGRADE_LIMIT_MS)
+    ? `the machine did not come back within ${UPGRADE_LIMIT_MS / 60_000} minutes${describeReturn(snapshot, machine)}`
+    : undefined;
 }
 
 function isLost({ now }: ClusterSnapshot, machine: MachineView, { bootId, sentAt }: SentUpgrade): boolean {

@@ -2,12 +2,16 @@
 import { MINUTE_MS } from '../../../shared/units';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import type { LeaseMoves } from '../../model/stored/machine-upgrade';
+import { hasTimedOut } from '../health/has-timed-out';
 import { testComponents, type Shortfall, type Trial } from '../health/test-components';
 
 /** Any standby may win a free lease, so one move is often not enough. */
 export const MAX_LEASE_MOVES = 5;
 /** A lease expires 15 seconds after its holder has stopped, and the kubelet may delay a restart. */
 const LEASE_MOVE_MS = MINUTE_MS;
+
+/** Well above the longest trial time. */
+const STARTING_LIMIT_MS = 5 * MINUTE_MS;
 
 export interface LeaseMove {
   readonly component: string;
@@ -34,10 +38,9 @@ export const controlPlaneMachines = ({ machines }: ClusterSnapshot): readonly Ma
 
 /** Undefined once the trial is passed. */
 export function judgeTrial(snapshot: ClusterSnapshot, trial: Trial): TrialProblem | undefined {
-  const { machine } = trial;
   const members = controlPlaneMachines(snapshot);
   const open = testComponents(members, trial).filter((one) => !isLeftToNextMember(members, trial, one));
-  const failing = open.filter((one) => !isAdvancing(snapshot, machine, one));
+  const failing = open.filter((one) => !isAdvancing(snapshot, trial, one));
   const worst = open.find(({ state }) => state === 'crashing') ?? failing[0] ?? open[0];
   if (worst === undefined) {
     return undefined;
@@ -48,7 +51,7 @@ export function judgeTrial(snapshot: ClusterSnapshot, trial: Trial): TrialProble
     message: worst.message,
     ...(worst.state === 'crashing' && { isFinal: true }),
     ...(failing.length === 0 && { isAdvancing: true }),
-    moves: mayLead ? open.flatMap((one) => nextMove(snapshot, machine, one) ?? []) : [],
+    moves: mayLead ? open.flatMap((one) => nextMove(snapshot, trial, one) ?? []) : [],
   };
 }
 
@@ -62,45 +65,60 @@ function movesOf({ kubernetes, history }: MachineView, component: string): Lease
 /** Unchanged members can keep winning the lease from each other. The next changed member then has better odds. */
 function isLeftToNextMember(
   members: readonly MachineView[],
-  { machine, hasChange }: Trial,
+  trial: Trial,
   { component, state }: Shortfall,
 ): boolean {
+  const { machine, mustLead } = trial;
   const { count = 0, process } = movesOf(machine, component) ?? {};
   return (
     state === 'standby' &&
+    mustLead !== true &&
     count >= MAX_LEASE_MOVES &&
     machine.facts?.leases?.[component]?.process !== process &&
     machine.history.runs?.[component]?.crashes === undefined &&
-    members.filter((other) => other !== machine && !hasChange(other)).length > 1
+    countUnchanged(members, trial) > 1
   );
 }
+
+const countUnchanged = (members: readonly MachineView[], { machine, hasChange }: Trial): number =>
+  members.filter((other) => other !== machine && !hasChange(other)).length;
+
+/** A member that no other can follow gets its moves against each competitor. */
+const limitMoves = (snapshot: ClusterSnapshot, trial: Trial): number =>
+  MAX_LEASE_MOVES * (trial.mustLead === true ? countUnchanged(controlPlaneMachines(snapshot), trial) : 1);
 
 const isMoving = ({ now }: ClusterSnapshot, machine: MachineView, component: string): boolean =>
   now.getTime() - (movesOf(machine, component)?.at.getTime() ?? -Infinity) < LEASE_MOVE_MS;
 
-function isAdvancing(snapshot: ClusterSnapshot, machine: MachineView, shortfall: Shortfall): boolean {
+function isAdvancing(snapshot: ClusterSnapshot, trial: Trial, shortfall: Shortfall): boolean {
+  const { machine } = trial;
   const { component, state } = shortfall;
   if (state === 'standby' || state === 'leaderless') {
-    return isMoving(snapshot, machine, component) || nextMove(snapshot, machine, shortfall) !== undefined;
+    return isMoving(snapshot, machine, component) || nextMove(snapshot, trial, shortfall) !== undefined;
   }
-  return state === 'starting';
+  const { changedAt = snapshot.now, readySince, term } = machine.history.runs?.[component] ?? {};
+  const starts = [changedAt, readySince, term?.since, movesOf(machine, component)?.at];
+  return (
+    state === 'starting' &&
+    starts.some((at) => at !== undefined && !hasTimedOut(snapshot, at, STARTING_LIMIT_MS))
+  );
 }
 
-function nextMove(
-  snapshot: ClusterSnapshot,
-  machine: MachineView,
-  shortfall: Shortfall,
-): LeaseMove | undefined {
+function nextMove(snapshot: ClusterSnapshot, trial: Trial, shortfall: Shortfall): LeaseMove | undefined {
   if (shortfall.state !== 'standby') {
     return undefined;
   }
+  const { machine } = trial;
   const { component, holder } = shortfall;
   const { count = 0, process: restarted } = movesOf(machine, component) ?? {};
   const process = machine.facts?.leases?.[component]?.process;
   const containerId = holder.facts?.containers?.[component]?.id;
   // The lease names a restarted process until it expires.
   const isPending = process === restarted && isMoving(snapshot, machine, component);
-  return process === undefined || containerId === undefined || isPending || count >= MAX_LEASE_MOVES
+  return process === undefined ||
+    containerId === undefined ||
+    isPending ||
+    count >= limitMoves(snapshot, trial)
     ? undefined
     : { component, holder, containerId, process, count: count + 1 };
 }

@@ -89,8 +89,19 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
   if (found === undefined && isUnverifiable(snapshot, machine)) {
     return awaitPodStatuses(snapshot, machine, change);
   }
-  const isTried = role === 'control-plane' && change.isRollback !== true && found?.isFinal !== true;
-  const trial = isTried ? judgeTrial(snapshot, configTrial(snapshot, machine, change)) : undefined;
+  return role === 'control-plane' && change.isRollback !== true && found?.isFinal !== true
+    ? tryComponents(snapshot, machine, change, found)
+    : judge(snapshot, machine, change, found);
+}
+
+/** Only a crash goes before a problem that was already found. */
+function tryComponents(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  change: ConfigChange,
+  found: ChangeProblem | undefined,
+): ChangeVerdict {
+  const trial = judgeTrial(snapshot, configTrial(snapshot, machine, change));
   if (trial === undefined || (found !== undefined && trial.isFinal !== true)) {
     return judge(snapshot, machine, change, found);
   }

@@ -16,12 +16,11 @@ export interface OpenTrial extends Pick<TrialProblem, 'moves'> {
 
 export const openTrials = oncePer((snapshot: ClusterSnapshot): readonly OpenTrial[] =>
   controlPlaneMachines(snapshot).flatMap((machine) => {
-    const problem =
-      observeConfigChange(snapshot, machine) ??
-      judgeUpgradedMember(snapshot, machine) ??
-      judgeUpgradedComponents(snapshot, machine) ??
-      judgeSuccessor(snapshot, machine);
-    return problem?.isAdvancing === true ? { machine, moves: problem.moves ?? [] } : [];
+    const advancing = [observeConfigChange, judgeUpgradedMember, judgeUpgradedComponents, judgeSuccessor]
+      .map((judge) => judge(snapshot, machine))
+      .filter((problem) => problem?.isAdvancing === true);
+    const moves = advancing.flatMap((problem) => problem?.moves ?? []);
+    return advancing.length === 0 ? [] : { machine, moves };
   }),
 );
 

@@ -1,5 +1,4 @@
 /** A member keeps its previous config until the change has ended on the last member. A crash until then takes it back. */
-import { hasCrashingComponent } from '../../../machines/component-runs';
 import { oncePer } from '../../../shared/once-per';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { testComponents } from '../health/test-components';
@@ -32,8 +31,8 @@ export const dueRollbacks = oncePer((snapshot: ClusterSnapshot): readonly DueRol
 );
 
 function findOwnCrash(snapshot: ClusterSnapshot, machine: MachineView): DueRollback | undefined {
-  const { verifiedChange: change, history } = machine;
-  if (change === undefined || !hasCrashingComponent(history)) {
+  const { verifiedChange: change } = machine;
+  if (change === undefined) {
     return undefined;
   }
   const shortfalls = testComponents(controlPlaneMachines(snapshot), configTrial(snapshot, machine, change));

@@ -7,6 +7,7 @@ import { MAX_LEASE_MOVES } from '../changes/judge-trial';
 import { hasUntriedPatches } from '../changes/open-trials';
 import { isReleaseProven } from '../changes/observe-release';
 import { newestWorkingRelease } from '../changes/working-release';
+import { whyNotServing } from '../supply/observe-successor';
 
 const OF_TRIALS = [
   'ApplyConfig',
@@ -310,6 +311,21 @@ describe('an upgrade in place on a standby', () => {
   ])('of %s fails after two crashes', (_, upgraded, failure) => {
     expect(planned(upgraded().exit('b').exit('b'))).toMatchObject([{ target: 'b', failure }]);
   });
+});
+
+test('a successor with another release gets more moves than a member, and is never excused from leading', () => {
+  const given = new ProbedMembers(3, ['a', 'c']);
+  ['a', 'c'].forEach((name) => given.seen(name, { talosVersion: '1.13.8' }));
+  given.seen('b', { staticPodSpecs: { [API_SERVER]: 'first', [MANAGER]: 'first' } }).pass(10);
+  const whyOldStays = (): unknown => whyNotServing(given.snapshot, given.member('b'), given.member('a'));
+  for (let move = 0; move < 2 * MAX_LEASE_MOVES; move += 1) {
+    moveLease(given, move % 2 === 0 ? 'c' : 'a');
+  }
+  expect(steps(given)).toEqual([]);
+  expect(whyOldStays()).toBe(`${MANAGER} has not led yet`);
+  given.lease = { holder: 'b' };
+  given.pass(70);
+  expect(whyOldStays()).toBeUndefined();
 });
 
 test('new patches that came with a first config are untried, and keep the cluster awake, until a member has led', () => {

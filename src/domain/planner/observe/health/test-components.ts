@@ -21,6 +21,8 @@ export interface Trial<M extends Member = MachineView> {
   /** Whether another member runs the same change, so that its lead counts too. */
   readonly hasChange: (other: M) => boolean;
   readonly ignoresLeases?: boolean;
+  /** No other member gets the change before this one has led. */
+  readonly mustLead?: true;
 }
 
 /** What a component has yet to show. */
@@ -102,8 +104,9 @@ function testLease<M extends Member>(
     ({ facts, history }) => (facts?.hostname ?? history.hostname) === lease.hostname,
   );
   if (holder === undefined || changed.includes(holder)) {
-    // A process outside the control plane cannot be made to give the lease up.
-    return holder === undefined && runOf(machine, component)?.term?.hasLasted === true
+    // The holder's own probes may fail. One outside the control plane cannot be made to give the lease up.
+    const isOutdated = holder !== undefined && runOf(holder, component)?.isOutdated === true;
+    return !isOutdated && runOf(machine, component)?.term?.hasLasted === true
       ? undefined
       : { component, state: 'starting', message: `${component} has not led for long enough` };
   }

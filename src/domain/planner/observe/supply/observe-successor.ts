@@ -63,7 +63,7 @@ export function judgeSuccessor(snapshot: ClusterSnapshot, successor: MachineView
   const hasChange = (other: MachineView): boolean =>
     isAlike(successor, other) ||
     (isNew(other) && other.newPatches === successor.newPatches && releaseTrial(successor).hasChange(other));
-  return judgeTrial(snapshot, { machine: successor, hasChange });
+  return judgeTrial(snapshot, { machine: successor, hasChange, mustLead: true });
 }
 
 export interface Defect {
