@@ -16,6 +16,7 @@ test('a Ready standby gets no changed config, and shows its pool that it is out 
 
 test('a standby whose lease has expired does not go idle, because idle probes would miss the end of that', () => {
   const given = aCluster(1).with({ bootstrappedAt: T0, wasReady: true, standby: true }).at(later(180_000));
+  given.with({ discovery: { lookedAt: later(180_000), stale: [] } });
   const isIdle = (): boolean => planCluster(given.build()).watchedForMs !== undefined;
   given.machine('a', 'ready');
   expect(isIdle()).toBe(true);
