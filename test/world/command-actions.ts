@@ -7,9 +7,9 @@ import type { IncidentKind } from './incidents';
 export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]>> = {
   SyncTemplate: ['resize', 'changeConfig', 'rollPool', 'rollHungPool', 'autoscale', 'changeClass'],
   ScaleCluster: ['resize', 'scaleWorkers', 'scaleDown', 'scaleBack'],
-  StartUpgrade: ['changeTalos', 'changeKubernetes'],
+  StartUpgrade: ['changeTalos', 'changeKubernetes', 'returnToRelease'],
   RetryUpgrade: ['retryUpgrade', 'staffRetry'],
-  SetUpgradeHold: ['holdUpgrade'],
+  SetUpgradeHold: ['holdUpgrade', 'abortUpgrade'],
   StartMaintenance: ['blockUpgrade'],
   StartFleetUpgrade: ['platformMaintenance', 'drainProvider', 'convertClusters'],
   ConvertControlPlane: ['convertClusters'],
@@ -30,6 +30,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   DeclareProviderLost: ['loseSite'],
   WithdrawProviderLoss: ['loseSite'],
   WriteQuota: ['rollAtQuota'],
+  WithdrawRelease: ['withdrawRelease'],
 };
 
 /** By the reason that they need no incident. */
@@ -92,7 +93,6 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'RestoreRelease',
     'SetDeletionProtection',
     'SetSizeRetired',
-    'WithdrawRelease',
     'WriteVersionPolicy',
   ],
   'It is refused while a cluster uses its object.': [

@@ -2,6 +2,7 @@
 import { withDepartures } from './departures/draw-departures';
 import { PRESSURES, RACES, TROUBLES, type IncidentKind } from './incidents';
 import { MISLEADING_FAULTS, type MisleadingFault } from './misleading-faults';
+import { drawAftermath } from './outcomes/later-commands';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
 import type { NamedScenario, Scenario } from './scenario';
 import { SeededRandom } from './universe/seeded-random';
@@ -180,6 +181,28 @@ function withBadChange(scenario: Scenario, isForced: boolean): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, change, ...resize].sort((a, b) => a.at - b.at) };
 }
 
+const SPOILS: readonly IncidentKind[] = ['badRelease', 'badPatch'];
+const GIVES_UP = ['abortUpgrade', 'withdrawRelease', 'returnToRelease', 'crashApiServer'] as const;
+
+/** Lets people give some Talos upgrades up, and leaves most bad changes uncorrected. */
+function withGivingUp(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 23_000_003);
+  const chances: Partial<Record<IncidentKind, number>> = { badRelease: 0.25, changeTalos: 0.05 };
+  const added = scenario.incidents.flatMap(({ at, kind, luck }) =>
+    // The same luck chooses the same cluster.
+    GIVES_UP.filter(() => random.chance(chances[kind] ?? 0)).map((next) => ({
+      at: at + 1_000 + Math.floor(random.roll() ** 2 * 15 * MINUTE),
+      kind: next,
+      luck,
+    })),
+  );
+  return {
+    ...scenario,
+    ...(scenario.incidents.some(({ kind }) => SPOILS.includes(kind)) && drawAftermath(random)),
+    incidents: [...scenario.incidents, ...added].sort((a, b) => a.at - b.at),
+  };
+}
+
 function withOverload(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 13_000_003);
   const overloads = (['slowServers', 'fullQueue'] as const).flatMap((kind) =>
@@ -250,7 +273,7 @@ export function drawScenarios(
       scenario = withPatch(scenario);
     }
     scenario = withOverload(withBadChange(withStaffRetry(scenario), spoiled));
-    scenario = withConversion(scenario, converted);
+    scenario = withGivingUp(withConversion(scenario, converted));
     return { name: `seed ${seed}`, scenario };
   });
 }

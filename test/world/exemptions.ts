@@ -9,7 +9,6 @@ const EXEMPTIONS = {
   deniedMachine: 'a machine was silent for as long as its provider denied it',
   faultBeforeRestore: 'a control-plane machine failed shortly before a restore that took no backup',
   acceptedDowntime: 'an operator restarted the only machine, which had a backup',
-  tenantRetriedUpgrade: 'the tenant retried a halted Talos upgrade that blocked a CA rotation',
   tenantReplacedWorker: 'the tenant replaced one of too many unhealthy workers',
 } as const;
 

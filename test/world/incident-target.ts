@@ -1,4 +1,5 @@
 /** The part of a simulation run that an incident may act on. */
+import type { FollowedAdvice } from './outcomes/followed-advice';
 import type { Tenant, World } from './universe/world';
 import type { MachineCommands } from './universe/machine-commands';
 import type { Orders } from './universe/orders';
@@ -12,6 +13,7 @@ export interface IncidentTarget {
   readonly world: World;
   readonly orders: Orders;
   readonly commands: MachineCommands;
+  readonly advice: FollowedAdvice;
   readonly clusters: LivingCluster[];
   faultsUntil: number;
   /** The run has a single incident. */

@@ -28,6 +28,7 @@ import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { interruptUpgrade } from './upgrades/interrupt-upgrade';
 import { patchByReplacement } from './replacements/patch-by-replacement';
 import { syncBadPatch, syncBadRelease } from './outcomes/bad-changes';
+import { abortUpgrade, crashApiServer, returnToRelease, withdrawRelease } from './outcomes/giving-up';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -116,6 +117,10 @@ const EPISODES = {
   patchByReplacement,
   badRelease: toCluster(syncBadRelease),
   badPatch: toCluster(syncBadPatch),
+  abortUpgrade: toCluster(abortUpgrade),
+  withdrawRelease: toCluster(withdrawRelease),
+  returnToRelease: toCluster(returnToRelease),
+  crashApiServer: toCluster(crashApiServer),
   blockBoot,
   interruptUpgrade,
   loseSite: toCluster(loseSite),

@@ -2,6 +2,7 @@
 import type { StuckObject } from '../../src/domain/planner/model/cluster-plan';
 import type { StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../src/domain/planner/model/verdict';
+import { OPERATOR_COMMANDS, TENANT_COMMANDS } from '../../src/domain/planner/status/advised-commands';
 import type { Row } from './database/match-row';
 import type { IncidentTarget, LivingCluster } from './incident-target';
 import { isDeleting, isReportedStranded, listMachines, machineBehind } from './universe/cluster-status';
@@ -24,7 +25,10 @@ function waitsInVain(world: World, cluster: Row): boolean {
 }
 
 /** An operator names a provider that works, and a tenant runs the restore or starts the maintenance that the status advises. */
-export function followAdvice({ world, orders, clusters }: IncidentTarget, waitedMs: number): Promise<void>[] {
+export function followAdvice(
+  { world, orders, clusters, advice }: IncidentTarget,
+  waitedMs: number,
+): Promise<void>[] {
   return clusters.flatMap(({ tenant, name }) => {
     const cluster = world.clusterNamed(name);
     if (cluster === undefined) {
@@ -36,17 +40,35 @@ export function followAdvice({ world, orders, clusters }: IncidentTarget, waited
       (cluster['verdict'] as Verdict | null)?.action === 'restore' ||
       JSON.stringify(cluster['stuck']).includes('backup restore');
     if (waitsInVain(world, cluster) && !isNamed) {
-      world.note('--', 'advised move', name);
+      advice.note(name, 'move');
       return [orders.move(tenant, name, world.site('spare'))];
     }
     if (isRestoreAdvised && waitedMs >= RESTORE_AFTER_MS) {
       checkNeedForPerson(world, cluster);
-      world.note('--', 'advised restore', name);
+      advice.note(name, 'restore');
       return [orders.restore(tenant, name)];
     }
-    const isStartAdvised = JSON.stringify(cluster['explain']).includes('quorate cluster window start');
-    return isStartAdvised ? [orders.startMaintenance(tenant, name)] : [];
+    if (JSON.stringify(cluster['explain']).includes('quorate cluster window start')) {
+      advice.note(name, 'start of the maintenance');
+      return [orders.startMaintenance(tenant, name)];
+    }
+    return [];
   });
+}
+
+/** The side that must act retries, if the status advises that. */
+export async function retryIfAdvised(
+  { world, orders, advice }: IncidentTarget,
+  { tenant, name }: LivingCluster,
+): Promise<void> {
+  const stuck = (world.clusterNamed(name)?.['stuck'] ?? []) as readonly StuckObject[];
+  const isForOperator = stuck.some(
+    ({ operatorCommand }) => operatorCommand === OPERATOR_COMMANDS.retry(name),
+  );
+  if (isForOperator || stuck.some(({ command }) => command === TENANT_COMMANDS.retry(name))) {
+    advice.note(name, 'retry');
+    await orders.retryUpgrade(tenant, name, isForOperator ? 'operator' : 'tenant');
+  }
 }
 
 /** A tenant gives up the data disk of a dead worker, once the status says that it waits for that. */
@@ -77,7 +99,7 @@ export function giveUpUnlinkedMachines({ world, commands, clusters }: IncidentTa
 }
 
 /** A pool that shrinks during a roll needs all its new workers first. At its quota, the status advises `maxSurge: 0`. */
-export function giveUpSurge({ world, orders, clusters }: IncidentTarget): Promise<void>[] {
+export function giveUpSurge({ world, orders, clusters, advice }: IncidentTarget): Promise<void>[] {
   const isAdvised = ({ name }: LivingCluster): boolean => {
     const cluster = world.clusterNamed(name);
     const explain = JSON.stringify(cluster?.['explain'] ?? {});
@@ -86,12 +108,13 @@ export function giveUpSurge({ world, orders, clusters }: IncidentTarget): Promis
       !listMachines(world, cluster?.['id'], 'worker').some(isDeleting)
     );
   };
-  return clusters.filter(isAdvised).map(({ tenant, name }) =>
-    orders.change(tenant, name, (spec) => ({
+  return clusters.filter(isAdvised).map(({ tenant, name }) => {
+    advice.note(name, 'change of maxSurge');
+    return orders.change(tenant, name, (spec) => ({
       ...spec,
       workers: spec.workers.map((pool) => ({ ...pool, maxSurge: 0 })),
-    })),
-  );
+    }));
+  });
 }
 
 /** The last resort of a tenant, which counts as an exemption. */
@@ -99,9 +122,6 @@ export function intervene({ world, orders, clusters }: IncidentTarget): Promise<
   const { exemptions } = world;
   return clusters.flatMap(({ tenant, name }) => {
     const explain = JSON.stringify(world.clusterNamed(name)?.['explain'] ?? {});
-    if (exemptions.excuse({ tenantRetriedUpgrade: explain.includes('blocked by a halted Talos upgrade') })) {
-      return [orders.retryUpgrade(tenant, name)];
-    }
     const worker = /"target":"([^"]+-workers-\w+)","reason":"TooManyUnhealthy"/.exec(explain)?.[1];
     return exemptions.excuse({ tenantReplacedWorker: worker !== undefined })
       ? [orders.replace(tenant, name, worker)]

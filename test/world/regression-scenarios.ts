@@ -8,6 +8,7 @@ import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario } from './scenario';
 import { INTERRUPTED_UPGRADE_SCENARIOS } from './upgrades/interruption-scenarios';
 import { REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios';
+import { NEVER_FIXED_SCENARIOS } from './outcomes/never-fixed-scenarios';
 import { OUTCOME_SCENARIOS } from './outcomes/outcome-scenarios';
 import { RECOVERY_REGRESSIONS } from './regressions/recovery-regressions';
 import { ROLLOUT_REGRESSIONS } from './regressions/rollout-regressions';
@@ -25,5 +26,6 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...PLACEMENT_SCENARIOS,
   ...DEPARTURE_SCENARIOS,
   ...OUTCOME_SCENARIOS,
+  ...NEVER_FIXED_SCENARIOS,
   ...REPLACEMENT_SCENARIOS,
 ];

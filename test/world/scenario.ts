@@ -1,5 +1,4 @@
 /** One simulation run: create clusters, inject incidents, stop the faults, wait for convergence, and delete everything. */
-import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import { isUnfinished, type StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './workers/autoscaling';
@@ -21,6 +20,7 @@ import {
   giveUpSurge,
   giveUpUnlinkedMachines,
   intervene,
+  retryIfAdvised,
 } from './interventions';
 import { findClusterThatIsDown, watchMoves } from './placement/placement-invariants';
 import { cordonedWorkers } from './workers/drain-invariant';
@@ -30,7 +30,10 @@ import { Orders, type NewCluster } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
 import { T0, World } from './universe/world';
 import type { LivingCluster } from './incident-target';
-import { asksForPerson, correctBadChange, hasBadChange } from './outcomes/bad-changes';
+import { correctBadChange, hasBadChange, isKnownToPeople } from './outcomes/bad-changes';
+import { FollowedAdvice } from './outcomes/followed-advice';
+import type { LaterCommand } from './outcomes/later-commands';
+import { sendLaterCommand } from './outcomes/outlast-bad-change';
 import { Outcomes } from './outcomes/outcomes';
 import { replaceUnderFault, type ReplacementCase } from './replacements/replace-under-fault';
 import type { Action } from './universe/talos-api';
@@ -59,6 +62,8 @@ export interface Scenario {
   readonly isUnattended?: boolean;
   /** A replacement that meets a fault and a command. */
   readonly replacement?: ReplacementCase;
+  /** Nobody corrects a bad release or patch. Once its cluster is at rest, people send these commands instead. */
+  readonly neverFixed?: readonly LaterCommand[];
 }
 
 export interface NamedScenario {
@@ -107,12 +112,14 @@ export class Simulation {
   readonly world: World;
   readonly orders: Orders;
   readonly commands: MachineCommands;
+  readonly advice: FollowedAdvice;
   readonly clusters: LivingCluster[] = [];
   /** When the last partial fault ends. */
   faultsUntil = 0;
   readonly atRelease: (() => void)[] = [];
   readonly atDeletion: (() => void)[] = [];
   private readonly outcomes: Outcomes;
+  private hasRetried = false;
 
   private constructor(private readonly scenario: Scenario) {
     const watch = (world: World, action: Action): (() => void) => {
@@ -121,6 +128,7 @@ export class Simulation {
     };
     this.world = new World(scenario.seed, watch, scenario.oldAgents, scenario.dataDisks);
     this.outcomes = new Outcomes(this.world);
+    this.advice = new FollowedAdvice(this.world);
     this.world.lagMs = scenario.lagMs;
     this.world.onCommit.push(
       watchMoves(this.world),
@@ -181,14 +189,8 @@ export class Simulation {
     await this.releaseHolds();
     this.outcomes.haveFaultsEnded = true;
     await this.correctBadChanges();
-    await this.converge();
-    const down = this.hasConverged ? undefined : findClusterThatIsDown(world);
-    if (down !== undefined) {
-      world.break(`servesAgain: ${down} has a backup, and does not serve: ${this.unsettled}`);
-    }
-    if (this.broken === undefined && !this.hasConverged) {
-      world.break(`converges: ${this.unsettled}`);
-    }
+    await this.settle();
+    await this.outlastBadChanges();
     await this.awaitEndOfIncidents();
     this.clusters.forEach(({ tenant, name }) => void this.order(orders.delete(tenant, name)));
     this.atDeletion.forEach((happen) => happen());
@@ -196,6 +198,37 @@ export class Simulation {
     if (this.broken === undefined && this.leftovers !== '') {
       world.break(`leavesNothing: ${this.leftovers}`);
     }
+  }
+
+  /** Waits for the clusters to converge, and checks that they serve. */
+  private async settle(): Promise<void> {
+    const { world } = this;
+    await this.converge();
+    this.advice.check(this.hasConverged);
+    const down = this.hasConverged && !this.hasBadChange ? undefined : findClusterThatIsDown(world);
+    if (down !== undefined) {
+      world.break(`servesAgain: ${down} has a backup, and does not serve: ${this.unsettled}`);
+    }
+    if (this.broken === undefined && !this.hasConverged) {
+      world.break(`converges: ${this.unsettled}`);
+    }
+  }
+
+  private async outlastBadChanges(): Promise<void> {
+    const { world, clusters, scenario } = this;
+    for (const cluster of clusters.filter((one) => hasBadChange(world, one))) {
+      for (const command of scenario.neverFixed ?? []) {
+        if (this.broken === undefined) {
+          await this.order(sendLaterCommand(this, cluster, command, () => this.settleAfterCommand()));
+        }
+      }
+    }
+  }
+
+  /** A command without an operation shows in the status only after a reconcile. */
+  private async settleAfterCommand(): Promise<void> {
+    await this.until(this.world.clock.now + this.scenario.lagMs, () => false);
+    await this.settle();
   }
 
   /** A cluster is Ready before its overdue backup is taken, or its lost worker is replaced. */
@@ -227,12 +260,12 @@ export class Simulation {
   private async correctBadChanges(): Promise<void> {
     const { world } = this;
     const spoiled = this.clusters.filter((cluster) => hasBadChange(world, cluster));
-    if (spoiled.length === 0) {
+    if (spoiled.length === 0 || this.scenario.neverFixed !== undefined) {
       return;
     }
     const start = world.clock.now;
     const isReported = (): boolean =>
-      spoiled.every((cluster) => !hasBadChange(world, cluster) || asksForPerson(world, cluster));
+      spoiled.every((cluster) => !hasBadChange(world, cluster) || isKnownToPeople(world, cluster));
     await this.waitFor(() => isReported() && (this.hasConverged || world.clock.now - start >= NOTICE_MS));
     if (!isReported()) {
       world.break(`saysWhoMustAct: a bad change has halted nothing: ${this.unsettled}`);
@@ -259,16 +292,27 @@ export class Simulation {
     const start = clock.now;
     while (!isOver() && clock.now - start < CONVERGENCE_LIMIT_MS) {
       await this.until(clock.now + ADVICE_EVERY_MS, isOver);
+      this.advice.check(false);
       if (!isOver() && this.scenario.isUnattended !== true) {
         const requests = [
           ...followAdvice(this, clock.now - start),
           ...giveUpStrandedWorkers(this),
           ...giveUpSurge(this),
           ...giveUpUnlinkedMachines(this),
+          ...this.retryOnce(),
         ];
         requests.forEach((request) => void this.order(request));
       }
     }
+  }
+
+  /** People who follow the advice to retry do so even if the cluster does not come to rest first. */
+  private retryOnce(): Promise<void>[] {
+    if (this.hasRetried || this.scenario.neverFixed?.includes('advisedRetry') !== true) {
+      return [];
+    }
+    this.hasRetried = true;
+    return this.clusters.map((cluster) => retryIfAdvised(this, cluster));
   }
 
   private async order(order: Promise<unknown>): Promise<void> {
@@ -291,6 +335,10 @@ export class Simulation {
 
   get broken(): string | undefined {
     return this.world.broken;
+  }
+
+  private get hasBadChange(): boolean {
+    return this.clusters.some((cluster) => hasBadChange(this.world, cluster));
   }
 
   private get hasConverged(): boolean {
@@ -332,12 +380,13 @@ export class Simulation {
   private get mistaken(): readonly Row[] {
     const { database, center } = this.world;
     return database.table('cluster').rows.filter((row) => {
-      const { talosVersion, kubernetesVersion } = row['spec'] as ClusterSpec;
       const conditions = row['conditions'] as readonly Condition[];
       const etcd = center.etcds.get(identityOf(row['id'] as string));
+      // After a failed upgrade, the members run other versions than the template names.
+      const members = center.machines.filter(({ id }) => etcd?.memberOf(id) !== undefined);
       return (
         conditions.some((c) => c.type === 'BootstrapManifestsUpToDate' && c.status === 'True') &&
-        etcd?.manifests !== `${talosVersion} ${kubernetesVersion}`
+        !members.some(({ manifests }) => manifests === etcd?.manifests)
       );
     });
   }

@@ -28,7 +28,7 @@ export async function shrink(scenario: Scenario, broken: string): Promise<Scenar
 }
 
 function* shorterOnes(scenario: Scenario): Generator<Scenario> {
-  const { clusters, incidents } = scenario;
+  const { clusters, incidents, neverFixed = [] } = scenario;
   if (clusters.length > 1) {
     yield { ...scenario, clusters: clusters.slice(0, 1) };
     yield { ...scenario, clusters: clusters.slice(1) };
@@ -40,6 +40,9 @@ function* shorterOnes(scenario: Scenario): Generator<Scenario> {
   }
   for (const incident of incidents) {
     yield { ...scenario, incidents: incidents.filter((one) => one !== incident) };
+  }
+  for (const command of neverFixed) {
+    yield { ...scenario, neverFixed: neverFixed.filter((one) => one !== command) };
   }
   for (const cluster of clusters.filter(({ workers }) => workers > 0)) {
     yield { ...scenario, clusters: clusters.map((one) => (one === cluster ? { ...one, workers: 0 } : one)) };

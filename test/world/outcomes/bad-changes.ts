@@ -13,6 +13,7 @@ import {
   type Breakage,
 } from '../universe/breakages';
 import type { World } from '../universe/world';
+import { isWithdrawn } from './withdrawn-releases';
 
 export const withBadRelease = (spec: ClusterSpec, breakage: Breakage): ClusterSpec => ({
   ...spec,
@@ -60,11 +61,15 @@ export function hasBadChange(world: World, { name }: LivingCluster): boolean {
   );
 }
 
-/** Whether the cluster's status asks the tenant or an operator to act. */
-export const asksForPerson = (world: World, { name }: LivingCluster): boolean =>
-  ((world.clusterNamed(name)?.['stuck'] ?? []) as readonly StuckObject[]).some(
-    ({ actor }) => actor === 'tenant' || actor === 'platform',
+/** Whether the cluster's status asks the tenant or an operator to act, or one of them has given the release up. */
+export function isKnownToPeople(world: World, { name }: LivingCluster): boolean {
+  const { stuck = [], upgradeHold, spec } = world.clusterNamed(name) ?? {};
+  return (
+    (stuck as readonly StuckObject[]).some(({ actor }) => actor === 'tenant' || actor === 'platform') ||
+    (upgradeHold as { kind: string } | null)?.kind === 'aborted' ||
+    isWithdrawn(world, (spec as ClusterSpec).talosVersion)
   );
+}
 
 export function correctBadChange(
   { world, orders }: IncidentTarget,

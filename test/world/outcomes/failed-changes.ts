@@ -21,9 +21,9 @@ interface Trial {
 
 export class FailedChanges {
   private readonly trials: Trial[] = [];
+  private readonly failures = new Set<Trial>();
   /** How many working machines got a bad config, by cluster, generation and retry. */
   private readonly badConfigs = new Map<string, number>();
-  private readonly seenOperations = new Set<unknown>();
 
   constructor(private readonly world: World) {}
 
@@ -49,25 +49,14 @@ export class FailedChanges {
     };
   }
 
-  /** Call it after every change to the database. */
-  checkOperations(): void {
-    const { database, center } = this.world;
-    for (const { id, kind, state, clusterId, createdAt } of database.table('operation').rows) {
-      if (state === 'Succeeded' && !this.seenOperations.has(id)) {
-        this.seenOperations.add(id);
-        const broken = center.machines.find(
-          (m) =>
-            m.clusterId === clusterId &&
-            m.exists &&
-            m.memberId !== undefined &&
-            m.breakage !== undefined &&
-            m.changedAt >= (createdAt as Date).getTime(),
-        );
-        if (broken !== undefined && ['create', 'update', 'upgrade'].includes(kind as string)) {
-          this.world.break(
-            `succeedsOnlyIfWorking: an operation (${kind as string}) succeeded, and broke the ${broken.breakage} of ${broken.ref}`,
-          );
-        }
+  /** Call it regularly. A release that has failed stays failed, whatever happens to its machine later. */
+  noteFailures(): void {
+    const { world } = this;
+    const isFrozen = world.database.table('platformFreeze').rows.length > 0;
+    for (const trial of this.trials) {
+      const isWatched = !isFrozen && livingCluster(world, trial.machine.clusterId)?.['pause'] === null;
+      if (isWatched && this.hasFailed(trial)) {
+        this.failures.add(trial);
       }
     }
   }
@@ -100,7 +89,9 @@ export class FailedChanges {
       (trial) =>
         trial.machine.clusterId === machine.clusterId &&
         trial.version === version &&
-        (this.hasFailed(trial) || (isOnlyMember && trial.isSuccessor && this.wasSeenFailing(trial))) &&
+        (this.failures.has(trial) ||
+          this.hasFailed(trial) ||
+          (isOnlyMember && trial.isSuccessor && this.wasSeenFailing(trial))) &&
         (retriedAt < trial.since || (isOnlyMember && trial.isSuccessor)),
     );
     if (failed !== undefined) {

@@ -3,6 +3,8 @@ import type { Action } from '../universe/talos-api';
 import type { World } from '../universe/world';
 import { BoundedEffort } from './bounded-effort';
 import { FailedChanges } from './failed-changes';
+import { TrueSuccesses } from './true-successes';
+import { watchWithdrawals } from './withdrawn-releases';
 import { WorkingMachines } from './working-machines';
 
 const LOOK_MS = 30_000;
@@ -17,9 +19,10 @@ export class Outcomes {
     this.working = new WorkingMachines(world);
     this.failed = new FailedChanges(world);
     this.effort = new BoundedEffort(world);
+    const successes = new TrueSuccesses(world);
     world.onCommit.push(
       () => this.working.checkOrders(),
-      () => this.failed.checkOperations(),
+      () => successes.check(),
     );
     this.look();
   }
@@ -30,7 +33,8 @@ export class Outcomes {
       action.machine.changedAt = this.world.clock.now;
     }
     this.working.checkAction(action);
-    return this.failed.watch(action);
+    const checks = [watchWithdrawals(this.world, action), this.failed.watch(action)];
+    return () => checks.forEach((check) => check());
   }
 
   private look(): void {
@@ -41,6 +45,7 @@ export class Outcomes {
         this.effort.check(cluster);
       }
     }
+    this.failed.noteFailures();
     clock.after(LOOK_MS, () => this.look());
   }
 }

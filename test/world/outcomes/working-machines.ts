@@ -1,13 +1,12 @@
 /** The invariant that Quorate gives up no working machine that its set needs. It knows nothing of the reason for a removal. */
-import { isDeepStrictEqual } from 'node:util';
 import type { Departure } from '../../../src/domain/machines/departure';
-import type { Row } from '../database/match-row';
 import { livingCluster, specOf } from '../universe/cluster-status';
 import { STATIC_PODS } from '../universe/kubernetes-parts';
 import type { Machine } from '../universe/machine';
 import { SERVICE_COMPONENTS, type ServiceComponent } from '../universe/service';
 import type { Action } from '../universe/talos-api';
 import type { World } from '../universe/world';
+import { hasWantedShape, isLeaving, requestOf } from './running-changes';
 
 /** Longer than a probe and Talos's statuses take to show a change. */
 const KNOWN_MS = 30_000;
@@ -79,21 +78,30 @@ export class WorkingMachines {
       for (const component of components) {
         const key = `${clusterId} ${component}`;
         const isReached = isComplete && countWorking(component) === wanted;
-        this.floors.set(key, isReached ? wanted : Math.min(wanted, this.floors.get(key) ?? 0));
+        const before = this.floors.get(key) ?? 0;
+        const floor = before > 0 ? before : this.firstFloor(machines, component);
+        this.floors.set(key, isReached ? wanted : Math.min(wanted, floor));
       }
     }
   }
 
+  /** A set that has never been complete keeps at least one working machine, once its cluster is in service. */
+  private firstFloor(machines: readonly Machine[], component: ServiceComponent): number {
+    const { world } = this;
+    const isWorking = (one: Machine): boolean =>
+      one.service.worksSince(component, this.knownSince) &&
+      !this.isOnItsWayOut(one) &&
+      livingCluster(world, one.clusterId)?.['state'] !== 'Provisioning';
+    return machines.some(isWorking) ? 1 : 0;
+  }
+
   /** Whether it is being removed, or is not of the wanted size. */
-  private isOnItsWayOut({ requestId, isControlPlane }: Machine): boolean {
-    const { database } = this.world;
-    const request = database.table('machineRequest').rows.find(({ id }) => id === requestId);
-    if (request === undefined) {
+  private isOnItsWayOut(machine: Machine): boolean {
+    const { world } = this;
+    if (requestOf(world, machine) === undefined) {
       return false;
     }
-    const set = database.table('machineRequestSet').rows.find(({ id }) => id === request['requestSetId']);
-    const isResized = isControlPlane && !isDeepStrictEqual((request['spec'] as Row)['shape'], set?.['shape']);
-    return isResized || request['deprovisionRequestedAt'] !== null;
+    return isLeaving(world, machine) || (machine.isControlPlane && !hasWantedShape(world, machine));
   }
 
   /** Quorate can be expected to know what happened before this time. */

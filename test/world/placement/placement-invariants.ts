@@ -2,6 +2,8 @@
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
 import { oncePer } from '../../../src/domain/shared/once-per';
 import type { Row } from '../database/match-row';
+import { servingComponents } from '../outcomes/running-changes';
+import { STATIC_PODS } from '../universe/kubernetes-parts';
 import type { Config, Machine } from '../universe/machine';
 import type { Action, ActionKind } from '../universe/talos-api';
 import type { World } from '../universe/world';
@@ -92,14 +94,15 @@ export function watchMoves(world: World): () => void {
   };
 }
 
-/** The name of an unpaused cluster that has a backup, and of which no machine serves. */
-export function findClusterThatIsDown({ database, center, backups }: World): string | undefined {
+/** The name of an unpaused cluster that has a backup, and a control-plane component that works on no machine. */
+export function findClusterThatIsDown(world: World): string | undefined {
+  const { database, backups } = world;
   return database
     .table('cluster')
     .find({ where: { pause: null, deleteRequestedAt: null } })
     .find(
       ({ id }) =>
         backups.newestOf(id as string) !== undefined &&
-        !center.machines.some((m) => m.clusterId === id && m.servingSince !== Infinity),
+        servingComponents(world, id).length < STATIC_PODS.length,
     )?.['name'] as string | undefined;
 }

@@ -1,6 +1,7 @@
 /** Each way to replace a machine, in each of its phases, with each kind of fault and then each command. */
 import { SIMULATED_COMMANDS } from '../command-actions';
 import type { IncidentKind } from '../incidents';
+import { drawAftermath } from '../outcomes/later-commands';
 import type { NamedScenario } from '../scenario';
 import { BREAKAGES } from '../universe/breakages';
 import { SeededRandom } from '../universe/seeded-random';
@@ -35,9 +36,11 @@ function describeFault({ of, kind }: Fault): string {
 export function scenarioOfCase(replacement: ReplacementCase, seed = 1): NamedScenario {
   const { way, phase, fault, command } = replacement;
   const cluster = { ...WAYS[way].cluster, isHidden: seed % 2 === 0 };
+  const isSpoiled = fault.of === 'release' || fault.of === 'patch';
+  const aftermath = isSpoiled ? drawAftermath(new SeededRandom(seed + 23_000_003)) : {};
   return {
     name: `Case ${seed}: ${way}, in the phase "${phase}", with a fault of ${describeFault(fault)} and then ${command?.kind ?? 'no command'}`,
-    scenario: { seed, lagMs: 60_000, clusters: [cluster], incidents: [], replacement },
+    scenario: { seed, lagMs: 60_000, clusters: [cluster], incidents: [], replacement, ...aftermath },
   };
 }
 

@@ -21,6 +21,10 @@ import { TenantUnitOfWork, type TenantTx } from '../../../src/database/tenant-un
 import { DomainError } from '../../../src/domain/shared/errors';
 import { compareVersions } from '../../../src/domain/versions/parse-version';
 import {
+  WithdrawRelease,
+  WithdrawReleaseHandler,
+} from '../../../src/modules/releases/withdraw-release.command';
+import {
   RestoreCluster,
   RestoreClusterHandler,
 } from '../../../src/modules/clusters/commands/restore-cluster.command';
@@ -323,6 +327,19 @@ export class Orders {
     return this.send(tenant, name, 'tenant', `rollout ${kind}`, async (invocation) => {
       const input = kind === 'resumed' ? undefined : { kind, reason: 'asked' };
       await this.handlers.get(SetUpgradeHoldHandler).execute(new SetUpgradeHold(invocation, name, input));
+    });
+  }
+
+  /** An operator withdraws a release because of this cluster. That applies to all clusters. */
+  withdrawRelease(tenant: Tenant, name: string, version: string, use: string): Promise<void> {
+    return this.send(tenant, name, 'operator', 'withdraw', async () => {
+      const command = new WithdrawRelease(
+        invocationOf(this.world.platformId, 'operator'),
+        version,
+        'bad',
+        use,
+      );
+      await this.handlers.get(WithdrawReleaseHandler).execute(command);
     });
   }
 

@@ -1,0 +1,49 @@
+/** The commands with which people give a Talos release up, and a fault that makes the choice between two machines hard. */
+import type { ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
+import { compareVersions } from '../../../src/domain/versions/parse-version';
+import { lasting, type IncidentTarget, type LivingCluster } from '../incident-target';
+import { FAULT_NOTICE_MS } from '../replacements/phases';
+import type { World } from '../universe/world';
+import { configuredMachines } from './running-changes';
+
+/** The release that the template wants, and the oldest one that a machine still runs instead. */
+export function findOpenUpgrade(world: World, name: string): { from: string; to: string } | undefined {
+  const { id, spec } = world.clusterNamed(name) ?? {};
+  const to = (spec as ClusterSpec | undefined)?.talosVersion;
+  const [from] = configuredMachines(world, id)
+    .map(({ talosVersion }) => talosVersion)
+    .sort(compareVersions);
+  return from === undefined || to === undefined || compareVersions(from, to) >= 0 ? undefined : { from, to };
+}
+
+export const abortUpgrade = ({ orders }: IncidentTarget, { tenant, name }: LivingCluster): Promise<void> =>
+  orders.holdUpgrade(tenant, name, 'aborted');
+
+export async function withdrawRelease(
+  { world, orders }: IncidentTarget,
+  { tenant, name }: LivingCluster,
+): Promise<void> {
+  const upgrade = findOpenUpgrade(world, name);
+  await (upgrade && orders.withdrawRelease(tenant, name, upgrade.to, upgrade.from));
+}
+
+/** The tenant sends this whatever the machines run, so it is often a downgrade. */
+export async function returnToRelease(
+  { world, orders }: IncidentTarget,
+  { tenant, name }: LivingCluster,
+): Promise<void> {
+  const upgrade = findOpenUpgrade(world, name);
+  await (upgrade && orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: upgrade.from })));
+}
+
+/** The API server of the oldest member fails until that machine reboots. */
+export function crashApiServer(simulation: IncidentTarget, { name }: LivingCluster): void {
+  const { world } = simulation;
+  const members = configuredMachines(world, world.clusterNamed(name)?.['id']);
+  const machine = members.find(({ memberId }) => memberId !== undefined);
+  if (machine !== undefined) {
+    world.note('fate', machine.ref);
+    Object.assign(machine, { hasCrashedApiServer: true, lastFaultAt: world.clock.now });
+    lasting(simulation, FAULT_NOTICE_MS);
+  }
+}
