@@ -42,14 +42,12 @@ export async function upgradeTalos(
     }
   };
   const schematic = schematicId === undefined ? {} : { schematicId };
-  // If the boot loader fell back by itself, the slot that runs may not be the default, and the installer overwrites it.
-  const wayBack = machine.upgrade?.failure === 'RolledBack' ? {} : { from };
   const sent = {
     kind: 'upgrade',
     target: to,
     bootId,
     recordsInstaller: true,
-    ...wayBack,
+    from,
     ...schematic,
   } as const;
   await keepUnrecordedRun(tools, lease, machine);

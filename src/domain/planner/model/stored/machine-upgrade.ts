@@ -28,7 +28,7 @@ export type UpgradeReplacement = Stored<typeof UpgradeReplacement>;
 export const SentUpgrade = z.object({
   kind: z.enum(['upgrade', 'config']),
   target: z.string(),
-  /** The release that the upgrade leaves in the other boot slot. Absent if that is not known. */
+  /** The release that the upgrade leaves in the other boot slot. Releases up to 0.8.0 did not record it. */
   from: z.string().optional(),
   sentAt: z.date(),
   schematicId: z.string().optional(),
