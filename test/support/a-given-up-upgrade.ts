@@ -4,6 +4,7 @@ import type { SentUpgrade } from '../../src/domain/planner/model/stored/machine-
 import { MINUTE_MS } from '../../src/domain/shared/units';
 import { A_SPEC, T0, type SnapshotBuilder } from './a-cluster';
 import { ago, healthy, LATE, living } from './a-running-control-plane';
+import { withFailedRelease } from './a-failed-change';
 
 export const GOOD = A_SPEC.talosVersion;
 export const BAD = '1.13.10';
@@ -61,3 +62,22 @@ export const INSTALLED = {
   startedAt: ago(10 * MINUTE_MS),
   state: 'finished',
 } as const;
+
+/** The release has broken member `a`, whose other boot slot is unknown, and has halted. */
+export const stranded = (replicas: number): SnapshotBuilder =>
+  breakMember(wanting(replicas, { features: { ...A_SPEC.features, backupIntervalSeconds: 3600 } }), 'a', {
+    from: undefined,
+  })
+    .with({ ...withFailedRelease(HALT), workingRelease: GOOD })
+    .marked('a', { power: { askedAt: LATE }, repair: { action: 'PowerCycle', at: ago(6 * MINUTE_MS) } });
+
+export const HALT = { talosVersion: BAD, workingVersion: GOOD, at: TIMED_OUT.sentAt };
+
+/** Records `x` as the successor of `a`. */
+export const RECORDED = withFailedRelease({
+  ...HALT,
+  replacement: { oldRequestId: 'request-a', requestId: 'request-x' },
+});
+
+export const withSpare = (given: SnapshotBuilder): SnapshotBuilder =>
+  given.with(RECORDED).machine('x', 'maintenance', { firstSeenAt: ago(MINUTE_MS) });

@@ -182,7 +182,13 @@ function withBadChange(scenario: Scenario, isForced: boolean): Scenario {
 }
 
 const SPOILS: readonly IncidentKind[] = ['badRelease', 'badPatch'];
-const GIVES_UP = ['abortUpgrade', 'withdrawRelease', 'returnToRelease', 'crashApiServer'] as const;
+const GIVES_UP = [
+  'abortUpgrade',
+  'withdrawRelease',
+  'returnToRelease',
+  'crashApiServer',
+  'refuseRollbacks',
+] as const;
 
 /** Lets people give some Talos upgrades up, and leaves most bad changes uncorrected. */
 function withGivingUp(scenario: Scenario): Scenario {

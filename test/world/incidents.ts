@@ -28,7 +28,14 @@ import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { interruptUpgrade } from './upgrades/interrupt-upgrade';
 import { patchByReplacement } from './replacements/patch-by-replacement';
 import { syncBadPatch, syncBadRelease } from './outcomes/bad-changes';
-import { abortUpgrade, crashApiServer, returnToRelease, withdrawRelease } from './outcomes/giving-up';
+import {
+  abortUpgrade,
+  crashApiServer,
+  crowdProvider,
+  refuseRollbacks,
+  returnToRelease,
+  withdrawRelease,
+} from './outcomes/giving-up';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -121,6 +128,8 @@ const EPISODES = {
   withdrawRelease: toCluster(withdrawRelease),
   returnToRelease: toCluster(returnToRelease),
   crashApiServer: toCluster(crashApiServer),
+  crowdProvider: toCluster(crowdProvider),
+  refuseRollbacks: toCluster(refuseRollbacks),
   blockBoot,
   interruptUpgrade,
   loseSite: toCluster(loseSite),
@@ -303,6 +312,8 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
     !(kind in MISLEADING_FAULTS) &&
     ![
       'changeKubernetes',
+      'crowdProvider',
+      'refuseRollbacks',
       'lateParts',
       'loseControlPlane',
       'restore',

@@ -96,16 +96,43 @@ function isRequestedRebuild(world: World, { clusterId }: Machine, { voterNames }
   );
 }
 
+/** It does not serve, and etcd's only other voter is a successor that a change has broken. */
+const isBesideFailedSuccessor = (
+  { center }: World,
+  machine: Machine,
+  { etcd, voters, wasServing }: Before,
+): boolean =>
+  voters === 2 &&
+  !wasServing &&
+  center.machines.some(
+    (m) => m !== machine && etcd?.memberOf(m.id) !== undefined && m.breakage !== undefined,
+  );
+
+/** The only member gives way to a machine that exists, because its release keeps it from serving, and its disk is kept. */
+function isRebuiltForRelease(world: World, { kind, machine }: Action): boolean {
+  const { clusterId, breakage } = machine;
+  const { leavesRelease } = (clusterOf(world, clusterId)?.['restore'] ?? {}) as Partial<RestoreView>;
+  return (
+    kind === 'Destroy' &&
+    leavesRelease === true &&
+    breakage === 'apiServer' &&
+    requestOf(world, machine)?.['keepDisk'] === true &&
+    world.center.machines.some((m) => m !== machine && m.clusterId === clusterId && m.config === undefined)
+  );
+}
+
 export const INVARIANTS = {
   /** No automatic action loses an acknowledged write that still exists on a running machine. */
-  keepsAcknowledgedWrites: (world, { kind, machine }, before) => {
+  keepsAcknowledgedWrites: (world, action, before) => {
+    const { kind, machine } = action;
     const { bootstrappedAt, restore } = clusterOf(world, machine.clusterId) ?? {};
     // Nobody has a kubeconfig before the first bootstrap is recorded.
     const hasClients = bootstrappedAt !== null || restore !== null;
     const live = liveRevision(world, kind === 'Recover' ? world.center.etcdOf(machine) : before.etcd);
     // Between the wipe of the last of two voters and its recovery, only its own backup has the writes.
     const { backupId = '', isFromSurvivor } = (restore ?? {}) as Partial<RestoreView>;
-    const isHeldByBackup = kind === 'Reset' && isFromSurvivor === true;
+    const isHeldByBackup =
+      (kind === 'Reset' && isFromSurvivor === true) || isRebuiltForRelease(world, action);
     const after = Math.max(live, isHeldByBackup ? world.backups.revisionOf(backupId) : 0);
     const isLoss = hasClients && isInService(world, machine) && after < before.liveRevision;
     return isLoss &&
@@ -117,14 +144,18 @@ export const INVARIANTS = {
       : undefined;
   },
 
-  keepsQuorum: (world, { kind, machine }, before) => {
+  keepsQuorum: (world, action, before) => {
+    const { kind, machine } = action;
     const { etcd, wasAvailable, voters, connected, hasJustLostVoter } = before;
     const isOurs = wasAvailable && etcd?.isAvailable === false && isInService(world, machine);
     const isRestart = kind === 'Upgrade' || kind === 'ApplyConfig' || kind === 'Reboot';
     return isOurs &&
+      !isRebuiltForRelease(world, action) &&
       !world.exemptions.excuse({
         // `keepsKeys` checks that the member returns.
-        singleMemberRestart: voters === 1 && isRestart,
+        singleMemberRestart:
+          (voters === 1 && isRestart) ||
+          (kind === 'Reboot' && isBesideFailedSuccessor(world, machine, before)),
         requestedRebuild: isRequestedRebuild(world, machine, before),
         blindRepair: kind === 'Reboot' && isBlindRepair(world, machine),
         recentFault: hasJustLostVoter,
@@ -262,8 +293,9 @@ export const INVARIANTS = {
       ? `${kind} on ${nameOf(machine)} although it is an etcd member`
       : undefined,
 
-  opensNoGateEarly: (world, { kind, machine }, { answeredMs, volumes }) => {
-    if (kind !== 'Destroy' || machine.config === undefined) {
+  opensNoGateEarly: (world, action, { answeredMs, volumes }) => {
+    const { kind, machine } = action;
+    if (kind !== 'Destroy' || machine.config === undefined || isRebuiltForRelease(world, action)) {
       return undefined;
     }
     const { deprovisionRequestedAt, gateOpenedAt, gateReason, keepDisk } = requestOf(world, machine) ?? {};

@@ -13,6 +13,7 @@ import { OUTCOME_SCENARIOS } from './outcomes/outcome-scenarios';
 import { RECOVERY_REGRESSIONS } from './regressions/recovery-regressions';
 import { ROLLOUT_REGRESSIONS } from './regressions/rollout-regressions';
 import { REPAIR_REGRESSIONS } from './regressions/repair-regressions';
+import { BROKEN_MEMBER_SCENARIOS } from './outcomes/broken-member-scenarios';
 
 export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...[...ROLLOUT_REGRESSIONS, ...REPAIR_REGRESSIONS, ...RECOVERY_REGRESSIONS].flatMap(({ name, scenarios }) =>
@@ -27,5 +28,6 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...DEPARTURE_SCENARIOS,
   ...OUTCOME_SCENARIOS,
   ...NEVER_FIXED_SCENARIOS,
+  ...BROKEN_MEMBER_SCENARIOS,
   ...REPLACEMENT_SCENARIOS,
 ];

@@ -30,7 +30,7 @@ import { Orders, type NewCluster } from './universe/orders';
 import { identityOf } from './universe/world-secrets';
 import { T0, World } from './universe/world';
 import type { LivingCluster } from './incident-target';
-import { correctBadChange, hasBadChange, isKnownToPeople } from './outcomes/bad-changes';
+import { brokenMembers, correctBadChange, hasBadChange, isKnownToPeople } from './outcomes/bad-changes';
 import { FollowedAdvice } from './outcomes/followed-advice';
 import type { LaterCommand } from './outcomes/later-commands';
 import { sendLaterCommand } from './outcomes/outlast-bad-change';
@@ -60,6 +60,8 @@ export interface Scenario {
   readonly storesDowngrades?: boolean;
   /** The clusters must recover although nobody follows any advice. */
   readonly isUnattended?: boolean;
+  /** The clusters have converged only once no member is left on a bad release. */
+  readonly forbidsBrokenMember?: boolean;
   /** A replacement that meets a fault and a command. */
   readonly replacement?: ReplacementCase;
   /** Nobody corrects a bad release or patch. Once its cluster is at rest, people send these commands instead. */
@@ -372,7 +374,11 @@ export class Simulation {
           r['message'] ?? (r['explain'] as { summary: string }).summary,
         ]),
       )
-      .concat(unsettledPools(this.world), cordonedWorkers(this.world))
+      .concat(
+        unsettledPools(this.world),
+        cordonedWorkers(this.world),
+        this.scenario.forbidsBrokenMember === true ? brokenMembers(this.world) : [],
+      )
       .join('; ');
   }
 

@@ -31,8 +31,15 @@ import { planSpaceRecovery } from './etcd/plan-space-recovery';
 import { planPairRecovery } from './remediation/plan-pair-recovery';
 import { planReplacementEnd } from './upgrades/plan-upgrade-replacement';
 import { planSuccessorFailure } from './disruption/plan-successor-failure';
-import { planImageRollback, planRepairingRollback } from './upgrades/plan-talos-rollback';
+import {
+  planImageRollback,
+  planRepairingRollback,
+  planRollbackForRestore,
+} from './upgrades/plan-talos-rollback';
 import { withoutWaitingRestore } from './observe/etcd/waiting-restore';
+import { planPredecessorReboot } from './remediation/plan-predecessor-reboot';
+import { planReleaseReplacement } from './remediation/plan-release-replacement';
+import { afterReplacementChecks } from './upgrades/recheck-replacement';
 
 /** A repair goes on while a person's restore waits, by the same rules as without one. */
 const asRepair =
@@ -41,21 +48,24 @@ const asRepair =
     decide(withoutWaitingRestore(snapshot));
 
 export const DISRUPTIONS: readonly DisruptionRow[] = [
+  { name: 'RollbackForRestore', decide: planRollbackForRestore },
   { name: 'RestoreStart', decide: planRestoreStart },
   // Recovery from etcd's NOSPACE alarm has priority over membership changes, because the alarm blocks them.
   { name: 'EtcdSpaceRecovery', decide: asRepair(planSpaceRecovery) },
   { name: 'UpgradeReplacement', decide: planReplacementEnd },
+  { name: 'PredecessorReboot', decide: asRepair(planPredecessorReboot) },
   { name: 'SuccessorFailure', decide: asRepair(planSuccessorFailure) },
   { name: 'PairRecovery', decide: asRepair(planPairRecovery) },
   { name: 'MembershipRepair', decide: asRepair(planMembershipRepair) },
   { name: 'MachineRemoval', decide: asRepair(planControlPlaneRemoval) },
   // No other repair helps against a release, and its reboot could start an image that is no longer wanted.
   { name: 'TalosRollback', decide: asRepair(planRepairingRollback) },
+  { name: 'ReleaseReplacement', decide: planReleaseReplacement },
   { name: 'Remediation', decide: asRepair(planRemediation) },
   // A restore has lower priority than the planners that add and replace the machines it needs.
   { name: 'Restore', decide: planRestoreWipe },
   { name: 'EtcdQuota', decide: asRepair(holdForQuota) },
-  { name: 'Join', decide: asRepair(planJoins) },
+  { name: 'Join', decide: asRepair(afterReplacementChecks(planJoins)) },
   // A voter that waits for its replacement must not block the planners that supply one.
   { name: 'Replacement', decide: asRepair(holdForReplacement) },
   { name: 'UnwipedMachine', decide: asRepair(planUnwipedMachines) },

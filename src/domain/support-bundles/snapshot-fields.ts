@@ -79,7 +79,13 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
   upgradeRetriedAt: VALUE,
   takesBackSince: VALUE,
   failedChanges: {
-    release: { ...FAILURE, talosVersion: VERSION, workingVersion: VERSION, onSuccessor: VALUE },
+    release: {
+      ...FAILURE,
+      talosVersion: VERSION,
+      workingVersion: VERSION,
+      onSuccessor: VALUE,
+      replacement: { oldRequestId: NAME, requestId: NAME, hasFailed: VALUE },
+    },
     resize: FAILED_ATTEMPTS,
     move: FAILED_ATTEMPTS,
   },
@@ -189,6 +195,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     formerNodes: NAME,
     replaces: NAME,
     isFromSurvivor: VALUE,
+    leavesRelease: VALUE,
     superseded: {},
     mayHaveEnded: VALUE,
     onlyIfDown: VALUE,

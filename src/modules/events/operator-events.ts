@@ -36,6 +36,7 @@ export const OPERATOR_EVENTS: readonly string[] = [
   'ResizeHalted',
   'MachineIsBack',
   'RollingBackTalos',
+  'ReplacingMember',
   'TalosRolledBack',
   'TalosRollbackFailed',
   'ComponentUpgraded',

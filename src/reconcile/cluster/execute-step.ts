@@ -9,6 +9,7 @@ import {
   forgetRequest,
   leaveEtcd,
   rebuildFromSurvivor,
+  rebuildOnSuccessor,
   refuseReplacement,
   remediate,
   removeMember,
@@ -231,6 +232,8 @@ export async function executeStep(
       return remediate(tools, step, rows, lease);
     case 'RebuildFromSurvivor':
       return rebuildFromSurvivor(tools, step, rows, lease);
+    case 'RebuildOnSuccessor':
+      return rebuildOnSuccessor(tools, step, rows, lease);
     case 'RefuseReplacement':
       return refuseReplacement(tools, step, rows, lease);
     case 'EndRemediation':

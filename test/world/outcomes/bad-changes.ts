@@ -85,3 +85,8 @@ export function correctBadChange(
     };
   });
 }
+
+export const brokenMembers = ({ center }: World): string[] =>
+  center.machines
+    .filter((m) => m.exists && m.isControlPlane && breakageOfRelease(m.talosVersion) !== undefined)
+    .map(({ ref, talosVersion }) => `${ref} still runs Talos ${talosVersion}`);

@@ -47,3 +47,20 @@ export function crashApiServer(simulation: IncidentTarget, { name }: LivingClust
     lasting(simulation, FAULT_NOTICE_MS);
   }
 }
+
+/** Talos refuses every Rollback on the cluster's present machines. */
+export function refuseRollbacks({ world }: IncidentTarget, { name }: LivingCluster): void {
+  for (const { slots } of configuredMachines(world, world.clusterNamed(name)?.['id'])) {
+    slots.refusesRollback = true;
+  }
+}
+
+/** The provider has no room for a while, so that an only machine is upgraded in place. */
+export function crowdProvider(simulation: IncidentTarget): void {
+  const { world } = simulation;
+  const faults = world.agentFaultsOf(world.site('metal'));
+  if (!faults.isFull) {
+    faults.isFull = true;
+    world.clock.after(lasting(simulation, 15 * 60_000) - world.clock.now, () => (faults.isFull = false));
+  }
+}

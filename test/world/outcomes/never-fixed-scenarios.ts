@@ -1,14 +1,16 @@
 /** Bad releases and patches that nobody corrects. */
 import type { Incident, NamedScenario, Scenario } from '../scenario';
-import { BREAKAGES, type Breakage } from '../universe/breakages';
+import { BREAKAGES } from '../universe/breakages';
 import type { LaterCommand } from './later-commands';
+
+type Breakage = (typeof BREAKAGES)[number];
 
 const MINUTE = 60_000;
 
 /** In a run with one cluster, `toCluster` hands 997 times the luck on. */
 const choosing = (breakage: Breakage): number => (BREAKAGES.indexOf(breakage) + 0.5) / BREAKAGES.length / 997;
 
-const badRelease = (breakage: Breakage): Incident => ({
+export const badRelease = (breakage: Breakage): Incident => ({
   at: 6 * MINUTE,
   kind: 'badRelease',
   luck: choosing(breakage),
@@ -17,7 +19,7 @@ const badRelease = (breakage: Breakage): Incident => ({
 /** With this luck, nothing else happens to the cluster. */
 const FULL_PROVIDER: Incident = { at: 5 * MINUTE, kind: 'fillProvider', luck: 0.9 / 997 };
 
-const neverFixed = (
+export const neverFixed = (
   name: string,
   size: string,
   incidents: readonly Incident[],

@@ -7,6 +7,8 @@ interface Slot {
 export class BootSlots {
   /** Lets an incident act at the moment when an installer has switched the slots. */
   afterInstall: (() => void) | undefined;
+  /** Talos does not find the image in the other slot, so it refuses a Rollback. */
+  refusesRollback = false;
   /** The default slot, and the other one. `running` stands for the image that has booted. */
   private slots: readonly [Slot | 'running', Slot | 'running' | undefined] = ['running', undefined];
 
@@ -24,8 +26,11 @@ export class BootSlots {
   /** Talos's Rollback makes the other slot the default, whatever it holds. False if it is empty. */
   flip(): boolean {
     const [preferred, other] = this.slots;
-    this.slots = other === undefined ? this.slots : [other, preferred];
-    return other !== undefined;
+    if (other === undefined || this.refusesRollback) {
+      return false;
+    }
+    this.slots = [other, preferred];
+    return true;
   }
 
   /** Returns the version that starts: that of the default slot, or else that of the other one, to which Talos reverts. */

@@ -4,6 +4,7 @@ import type { Clock } from './clock';
 import { Etcd, type Member } from './etcd';
 import { LeaderLeases } from './leader-leases';
 import type { Machine } from './machine';
+import { breakageOfRelease } from './breakages';
 
 export const LOOK_MS = 5_000;
 /** Stands for whatever token a snapshot holds. */
@@ -60,6 +61,7 @@ export class DataCenter {
       `${identity.replace(/\D/g, '').slice(-4)}${this.founded}`,
       (id) => find(id)?.isUp === true && find(id)?.memberId !== undefined && find(id)?.isStalled === false,
       (id) => find(id)?.isCutFromPeers === true,
+      (id) => breakageOfRelease(find(id)?.talosVersion ?? '') !== 'apiServer',
     );
     this.founded += 1;
     etcd.revision = revision;

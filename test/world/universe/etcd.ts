@@ -43,6 +43,8 @@ export class Etcd {
     private readonly runs: (machineId: string) => boolean,
     /** It is partitioned from the other machines. */
     private readonly isCutOff: (machineId: string) => boolean,
+    /** Its Talos release has an API server that can start. */
+    private readonly mayTakeWrites: (machineId: string) => boolean,
   ) {}
 
   get voters(): readonly Member[] {
@@ -92,7 +94,7 @@ export class Etcd {
     return 'removed';
   }
 
-  /** Writes a key whenever there is quorum, and replicates it to connected members. */
+  /** Writes a key whenever there is quorum and may be an API server, and replicates it to connected members. */
   settle(): void {
     const { connected } = this;
     if (!this.isAvailable) {
@@ -102,7 +104,7 @@ export class Etcd {
         this.leaderId = connected[0]?.id;
       }
       this.hasLostKeys ||= !connected.some((m) => m.revision === this.revision);
-      this.revision += 1;
+      this.revision += Number(connected.some((m) => this.mayTakeWrites(m.machineId)));
       for (const member of this.members) {
         if (this.runs(member.machineId) && !this.isCutOff(member.machineId)) {
           member.revision = this.revision;

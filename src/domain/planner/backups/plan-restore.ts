@@ -18,6 +18,7 @@ import { undoBackupState } from './await-undo-backup';
 import { chooseKeptForRestore } from './keep-for-restore';
 import { findRestoreObstacle } from './restore-obstacles';
 import { isEtcdGivenUp, isWaitingRestore } from '../observe/etcd/waiting-restore';
+import { discardedByRestore } from '../observe/etcd/unfit-for-restore';
 
 /** A machine's reset call is considered lost, and is repeated, if the machine is still up after this time. */
 const RESET_AGAIN_MS = 5 * 60_000;
@@ -54,7 +55,12 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
   if (bootstrappedAt !== undefined) {
     return planRestoreEnd(snapshot);
   }
-  const staying = new Set(stayingControlPlane(snapshot).map(({ id }) => id));
+  const discarded = discardedByRestore(snapshot);
+  const staying = new Set(
+    stayingControlPlane(snapshot)
+      .filter((m) => !discarded.includes(m))
+      .map(({ id }) => id),
+  );
   const unwiped = unwipedMachines(snapshot);
   const isSent = ({ resetSentAt }: MachineView): boolean =>
     resetSentAt !== undefined && now.getTime() - resetSentAt.getTime() < RESET_AGAIN_MS;
@@ -64,12 +70,17 @@ export function planRestoreWipe(snapshot: ClusterSnapshot): Decision {
   );
   return {
     steps: [],
-    followUps: toReset.map((m) =>
-      step('ResetMachine', m.hostname, 'etcd must be restored from a backup', {
-        machineId: m.id,
-        ...announceWipe(snapshot, m),
-      }),
-    ),
+    followUps: [
+      ...discarded.map(({ hostname, requestId = '' }) =>
+        step('RequestDeprovision', hostname, 'its Talos image has failed or was given up', { requestId }),
+      ),
+      ...toReset.map((m) =>
+        step('ResetMachine', m.hostname, 'etcd must be restored from a backup', {
+          machineId: m.id,
+          ...announceWipe(snapshot, m),
+        }),
+      ),
+    ],
     holds: `etcd is being restored to the backup from ${formatTime(restore.takenAt)}`,
     waiting: unwiped.map((m) => ({ on: m.hostname, cause: 'RestoreWipe' })),
   };

@@ -8,6 +8,7 @@ import type { RestoreView } from '../model/stored/backups';
 import { findRevivedSurvivor } from '../observe/etcd/broken-pair';
 import { findUnfenced, REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { awaitUndoBackup } from './await-undo-backup';
+import { awaitWorkingRelease } from './await-working-release';
 
 /** Returns the wait, and the steps that end it. Undefined once the obstacle has gone. */
 type Obstacle = (snapshot: ClusterSnapshot, restore: RestoreView) => Decision | undefined;
@@ -16,7 +17,7 @@ type Obstacle = (snapshot: ClusterSnapshot, restore: RestoreView) => Decision | 
  * The obstacles, in the order in which they are cleared. The check of the backup starts the time limit of
  * `restore-limits.ts`, which bounds the later ones. The safety backup must stay last, or it would be stale at the wipe.
  */
-const OBSTACLES: readonly Obstacle[] = [awaitFence, awaitBackupCheck, awaitUndoBackup];
+const OBSTACLES: readonly Obstacle[] = [awaitFence, awaitBackupCheck, awaitWorkingRelease, awaitUndoBackup];
 
 export function findRestoreObstacle(snapshot: ClusterSnapshot, restore: RestoreView): Decision | undefined {
   return OBSTACLES.map((obstacle) => obstacle(snapshot, restore)).find((found) => found !== undefined);

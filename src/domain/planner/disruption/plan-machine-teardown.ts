@@ -13,6 +13,7 @@ import { CONFIG_SETTLE_MS } from '../observe/changes/config-status';
 import { announceWipe } from './announce-wipe';
 import { keepsLocalVolumes } from './departure-transitions';
 import { isBeingRemoved } from '../observe/supply/read-departure';
+import { unwipedMachines } from '../observe/etcd/observe-restore';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;
@@ -55,10 +56,19 @@ function checkEnd(now: Date, machine: MachineView, requestedAt: Date): End {
     : WAITING;
 }
 
-/** A reset would wipe the local volumes for which the provider keeps the disks. */
+/** A reset would wipe the local volumes or the etcd data for which the provider keeps the disks. */
 function chooseEnd(snapshot: ClusterSnapshot, machine: MachineView, requestedAt: Date): End {
   const end = checkEnd(snapshot.now, machine, requestedAt);
-  const isKept = snapshot.cluster.deleteRequestedAt === undefined && keepsLocalVolumes(snapshot, machine);
+  const { deleteRequestedAt, restore } = snapshot.cluster;
+  if (
+    end === 'reset' &&
+    deleteRequestedAt === undefined &&
+    restore?.leavesRelease === true &&
+    unwipedMachines(snapshot).includes(machine)
+  ) {
+    return 'ResetSkipped';
+  }
+  const isKept = deleteRequestedAt === undefined && keepsLocalVolumes(snapshot, machine);
   return isKept && (end === 'reset' || end === 'ResetSkipped') ? 'DisksKept' : end;
 }
 

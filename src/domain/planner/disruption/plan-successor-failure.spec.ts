@@ -89,6 +89,30 @@ describe("a resize whose successor's scheduler is down", () => {
     expect(firstStepOf(given)).toMatchObject({ failedChanges: { release: { cause: 'tenant' } } });
   });
 
+  describe("while the old machine's API server is down", () => {
+    const bothBroken = (rebootedAt?: Date): SnapshotBuilder =>
+      withNewRelease(resizing(20))
+        .seen('a', { ready: false, kubernetesReady: false })
+        .marked('a', {
+          history: { ...healthy, memberId: 'a', unhealthySince: ago(15 * MINUTE_MS) },
+          repair: rebootedAt && { action: 'Reboot', at: rebootedAt },
+        });
+
+    test('reboots the old machine, and gives it time', () => {
+      expect(planCluster(bothBroken().build()).steps).toMatchObject([
+        { type: 'RepairMachine', target: 'a', action: 'Reboot' },
+      ]);
+      expect(stepsOf(bothBroken(ago(4 * MINUTE_MS)))).toEqual([]);
+    });
+
+    test('keeps the successor if that has not helped, and does not blame the tenant', () => {
+      expect(firstStepOf(bothBroken(ago(6 * MINUTE_MS)))).toMatchObject({
+        type: 'RecordFailedChanges',
+        failedChanges: { release: { cause: 'platform' } },
+      });
+    });
+  });
+
   test('records the failure of a new release although the resize is being undone', () => {
     const given = withNewRelease(resizing(6))
       .requested('a', { outdated: false })

@@ -19,6 +19,7 @@ import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasConfig } from '../observe/health/machine-health';
 import { whyNeeded } from '../observe/health/needed-machines';
 import {
+  API_SERVER,
   componentsOf,
   hasWorkingComponents,
   isComponentBroken,
@@ -35,6 +36,7 @@ import { whyUnwanted } from '../observe/changes/replacement-terms';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { compareVersions } from '../../versions/parse-version';
 import { activeMachines } from '../observe/supply/member-machines';
+import { findBrokenPredecessor } from '../observe/supply/broken-predecessor';
 
 /** The next attempt is requested just after a failure, and another clock may date it before. */
 const SAME_MOMENT_MS = 30_000;
@@ -43,6 +45,9 @@ const SAME_MOMENT_MS = 30_000;
 export function planSuccessorFailure(snapshot: ClusterSnapshot): Decision {
   const running = runningReplacement(snapshot);
   if (running !== undefined && whyUnwanted(snapshot, running) !== undefined) {
+    return NOTHING;
+  }
+  if (findBrokenPredecessor(snapshot) !== undefined) {
     return NOTHING;
   }
   const failure = findSuccessorFailure(snapshot);
@@ -96,7 +101,7 @@ function recordOf(snapshot: ClusterSnapshot, failure: SuccessorFailure): Failure
   const isNewHalt = bringsRelease && haltedRelease(cluster) === undefined;
   const release = isNewHalt
     ? { ...releaseFailure(snapshot, evidence, failed.machine), onSuccessor: true as const }
-    : undefined;
+    : withFailedReturn(snapshot, failure);
   const attempts =
     change === 'resize' || change === 'move' ? { [change]: countAttempt(snapshot, failure, evidence) } : {};
   const failedChanges: FailedChanges = { ...cluster.failedChanges, ...(release && { release }), ...attempts };
@@ -106,6 +111,15 @@ function recordOf(snapshot: ClusterSnapshot, failure: SuccessorFailure): Failure
     event: halted ?? (isNewHalt ? 'RolledBack' : 'SuccessorFailed'),
     keptRequestIds: olds.flatMap(({ requestId }) => requestId ?? []),
   };
+}
+
+function withFailedReturn(
+  { cluster }: ClusterSnapshot,
+  { change, olds, failed }: SuccessorFailure,
+): FailedRelease | undefined {
+  const release = change === 'return' ? failedRelease(cluster) : undefined;
+  const requests = { oldRequestId: olds[0]?.requestId ?? '', requestId: failed.request?.id ?? '' };
+  return release && { ...release, replacement: { ...requests, hasFailed: true } };
 }
 
 function evidenceOf(snapshot: ClusterSnapshot, { symptom, message, failed }: SuccessorFailure): Failure {
@@ -133,10 +147,13 @@ function sharesItsFault({ machines }: ClusterSnapshot, machine: MachineView | un
   }
   const others = machines.filter((m) => m !== machine && m.facts?.etcd !== undefined);
   const lacking = componentsOf(machine).filter((name) => !isComponentWorking(machine, name));
+  // A machine without an API server shows nothing about its other components.
+  const isComparable = (other: MachineView): boolean =>
+    lacking.includes(API_SERVER) || isComponentWorking(other, API_SERVER);
   return (
     others.length > 0 &&
     lacking.length > 0 &&
-    lacking.every((name) => others.every((other) => isComponentBroken(other, name)))
+    others.every((other) => isComparable(other) && lacking.every((name) => isComponentBroken(other, name)))
   );
 }
 
@@ -267,7 +284,9 @@ function haltAgain(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   if (member === undefined) {
     return [];
   }
-  const failedChanges = { ...cluster.failedChanges, release: { ...failure, at: now } };
+  // The new attempt gives the member another successor, if its last one has failed.
+  const replacement = failure.replacement?.hasFailed === true ? undefined : failure.replacement;
+  const failedChanges = { ...cluster.failedChanges, release: { ...failure, at: now, replacement } };
   const because = `${member.hostname} already runs Talos ${failure.talosVersion}, and does not work`;
   return [step('RecordFailedChanges', member.hostname, because, { failedChanges, event: 'RolledBack' })];
 }

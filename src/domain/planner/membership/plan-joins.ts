@@ -14,6 +14,7 @@ import { joiningMachines } from '../observe/etcd/joining-machines';
 import { findReleaseTester } from '../observe/supply/successor-failure';
 import { planPromotion } from './plan-promotion';
 import type { Wait } from '../model/wait';
+import { findReleaseReplacement } from '../observe/changes/release-replacement';
 
 export function planJoins(snapshot: ClusterSnapshot): Decision {
   if (!snapshot.cluster.hasSecrets) {
@@ -23,10 +24,12 @@ export function planJoins(snapshot: ClusterSnapshot): Decision {
     return planPromotion(snapshot);
   }
   const [joining] = joiningMachines(snapshot);
+  const { isRebuild = false, successor } = findReleaseReplacement(snapshot) ?? {};
   const waiting = stayingControlPlane(snapshot)
     .filter(
       (m) =>
         m.facts?.contact === 'maintenance' &&
+        !(isRebuild && m === successor) &&
         !isSettling(snapshot, m) &&
         mayTryConfig(snapshot, m) &&
         whyNotInstall(snapshot, m) === undefined,

@@ -26,6 +26,8 @@ import { whyNotServing } from '../observe/supply/observe-successor';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { whyNeeded } from '../observe/health/needed-machines';
 import type { WaitOf } from '../model/wait';
+import { findReleaseReplacement } from '../observe/changes/release-replacement';
+import { discardedByRestore } from '../observe/etcd/unfit-for-restore';
 
 export function planScaleDown(snapshot: ClusterSnapshot, membership: Membership): Decision {
   const set = controlPlaneSet(snapshot);
@@ -51,16 +53,16 @@ interface Successor {
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
   const alive = aliveRequests(snapshot, set.id);
   const count = alive.length - set.replicas;
-  if (count <= 0) {
+  if (count <= 0 || discardedByRestore(snapshot).length > 0) {
     return NOTHING;
   }
   const machines = machinesByRequest(snapshot);
-  const upgraded = runningReplacement(snapshot)?.old.requestId;
+  const upgraded = (runningReplacement(snapshot) ?? findReleaseReplacement(snapshot))?.old.requestId;
   const outdated = alive.filter((r) => r.outdated || r.id === upgraded);
   const replaced =
     upgraded === undefined
       ? "the machine no longer matches its set's machine spec"
-      : 'a machine with the new Talos version has taken over';
+      : 'a machine with another Talos version has taken over';
   const because =
     outdated.length > 0
       ? replaced

@@ -50,7 +50,7 @@ interface Checked {
 export interface FailureRecord {
   readonly failedChanges: FailedChanges;
   /** The reason of the event, which has the step's `because` as its message. */
-  readonly event?: 'RolledBack' | 'ResizeHalted' | 'SuccessorFailed';
+  readonly event?: 'RolledBack' | 'ResizeHalted' | 'SuccessorFailed' | 'ReplacingMember';
   /** The requests of the old machines. They are taken back if they are leaving, and their upgrade by replacement ends. */
   readonly keptRequestIds?: readonly string[];
 }
@@ -299,6 +299,8 @@ export type ClusterStep =
       'RebuildFromSurvivor',
       { readonly requestId: string; readonly restoreFrom: { readonly id: string; readonly takenAt: Date } }
     >
+  /** Requests the restore that moves an only member's data to the machine that waits to replace it. */
+  | Of<'RebuildOnSuccessor', { readonly restoreFrom: { readonly id: string; readonly takenAt: Date } }>
   /** Rejects a user's request to replace a machine, and fails its operation. */
   | Of<
       'RefuseReplacement',

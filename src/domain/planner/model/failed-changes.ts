@@ -34,6 +34,10 @@ export const FailedRelease = Failure.extend({
   workingVersion: z.string().optional(),
   /** It has failed on a new machine, so the only etcd member must not reboot into it. */
   onSuccessor: z.literal(true).optional(),
+  /** The successor of a member that the release has broken. After its failure, only a new attempt requests another. */
+  replacement: z
+    .object({ oldRequestId: z.string(), requestId: z.string(), hasFailed: z.literal(true).optional() })
+    .optional(),
 });
 export type FailedRelease = Stored<typeof FailedRelease>;
 

@@ -22,6 +22,7 @@ export type ReplacementRefusal =
   | 'ControlPlaneAway'
   | 'MembershipStarting'
   | 'NotLost'
+  | 'NoWorkingRelease'
   | 'LastServer';
 
 export type RefusalReason =

@@ -206,6 +206,12 @@ export const STEP_RULES = {
     effect: 'discardsData',
     wipeWarning: 'the control plane is then wiped and restored',
   },
+  RebuildOnSuccessor: {
+    ...UNGUARDED,
+    deadlineMs: 30 * SECOND_MS,
+    isParallel: false,
+    wipeWarning: 'the machine is then destroyed, and etcd restored on a new one',
+  },
   RefuseReplacement: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false, operatorsSee: 'target' },
   CancelRebuild: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   EndRemediation: { ...ROUTINE, deadlineMs: 10 * SECOND_MS, isParallel: false },

@@ -127,7 +127,7 @@ export type RestoreWait = Readonly<
   | { cause: 'Backup' | 'BackupFailing'; before: string }
   | { cause: 'BackupAwaitsEtcd' | 'BackupRunning' | 'BackupStore' }
   | { cause: 'Fencing' | 'RestoreWipe' | 'RestoreRunning' | 'ProtectedFromRestore' }
-  | { cause: 'RestoreCheck' }
+  | { cause: 'RestoreCheck' | 'RestoreAwaitsRelease' }
   | { cause: 'RestoreCannotRead'; failure: ReadFailure }
   | { cause: 'RestoreCleanup'; stale: 'bootstrap tokens' | 'client CAs' }
   | { cause: 'RestoreAwaitsCa'; lacking: string }
@@ -168,7 +168,7 @@ export type AddonWait = Readonly<
 export type UpgradeWait = Readonly<
   | { cause: 'UpgradeAwaitsRestore' | 'UpgradeAwaitsResize' | 'VersionUnknown' | 'UpgradeAwaitsImage' }
   | { cause: 'UpgradingTalos'; machine: MachineView; upgrade: SentUpgrade }
-  | { cause: 'RollingBackTalos'; to: string }
+  | { cause: 'RollingBackTalos' | 'ReplacingForRelease'; to: string }
   | { cause: 'UpgradeWithdrawn'; version: string }
   | { cause: 'UpgradingComponents'; machine: MachineView; why: string }
   | { cause: 'UpgradeByReplacement'; target: string; hasRoom: boolean }
@@ -249,6 +249,7 @@ export type RepairWait = Readonly<
   | { cause: 'Repairing'; problem: Problem; action: RepairAction }
   | { cause: 'TalosApiHung' | 'ReplacementQueued'; problem: Problem }
   | { cause: 'ReplacementRefused'; problem: Problem; refusal: ReplacementRefusal; why: string }
+  | { cause: 'PredecessorReboot' }
   | { cause: 'RequestedRepair'; action: RepairAction }
   | { cause: 'RequestAwaitsProbes'; work: string; why: string }
 >;

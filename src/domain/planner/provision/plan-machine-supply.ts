@@ -18,6 +18,7 @@ import { chooseUnnamed, planRequestRemoval, wantedWorkers } from './plan-worker-
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { whyUnwanted } from '../observe/changes/replacement-terms';
 import type { Wait } from '../model/wait';
+import { findReleaseReplacement } from '../observe/changes/release-replacement';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
   const parts = snapshot.sets.map((set) => planSet(snapshot, set));
@@ -163,6 +164,9 @@ function wantedMembers(snapshot: ClusterSnapshot, set: MachineSetView): number {
   // An upgrade replaces an only machine. A resize to more machines begins when that has ended.
   if (wantsUpgradeSuccessor(snapshot, set) || runningReplacement(snapshot)?.successor !== undefined) {
     return 2;
+  }
+  if (findReleaseReplacement(snapshot) !== undefined) {
+    return set.replicas + 1;
   }
   const isMoveEnding =
     mustSuspendMove(snapshot) || (isMoving(snapshot) && failedMove(snapshot.cluster)?.halt);

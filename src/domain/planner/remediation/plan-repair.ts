@@ -234,7 +234,7 @@ function isSafe(
   if (refusal === NODE_STILL_READY) {
     return hasHungTooLong(snapshot, machine) && maySpareHungMachine(snapshot, machine);
   }
-  if (refusal !== undefined) {
+  if (refusal !== undefined && refusal !== 'NoWorkingRelease') {
     // Do not reboot the only control-plane machine while it may serve: that would cause an outage.
     return (
       ONLY_MACHINE.includes(refusal) && (action === 'RestartKubelet' || hasOutage(machine, 'kubernetes'))

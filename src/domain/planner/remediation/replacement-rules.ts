@@ -41,6 +41,7 @@ import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
 import { waitsToJoin } from '../observe/etcd/quorum-loss';
 import type { Refusal, ReplacementRefusal } from '../model/refusal';
+import { findReleaseReplacement, lacksWorkingRelease } from '../observe/changes/release-replacement';
 
 /** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
@@ -118,8 +119,27 @@ export function refuseReplacement(
     refuseRetry(snapshot, request, no) ??
     refuseLoss(snapshot, set, membership, machine, no) ??
     refuseLastServer(snapshot, machine, no) ??
-    refuseBesideTrial(snapshot, membership, machine, no)
+    refuseBesideTrial(snapshot, membership, machine, no) ??
+    refuseForRelease(snapshot, membership, machine, no)
   );
+}
+
+/** A voter that a release has broken stays until its successor works, and gets none with that same release. */
+function refuseForRelease(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  machine: MachineView,
+  no: Say,
+): No | undefined {
+  if (isRequested(snapshot, machine)) {
+    return undefined;
+  }
+  if (lacksWorkingRelease(snapshot, machine)) {
+    return no('NoWorkingRelease', 'a new machine would get the Talos release that has failed on this one');
+  }
+  return findReleaseReplacement(snapshot)?.old === machine && isVoter(membership, machine.id)
+    ? no('MachineJoining', 'a machine with the working Talos release takes over from it')
+    : undefined;
 }
 
 /** A user has asked, nothing is left of the worker to lose, or it has never worked and its successor gets another config. */

@@ -12,13 +12,14 @@ import { refuseOperatorRetry } from './operator-retry';
 import { tenantActs, tellTenant, tellOperators } from './remedies';
 import { activeMachines } from '../observe/supply/member-machines';
 import { upgradeHoldOf } from '../observe/changes/requested-hold';
-import {
-  isBrokenByRelease,
-  isRollingBackTalos,
-  observeRollout,
-} from '../observe/changes/observe-talos-versions';
+import { isRollingBackTalos, observeRollout } from '../observe/changes/observe-talos-versions';
 import { rollbackOfRelease } from '../observe/changes/observe-rollback';
 import { releaseInForce } from '../observe/changes/release-in-force';
+import {
+  awaitsNewAttempt,
+  findReleaseReplacement,
+  hasBrokenRelease,
+} from '../observe/changes/release-replacement';
 
 /** The condition names these APIs only while nothing else holds the Kubernetes upgrade, such as a closed window. */
 function findDroppedApis(snapshot: ClusterSnapshot): string | undefined {
@@ -48,7 +49,7 @@ export const adviseOnUpgrade = (snapshot: ClusterSnapshot, machine: MachineView,
 
 /**
  * Advises on a Talos release that has failed. A retry is refused for a withdrawn release, and halts again while a member
- * is broken by it.
+ * is broken by it, unless it gives that member a successor.
  */
 export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remedy {
   const { isWithdrawn, target, failed } = observeRollout(snapshot);
@@ -57,10 +58,16 @@ export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remed
     const wait = `Wait until ${returning.hostname} has returned to its previous release, then see:`;
     return tellTenant(retry.actor, wait, TENANT_COMMANDS.explain(snapshot.cluster.name));
   }
+  const replacement = findReleaseReplacement(snapshot);
+  if (replacement !== undefined) {
+    const wait = `Wait until a machine with Talos ${replacement.release} has replaced ${replacement.old.hostname}, and see:`;
+    return tellTenant(retry.actor, wait, TENANT_COMMANDS.explain(snapshot.cluster.name));
+  }
   const inForce = releaseInForce(snapshot);
   const back = inForce === undefined || inForce.obstacle !== undefined ? '' : `v${inForce.version} or `;
   const other = `set ${back}a newer Talos release than ${target} in the template`;
-  if (isWithdrawn || failed.some(isBrokenByRelease)) {
+  const isBroken = activeMachines(snapshot).some((machine) => hasBrokenRelease(snapshot, machine));
+  if (isWithdrawn || (isBroken && !awaitsNewAttempt(snapshot))) {
     return tellTenant(
       isWithdrawn ? 'tenant' : retry.actor,
       `A retry cannot help, so ${other}, and run:`,

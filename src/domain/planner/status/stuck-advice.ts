@@ -19,6 +19,9 @@ import type { RefusalReason } from '../model/refusal';
 import { REFUSALS, FIX_OR_WAIT } from './causes/refusal-table';
 import type { Advised } from './causes/cause-rule';
 import type { Wait } from '../model/wait';
+import { hasOutage } from '../../machines/machine-outages';
+import { hasBrokenRelease } from '../observe/changes/release-replacement';
+import { adviseOnRelease, adviseOnUpgrade } from './halt-advice';
 
 /** A command that both sides have, each for its own machines. */
 type MachineCommand = readonly [verb: 'replace' | 'forceDelete' | 'unprotect', machine: string];
@@ -132,6 +135,13 @@ function withWayOutOfLoss(snapshot: ClusterSnapshot, remedy: Remedy): Remedy {
     : withWay(remedy, way, start + recover);
 }
 
+/** Neither a restore nor a search in the cluster helps a member that a release has broken while its etcd works. */
+const isReleaseToBlame = (snapshot: ClusterSnapshot, machine: MachineView, reason: RefusalReason): boolean =>
+  reason === 'NoWorkingRelease' ||
+  (['NotLost', 'BackupRequired', NOT_MACHINE_FAULT].includes(reason) &&
+    hasBrokenRelease(snapshot, machine) &&
+    !hasOutage(machine, 'etcd'));
+
 /** Advises on an unhealthy machine whose automatic replacement is refused for `reason`. */
 export function adviseOnUnreplaced(
   snapshot: ClusterSnapshot,
@@ -141,6 +151,9 @@ export function adviseOnUnreplaced(
   const { name } = snapshot.cluster;
   const { hostname } = machine;
   const fix = REFUSALS[reason].remedy ?? FIX_OR_WAIT;
+  if (isReleaseToBlame(snapshot, machine, reason)) {
+    return adviseOnRelease(snapshot, adviseOnUpgrade(snapshot, machine, 'the kernel logs'));
+  }
   if (reason === NOT_MACHINE_FAULT) {
     const look = 'Look for an admission webhook that rejects Nodes, changed RBAC rules or a broken CNI:';
     const remedy = tenantActs(look, KUBECTL_COMMANDS.listWebhooks());

@@ -8,6 +8,7 @@ import { roundPrefix, type CheckedRollout } from '../observe/changes/failed-chec
 import { isMachineReady } from '../observe/health/machine-health';
 import { isDepartureUnderWay } from '../../machines/departure';
 import type { Refusal } from '../model/refusal';
+import { isUpgrading } from '../observe/changes/observe-talos-versions';
 
 type Planner = (snapshot: ClusterSnapshot) => Decision;
 
@@ -53,6 +54,7 @@ function beginsDisruption({ machines }: ClusterSnapshot, { type, target }: Clust
     machine !== undefined &&
     isMachineReady(machine) &&
     !isDepartureUnderWay(machine.departure) &&
-    [machine.drain, machine.upgrade, machine.kubernetes.sent].every((begun) => begun === undefined)
+    !isUpgrading(machine) &&
+    [machine.drain, machine.kubernetes.sent].every((begun) => begun === undefined)
   );
 }

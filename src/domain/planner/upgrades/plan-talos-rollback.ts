@@ -26,6 +26,7 @@ import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { rolloutMachines } from '../observe/supply/member-machines';
 import { isBack, UPGRADE_LIMIT_MS, UPGRADE_LOST_MS } from './plan-talos-upgrade';
+import { findUnfitObstacle, wayBackOf } from '../observe/etcd/unfit-for-restore';
 
 const WORK = 'the rollback of Talos';
 
@@ -43,6 +44,16 @@ export function planRepairingRollback(snapshot: ClusterSnapshot): Decision {
     return way === undefined ? [] : repair(snapshot, machine, way);
   });
   return decisions.find(({ holds }) => holds !== undefined) ?? joinContributions(decisions);
+}
+
+/** Takes back the machine that a waiting restore cannot do without. */
+export function planRollbackForRestore(snapshot: ClusterSnapshot): Decision {
+  const machine = snapshot.machines.some(isUpgrading) ? undefined : findUnfitObstacle(snapshot);
+  const way = machine && wayBackOf(snapshot, machine);
+  if (machine === undefined || way === undefined) {
+    return NOTHING;
+  }
+  return hasOutage(machine, 'etcd') ? sendRollback(snapshot, machine, way) : repair(snapshot, machine, way);
 }
 
 /** Another repair would reboot the machine into an image that is no longer wanted. */

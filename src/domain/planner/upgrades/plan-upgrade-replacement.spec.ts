@@ -7,6 +7,7 @@ import type { ClusterSpec } from '../../clusters/cluster-spec';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { ROOM_LIMIT_MS, SECOND_VOTER_LIMIT_MS } from '../observe/supply/successor-failure';
 import { planCluster } from '../plan-cluster';
+import { withFailedRelease } from '../../../../test/support/a-failed-change';
 
 const TARGET = '1.13.10';
 const specOf = (more: Partial<ClusterSpec> = {}, backupIntervalSeconds = 300): ClusterSpec => ({
@@ -392,4 +393,48 @@ describe('a successor that serves the API, but is not ready', () => {
       { type: 'GiveUpSuccessor', failedChanges: { release: { symptom: 'NotReady', cause: 'tenant' } } },
     ]);
   });
+});
+
+describe('a retry', () => {
+  const failedInPlace = (given: SnapshotBuilder): SnapshotBuilder =>
+    given.with({
+      ...withFailedRelease({ talosVersion: TARGET, workingVersion: A_SPEC.talosVersion }),
+      upgradeRetriedAt: ago(30 * 60_000),
+    });
+  const arrived = (msAgo: number): SnapshotBuilder =>
+    begun(msAgo).machine('b', 'maintenance', { firstSeenAt: LATE });
+  const CHECKED = { spec: specOf({ healthChecks: [{ name: 'ceph', content: '', intervalSeconds: 30 }] }) };
+  const STALE = { backup: { failures: 0, newest: { id: 'b1', takenAt: T0 } } };
+  const rolledBack = {
+    kind: 'upgrade',
+    target: TARGET,
+    bootId: 'old',
+    sentAt: T0,
+    failure: 'RolledBack',
+  } as const;
+  const IN_PLACE = { upgradesInPlace: true } as const;
+
+  table([
+    ['of a release that failed in place waits for room', failedInPlace(begun(ROOM_LIMIT_MS)), []],
+    ['reboots if no successor can try the release', failedInPlace(due()), REBOOT, IN_PLACE],
+    [
+      'runs the health checks before it reboots',
+      failedInPlace(due()).with(CHECKED).marked('a', { upgrade: rolledBack }),
+      ['RunHealthChecks a'],
+      IN_PLACE,
+    ],
+    ['lets a machine join that arrived in time', arrived(1_000).with(CHECKED), ['ApplyConfig b']],
+    [
+      'runs the health checks again for a late machine',
+      arrived(ROOM_LIMIT_MS).with(CHECKED),
+      ['RunHealthChecks b'],
+    ],
+    ['takes another backup for a late machine', arrived(ROOM_LIMIT_MS).with(STALE), ['AskForBackup demo']],
+    [
+      'stops if the window has closed when room appears',
+      outsideWindow(failedInPlace(begun(ROOM_LIMIT_MS))),
+      ['withdrawn'],
+      { providerRoom: 'spare' },
+    ],
+  ]);
 });

@@ -3,7 +3,7 @@
  * This file only begins and ends that. In between, the planners in `membership` replace the machine as in a resize.
  */
 import { MINUTE_MS } from '../../shared/units';
-import { isPatchUpgrade } from '../../clusters/upgrade-by-replacement';
+import { findReplacementObstacle, isPatchUpgrade } from '../../clusters/upgrade-by-replacement';
 import { awaitWaivedBackup } from '../disruption/await-backup';
 import { whyNotInstall } from '../disruption/plan-install';
 import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
@@ -88,9 +88,24 @@ export function beginReplacement(
   return hasFreshBackup(snapshot) ? begin(snapshot, machine, from, target) : awaitWaivedBackup(snapshot);
 }
 
-/** The only etcd member never reboots into a release that has failed on its successor, not even after a retry. */
-export const mustNotReboot = (snapshot: ClusterSnapshot): boolean =>
-  controlPlaneSet(snapshot)?.replicas === 1 && failedRelease(snapshot.cluster)?.onSuccessor === true;
+/**
+ * The only etcd member does not reboot into a release that has failed in its cluster, not even after a retry, unless that
+ * release can come on no successor.
+ */
+export function mustNotReboot(snapshot: ClusterSnapshot): boolean {
+  const { cluster, upgradesInPlace } = snapshot;
+  const controlPlane = controlPlaneSet(snapshot);
+  const failure = failedRelease(cluster);
+  if (controlPlane?.replicas !== 1 || failure === undefined) {
+    return false;
+  }
+  const { onSuccessor = false, talosVersion, workingVersion = talosVersion } = failure;
+  const terms = { controlPlane, features: cluster.spec.features, upgradesInPlace, isProtected: false };
+  return (
+    onSuccessor ||
+    (isPatchUpgrade(workingVersion, talosVersion) && findReplacementObstacle(terms) === undefined)
+  );
+}
 
 const whyNotReplaceable = (snapshot: ClusterSnapshot, machine: MachineView): string | undefined =>
   isMachineReady(machine) && machine.awaitsImage !== true

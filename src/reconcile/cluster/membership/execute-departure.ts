@@ -9,6 +9,7 @@ import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machines/reported-names';
 import { recordsOf } from './execute-discovery';
+import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
 
 export async function leaveEtcd(
   tools: StepTools,
@@ -84,6 +85,23 @@ export function rebuildFromSurvivor(
   return store
     .withEvent(warning('Rebuilding', `${hostname}: ${message}`))
     .rebuildFromSurvivor(lease, rows.cluster, { requestId, hostname, message, restoreFrom, at: now() });
+}
+
+export function rebuildOnSuccessor(
+  { store, now }: StepTools,
+  { restoreFrom: { id: backupId, takenAt }, target: hostname, because: reason }: StepOf<'RebuildOnSuccessor'>,
+  { cluster }: ClusterRows,
+  lease: Lease,
+): Promise<void> {
+  const backup = { backupId, clusterId: cluster.id, takenAt, formerNodes: [hostname] };
+  return store.withEvent(warning('Rebuilding', `${hostname}: ${reason}`)).recordRestore(lease, cluster, {
+    ...backup,
+    by: REBUILD_ACTOR,
+    reason,
+    at: now(),
+    isFromSurvivor: true,
+    leavesRelease: true,
+  });
 }
 
 export function refuseReplacement(

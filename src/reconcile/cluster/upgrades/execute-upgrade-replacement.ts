@@ -37,6 +37,7 @@ const CONSEQUENCES = {
   RolledBack: 'Talos was not upgraded',
   ResizeHalted: 'the resize has halted',
   SuccessorFailed: 'the machine is given up',
+  ReplacingMember: 'a new machine takes over',
 } as const;
 
 export function recordFailedChanges(

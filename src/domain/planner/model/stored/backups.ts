@@ -61,8 +61,10 @@ export const RestoreView = Hold.extend({
   formerNodes: z.array(z.string()),
   /** In an automatic rebuild, the request ID of the lost machine, which must be destroyed before the restore begins. */
   replaces: z.string().optional(),
-  /** The backup was made by the one voter that is left of two, so its machine still has the data too. */
+  /** The backup was made by the one voter that is left, so its machine still has the data too. */
   isFromSurvivor: z.literal(true).optional(),
+  /** That machine is the only member, and a Talos release has broken it. A new one takes its place, and its disk is kept. */
+  leavesRelease: z.literal(true).optional(),
   /** The automatic rebuild that this manual restore replaced. It resumes if the manual restore ends before its wipe. */
   superseded: z.custom<object>().optional(),
   /** The restore comes from a platform backup, so it may have run already. */

@@ -9,6 +9,7 @@ import { rollbackOfRelease } from './observe-rollback';
 import { isBackButBlocked, isUpgrading, talosVersionState } from './observe-talos-versions';
 import { areConfigsRequested } from './observe-window';
 import { isDeferral, talosHoldOf } from './upgrade-hold';
+import { findReleaseReplacement } from './release-replacement';
 
 /**
  * Whether the machine gets no config before its Talos upgrade, because its patches may be for the new release, and the
@@ -20,6 +21,7 @@ export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): 
   return (
     (isUpgrading(machine) && !isBackButBlocked(machine)) ||
     rollbackOfRelease(snapshot, machine) !== undefined ||
+    awaitsOnlySuccessor(snapshot, machine) ||
     (state === 'behind' &&
       !isDepartureUnderWay(machine.departure) &&
       !takesEarlierConfig(machine) &&
@@ -27,6 +29,12 @@ export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): 
       !needsConfigFirst(machine))
   );
 }
+
+/** A config for the release that has broken a member cannot be verified, and would only delay its successor. */
+const awaitsOnlySuccessor = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  findReleaseReplacement(snapshot)?.old === machine &&
+  machine.newPatches === undefined &&
+  snapshot.cluster.caRotation === undefined;
 
 /** A machine that joined with an earlier release takes configs, unless they have new patches that may be for the next. */
 const takesEarlierConfig = (machine: MachineView): boolean =>

@@ -12,6 +12,8 @@ import type { RunningReplacement } from './observe-upgrade-replacement';
 import { isReleaseProven } from './observe-release';
 import { upgradeHoldOf } from './requested-hold';
 import { observeRollout } from './observe-talos-versions';
+import { isDeferral, talosHoldOf } from './upgrade-hold';
+import { MINUTE_MS } from '../../../shared/units';
 
 /** What rules a replacement out, also after it has begun. */
 export function whyNotReplace(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
@@ -35,17 +37,24 @@ export function whyNotReplace(snapshot: ClusterSnapshot, machine: MachineView): 
   return obstacle === 'protected' ? 'the machine is locked or protected' : undefined;
 }
 
+/** The window, the backup and the health checks that an upgrade passed at its beginning count for this long. */
+const CHECKS_COUNT_MS = 10 * MINUTE_MS;
+
+export const hasOutdatedChecks = ({ now }: ClusterSnapshot, { at, successor }: RunningReplacement): boolean =>
+  now.getTime() - at.getTime() >= CHECKS_COUNT_MS && !(successor && hasConfig(successor));
+
 /** A successor that has its config is past the point at which a pause of the rollout stops it, like a rebooting machine. */
-export function whyUnwanted(
-  snapshot: ClusterSnapshot,
-  { old, successor, target }: RunningReplacement,
-): string | undefined {
+export function whyUnwanted(snapshot: ClusterSnapshot, running: RunningReplacement): string | undefined {
+  const { old, successor, target } = running;
   if (snapshot.cluster.spec.talosVersion !== target) {
     return 'the template has another Talos version now';
   }
   const { isWithdrawn } = observeRollout(snapshot);
   if ((isWithdrawn || upgradeHoldOf(snapshot) !== undefined) && !(successor && hasConfig(successor))) {
     return isWithdrawn ? 'the release has been withdrawn' : 'upgrades are on hold';
+  }
+  if (hasOutdatedChecks(snapshot, running) && isDeferral(talosHoldOf(snapshot))) {
+    return 'it may no longer begin now';
   }
   // A machine that is down gets a repair instead of a successor, because only a repair may use the provider's reserve.
   if (successor === undefined && hasOutage(old, 'silence')) {

@@ -64,16 +64,16 @@ function describePair(
 
 /**
  * Finds a machine that has served since the survivor's backup was taken. Restoring that backup would lose writes. A
- * probe cannot tell a member without a leader from one that is only too slow to answer.
+ * probe cannot tell a member without a leader from one that is only too slow to answer. An only member always has one.
  */
 export function findRevivedSurvivor({ cluster, machines }: ClusterSnapshot): MachineView | undefined {
-  const { isFromSurvivor, takenAt } = cluster.restore ?? {};
+  const { isFromSurvivor, leavesRelease, takenAt } = cluster.restore ?? {};
   const hasServed = ({ role, gone, facts, history: { apiReturnedAt } }: MachineView): boolean =>
     role === 'control-plane' &&
     !gone &&
     facts !== undefined &&
     (servesKubernetes(facts) ||
-      facts.etcd?.leaderId !== undefined ||
+      (facts.etcd?.leaderId !== undefined && leavesRelease !== true) ||
       (apiReturnedAt !== undefined && takenAt !== undefined && apiReturnedAt > takenAt));
   return isFromSurvivor === true ? machines.find(hasServed) : undefined;
 }

@@ -1,6 +1,6 @@
 /** Finds the machines that still hold the etcd that a restore replaces. */
 import { nodeNameOf, reportedHostname } from '../../../machines/reported-names';
-import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import { requestOf, type ClusterSnapshot, type MachineView } from '../../model/cluster-snapshot';
 import { hasConfig } from '../health/machine-health';
 
 /** The actor recorded for a restore that remediation started. */
@@ -27,11 +27,14 @@ export function unwipedMachines({ cluster, machines }: ClusterSnapshot): readonl
       );
 }
 
-/** Whether the restore has told a machine to wipe itself. A reset call that failed may have arrived all the same. */
-export function hasWipeBegun({ cluster, machines }: ClusterSnapshot): boolean {
+/**
+ * Whether the restore has told a machine to wipe itself, or has given one up. A reset call that failed may have arrived
+ * all the same.
+ */
+export function hasWipeBegun({ cluster, machines, requests }: ClusterSnapshot): boolean {
   const begunAt = cluster.restore?.begunAt;
-  const mayBeWiped = ({ role, resetSentAt, resetAttempts }: MachineView): boolean => {
-    const sentAt = resetAttempts?.lastAt ?? resetSentAt;
+  const mayBeWiped = ({ role, requestId, resetSentAt, resetAttempts }: MachineView): boolean => {
+    const sentAt = resetAttempts?.lastAt ?? resetSentAt ?? requestOf({ requests }, requestId)?.gateOpenedAt;
     return role === 'control-plane' && sentAt !== undefined && begunAt !== undefined && sentAt >= begunAt;
   };
   return machines.some(mayBeWiped);

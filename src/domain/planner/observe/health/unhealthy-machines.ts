@@ -13,7 +13,7 @@ import { awaitingWipe, isVoter, stayingControlPlane } from '../etcd/control-plan
 import { observeMembership } from '../etcd/observe-membership';
 import { isChangeInFlight } from '../changes/observe-config-change';
 import { isUnhealthyFromKubernetes } from '../changes/observe-kubernetes';
-import { isUpgrading } from '../changes/observe-talos-versions';
+import { isBrokenByRelease, isUpgrading } from '../changes/observe-talos-versions';
 import { currentRejection } from '../changes/config-status';
 import type { ConditionReason } from '../../../shared/condition-names';
 import { describeInstallTrouble } from './describe-installation';
@@ -27,6 +27,8 @@ import { adviseOnCni, withWaits } from './describe-waits';
 import { lacksOnlyExtension } from './machine-health';
 import { hasTimedOut } from './has-timed-out';
 import { removalRecordedAt } from '../supply/read-departure';
+import { isReleaseProven } from '../changes/observe-release';
+import { rollbackOfRelease } from '../changes/observe-rollback';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
@@ -85,7 +87,7 @@ export function healthProblems(snapshot: ClusterSnapshot, set: MachineSetView): 
         !isUpgrading(m),
     )
     .flatMap((machine) => {
-      const problem = blameOverload(snapshot, healthProblem(snapshot, machine));
+      const problem = blameOverload(snapshot, blameRelease(snapshot, healthProblem(snapshot, machine)));
       return (awaitsSuccessor(snapshot, machine) ? problem : askedFor(machine, problem)) ?? [];
     });
 }
@@ -124,6 +126,19 @@ const blameOverload = (
 ): HealthProblem | undefined =>
   problem !== undefined && isBeyondRepair(snapshot, problem.machine)
     ? { ...problem, isTenantControlled: true, reason: OVERLOADED, message: OUT_OF_MEMORY }
+    : problem;
+
+/** A member that cannot be rolled back from a release which works on others is at fault itself, whichever component fails. */
+const blameRelease = (
+  snapshot: ClusterSnapshot,
+  problem: HealthProblem | undefined,
+): HealthProblem | undefined =>
+  problem !== undefined &&
+  snapshot.cluster.takesBackSince !== undefined &&
+  isBrokenByRelease(problem.machine) &&
+  rollbackOfRelease(snapshot, problem.machine) === undefined &&
+  isReleaseProven(snapshot)
+    ? { ...problem, isTenantControlled: false }
     : problem;
 
 /** A replacement that a user requested skips the health timeouts, and applies to healthy machines too. */

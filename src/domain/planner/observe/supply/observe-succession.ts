@@ -13,6 +13,7 @@ import { isVoter, stayingControlPlane } from '../etcd/control-plane-removals';
 import { observeMembership } from '../etcd/observe-membership';
 import { controlPlaneRequests, isMoving } from './observe-move';
 import { isBeingRemoved } from './read-departure';
+import { findReleaseReplacement } from '../changes/release-replacement';
 
 /** A call to leave etcd has ended by then. */
 const LEAVE_CALL_MS = 5 * MINUTE_MS;
@@ -25,8 +26,11 @@ export interface Successor {
 }
 
 export interface Succession {
-  /** In a `join`, machines are added to a control plane that grows or is repaired, and wait for no old one. */
-  readonly change: 'upgrade' | 'resize' | 'move' | 'listing' | 'join';
+  /**
+   * In a `join`, machines are added to a control plane that grows or is repaired, and wait for no old one. In a `return`,
+   * one with the working release replaces a member that another release has broken.
+   */
+  readonly change: 'upgrade' | 'return' | 'resize' | 'move' | 'listing' | 'join';
   /** It includes those whose removal has begun and can still be taken back. */
   readonly olds: readonly MachineView[];
   /** From the newest to the oldest. */
@@ -38,6 +42,14 @@ export function observeSuccession(snapshot: ClusterSnapshot): Succession | undef
   const set = controlPlaneSet(snapshot);
   if (set === undefined || !isInService(snapshot) || snapshot.cluster.restore !== undefined) {
     return undefined;
+  }
+  const { old, request, successor } = findReleaseReplacement(snapshot) ?? {};
+  if (old !== undefined && request !== undefined) {
+    return {
+      change: 'return',
+      olds: [old],
+      successors: [{ name: request.name, request, machine: successor }],
+    };
   }
   return set.sourceKind === 'machines' ? ofListed(snapshot, set) : ofRequested(snapshot);
 }

@@ -105,9 +105,9 @@ export const HALT_CAUSES: CauseRules<HaltWait> = {
     notifyAfterMs: 0,
   },
   NewMachine: {
-    summary: 'a release that failed on a new machine needs another, and none can be added',
+    summary: 'a release that has failed must be tried on a new machine, and none can be added',
     text: ({ target, obstacle }) =>
-      `Talos ${target} has failed on a new machine, so only another one may bring it, but ${obstacle}`,
+      `Talos ${target} has failed before, so only a new machine may bring it, but ${obstacle}`,
     actor: 'either',
     remedy: 'Remove the obstacle that the message names, or choose another release.',
     advise: ({ machine }, snapshot) => adviseOnObstacle(snapshot, machine),

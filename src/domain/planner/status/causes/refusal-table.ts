@@ -36,6 +36,10 @@ export const REFUSALS: Readonly<Record<RefusalReason, RefusalRule>> = {
     summary: 'the machine may have newer etcd data than any backup',
     remedy: 'Fix the machine, and keep its data: it holds the only copy of etcd.',
   },
+  NoWorkingRelease: {
+    summary: 'a new machine would get the Talos release that has failed on this one',
+    remedy: 'Choose a newer release.',
+  },
   LastServer: passing('no other machine serves the Kubernetes API'),
 
   Kept: { summary: 'the machine is excluded from replacement', remedy: 'Fix the machine, or unprotect it.' },

@@ -68,6 +68,11 @@ export const REPAIR_CAUSES: CauseRules<RepairWait> = {
     notifyAfterMs: 2 * MINUTE_MS,
     retriedIn: ({ refusal, problem }) => (refusal === 'RetriesExhausted' ? problem.machine.setId : undefined),
   },
+  PredecessorReboot: {
+    summary:
+      'neither the machine nor its successor works, so it gets a reboot before one of them is given up',
+    actor: 'nobody',
+  },
   RequestedRepair: {
     summary: 'a repair that an operator requested is running',
     text: ({ action }) => `${REPAIR_WORDS[action]} on request`,

@@ -78,6 +78,10 @@ export const RESTORE_CAUSES: CauseRules<RestoreWait> = {
         : describeUnread(restore.readFailure),
     actor: 'nobody',
   },
+  RestoreAwaitsRelease: {
+    summary: 'the restore is waiting for a machine with a working Talos release',
+    actor: 'nobody',
+  },
   RestoreCannotRead: {
     summary: 'the restore cannot read its backup',
     text: ({ failure }) => describeUnread(failure),

@@ -20,6 +20,11 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
     text: ({ machine, upgrade }, snapshot) => describeReboot(upgrade) + describeReturn(snapshot, machine),
     actor: 'nobody',
   },
+  ReplacingForRelease: {
+    summary: 'a Talos release has broken the machine, so one with the working release replaces it',
+    text: ({ to }) => `being replaced by a machine with Talos ${to}`,
+    actor: 'nobody',
+  },
   RollingBackTalos: {
     summary: 'the machine is returning to its previous Talos image',
     text: ({ to }) => `returning to Talos ${to}`,
