@@ -12,6 +12,7 @@ import { FleetUpgradesModule } from '../modules/fleet-upgrades/fleet-upgrades.mo
 import { FleetUpgradeRunner } from '../modules/fleet-upgrades/run-fleet-upgrades';
 import { MaintenanceModule } from '../modules/maintenance/maintenance.module';
 import { PatchUpgrades } from '../modules/maintenance/patch-upgrades';
+import { UpgradeResets } from '../modules/maintenance/upgrade-resets';
 import { RefreshReleases } from '../modules/releases/refresh-releases';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
 import { Config } from '../platform/config/config';
@@ -32,9 +33,11 @@ export class FleetUpgradeWorkerModule {
     configs: ConfigUpgrades,
     stored: StoredPlatformConfigs,
     exclusive: ExclusiveRuns,
+    resets: UpgradeResets,
   ) {
     jobs.register('fleetUpgrades', (signal) => runner.poll(new Date(), signal));
     jobs.register('patchUpgrades', () => patches.plan(new Date()));
+    jobs.register('upgradeResets', (signal) => resets.run(signal));
     jobs.register('configUpgrades', () =>
       exclusive.run('configUpgrades', async () => {
         await stored.declare();

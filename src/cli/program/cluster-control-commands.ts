@@ -47,7 +47,8 @@ export function declareClusterControlCommands(cluster: Command): void {
   });
   leaf(cluster, {
     usage: 'rotate-ca <name>',
-    about: 'Rotate the CAs and tokens, which ends break-glass access and the credentials of removed workers',
+    about:
+      'Rotate the CAs and tokens, which ends break-glass access and the credentials of removed workers; it waits for no upgrade',
     summary: 'Rotate the CAs, ending all earlier certificates',
     examples: [
       'quorate cluster rotate-ca shop --reason "a break-glass kubeconfig leaked" --wait',

@@ -212,7 +212,7 @@ function declareFleetUpgradeCommands(fleet: Command): void {
   });
   for (const [verb, about] of [
     ['pause', 'Pause after the clusters in progress finish'],
-    ['resume', 'Resume a paused or halted fleet upgrade'],
+    ['resume', 'Resume a paused or halted fleet upgrade, without its failed clusters'],
     ['abort', 'Abort after the clusters in progress finish; the rest stay unchanged'],
   ] as const) {
     leaf(upgrade, {

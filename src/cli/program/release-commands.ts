@@ -13,7 +13,8 @@ export function declareReleaseCommands(program: Command): void {
   }).alias('ls');
   leaf(release, {
     usage: 'withdraw <version>',
-    about: 'Stop offering a release; clusters that run it are unaffected',
+    about: 'Stop offering a release, and stop the upgrades to it; machines that run it keep it',
+    summary: 'Stop offering a release, and stop the upgrades to it',
     examples: ['quorate release withdraw 1.13.8 --reason "etcd loses writes" --use 1.13.9'],
     options: [
       required('--reason <text>', 'reason, visible to tenants'),

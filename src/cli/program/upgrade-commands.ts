@@ -48,7 +48,8 @@ export function declareUpgradeCommands(cluster: Command): void {
   });
   leaf(cluster, {
     usage: 'upgrades <name>',
-    about: 'List Talos and Kubernetes upgrade targets, and why others are unavailable',
+    about:
+      'List Talos and Kubernetes upgrade targets, the return after a failed upgrade, and why others are unavailable',
     summary: 'List the versions that a cluster can upgrade to',
     examples: ['quorate cluster upgrades shop'],
     run: () => loadClusters().upgrades,
@@ -79,7 +80,9 @@ export function declareUpgradeCommands(cluster: Command): void {
   leaf(rollout, {
     usage: 'abort <cluster>',
     formerly: ['abort-upgrade'],
-    about: 'Abort the rollout after the current machine; the rest stay unchanged',
+    about:
+      'Give the rollout up after the current machine; a Talos image that awaits its reboot is undone with a reboot',
+    summary: 'Give the rollout up after the current machine',
     examples: ['quorate cluster rollout abort shop --reason "wrong version"'],
     options: [REASON()],
     run: () => loadControls().rollout('abort'),
@@ -87,7 +90,8 @@ export function declareUpgradeCommands(cluster: Command): void {
   leaf(rollout, {
     usage: 'retry <cluster>',
     formerly: ['retry-upgrade'],
-    about: 'Retry a halted or aborted upgrade or config rollout',
+    about: 'Retry a halted or aborted upgrade or config rollout; a withdrawn Talos release is not installed',
+    summary: 'Retry a halted or aborted upgrade or config rollout',
     examples: [
       'quorate cluster rollout retry shop --wait',
       'quorate cluster rollout retry shop --tenant acme',

@@ -68,6 +68,8 @@ export const MEMBER_CLUSTER = Prisma.sql`
       AND c.health_checks @> '{"results": [{"state": "failed"}]}', false),
     'isTenantHalt', coalesce(c.failed_changes #>> '{release,cause}' = 'tenant'
       AND c.failed_changes #>> '{release,talosVersion}' = c.spec ->> 'talosVersion', false),
+    'takesBack', c.takes_back_since IS NOT NULL, 'talosReturns', c.maintenance -> 'talosReturns',
+    'isPlatformTalos', c.maintenance #> '{upgradedFrom,talosVersion,0}' IS NOT NULL,
     'failedOn', CASE WHEN c.stuck <> '[]' THEN (${FAILED_ON}) END,
     'remainingWorkers', CASE WHEN m.state = 'Upgrading' THEN ${REMAINING_WORKERS} END,
     'probes', CASE WHEN c.state <> 'Ready' OR m.state = 'Upgrading' THEN (${PROBES}) END,

@@ -13,6 +13,7 @@ import {
   hasRecentKill,
   hasSettled,
   hasTenantCause,
+  isGivenUp,
   isStoppedByKill,
   readyOf,
   unhealthy,
@@ -127,8 +128,10 @@ function checkAgents(cluster: MemberCluster, now: Date): Outcome | undefined {
 const isHeldByTenant = ({ reason }: Condition): boolean =>
   reason === 'Locked' || reason === 'WebhookCanBlock';
 
-const pending = ({ conditions }: MemberCluster): Condition[] =>
-  conditions.filter(({ type, status }) => type.endsWith('UpToDate') && status === 'False');
+const pending = (cluster: MemberCluster): Condition[] =>
+  cluster.conditions.filter(
+    (one) => one.type.endsWith('UpToDate') && one.status === 'False' && !isGivenUp(cluster, one),
+  );
 
 /** The cluster's condition of a type, unless it is true or its fault is older than the config. */
 const newFault = (cluster: MemberCluster, type: ConditionType): Condition | undefined =>

@@ -5,9 +5,10 @@ import type { StoredMove } from '../planner/model/move-view';
 import type { HeldPeriod } from '../planner/model/verdict';
 import { OVERLOADED } from '../planner/observe/health/observe-overload';
 import { unheldMs } from '../planner/status/verdict/record-holds';
-import { UPGRADES } from '../planner/status/condition-queries';
+import { STOPS, UPGRADES } from '../planner/status/condition-queries';
 import type { Condition } from '../shared/condition';
 import type { ConditionType } from '../shared/condition-names';
+import type { TalosReturn } from '../versions/talos-return';
 import type { AskedVersions } from '../versions/version-verdict';
 
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
@@ -31,6 +32,7 @@ export const MEMBER_CAUSES = [
   'Unfinished',
   'InternalError',
   'Unproven',
+  'Withdrawn',
 ] as const;
 export type MemberCause = (typeof MEMBER_CAUSES)[number];
 
@@ -118,6 +120,11 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly remainingWorkers?: 'upgrading' | 'blocked' | null;
   /** Its Talos release has failed for a cause that its tenant controls, on a machine that may be gone. */
   readonly isTenantHalt?: boolean;
+  /** A Talos upgrade that stops holds no other change. One that stopped before 0.9.0 does. */
+  readonly takesBack?: boolean;
+  /** The platform chose its Talos version. */
+  readonly isPlatformTalos?: boolean;
+  readonly talosReturns?: readonly TalosReturn[] | null;
   /** The kinds of machines on which an upgrade or a config has failed. */
   readonly failedOn?: readonly ('managed' | 'offered' | 'tenant')[] | null;
 }
@@ -186,6 +193,10 @@ export const isLongDegraded = (cluster: MemberCluster, now: Date): boolean =>
 
 export const unfinishedUpgrades = ({ conditions }: MemberCluster): Condition[] =>
   conditions.filter(({ type, status }) => UPGRADES.includes(type) && status !== 'True');
+
+/** Whether the condition is that of a Talos upgrade without which the cluster goes on. */
+export const isGivenUp = ({ takesBack }: MemberCluster, { type, reason }: Condition): boolean =>
+  takesBack === true && type === 'TalosUpToDate' && STOPS.includes(reason);
 
 export const isOutsideWindow = (cluster: MemberCluster): boolean =>
   unfinishedUpgrades(cluster).some(({ reason }) => reason === 'OutsideWindow');

@@ -1,6 +1,8 @@
 /** Why a cluster cannot begin an upgrade or a move. Only Ready clusters without a hold begin. */
 import { HOUR_MS } from '../shared/units';
-import { unfinishedUpgrades, type MemberCluster } from './fleet-member';
+import type { Condition } from '../shared/condition';
+import type { AskedVersions } from '../versions/version-verdict';
+import { isGivenUp, unfinishedUpgrades, type MemberCluster } from './fleet-member';
 
 /** A config change that takes longer than this may never finish, as with a dead worker. */
 const RECONFIGURING_MS = HOUR_MS;
@@ -28,9 +30,22 @@ export function whyMoveWaits(
     : whyChangeWaits(overridesWindow, cluster, now);
 }
 
-/** A patch release also waits for the cluster's other upgrades. */
-export function whyPatchWaits(cluster: MemberCluster, now: Date): string | undefined {
-  const isBusy = !cluster.isObserved || unfinishedUpgrades(cluster).some(({ reason }) => reason !== 'Locked');
+/**
+ * A patch release also waits for the cluster's other upgrades, unless they are given up. One of Talos would begin a new
+ * attempt, so it still waits for a tenant's own upgrade or abort.
+ */
+export function whyPatchWaits(
+  versions: AskedVersions,
+  cluster: MemberCluster,
+  now: Date,
+): string | undefined {
+  const mayPass = (condition: Condition): boolean =>
+    isGivenUp(cluster, condition) &&
+    (versions.talosVersion === undefined ||
+      (cluster.isPlatformTalos === true && condition.reason !== 'Aborted'));
+  const isBusy =
+    !cluster.isObserved ||
+    unfinishedUpgrades(cluster).some((one) => one.reason !== 'Locked' && !mayPass(one));
   return whyChangeWaits(false, cluster, now) ?? (isBusy ? ANOTHER_CHANGE : undefined);
 }
 

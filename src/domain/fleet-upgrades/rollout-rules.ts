@@ -162,7 +162,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
 
   patch: ({ versions }) => ({
     evaluate: (check) => evaluateVersionMember({ versions, overridesWindow: false, patchOnly: false }, check),
-    whyWaits: whyPatchWaits,
+    whyWaits: (cluster, now) => whyPatchWaits(versions, cluster, now),
     earliestStart: earliestPatchStart,
     beginsEarly: () => false,
     start: (cluster) => startUpgrade(cluster, { versions, isPatch: true, overridesWindow: false }),

@@ -36,6 +36,7 @@ const REASONS: Readonly<Record<MemberCause, string>> = {
   NoRestoreNeeded: 'no restore needed',
   Degraded: 'degraded',
   Unproven: 'unproven',
+  Withdrawn: 'release withdrawn',
 };
 
 const REFUSALS: Readonly<Partial<Record<string, MemberCause>>> = {

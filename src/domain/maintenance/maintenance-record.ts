@@ -7,9 +7,16 @@ import { namedVersion, VERSION_PARTS, type VersionPart } from '../versions/resol
 import { pickFeatures } from '../templates/feature-table';
 import { pickPoolSettings } from '../templates/pool-table';
 import { word, type Stored } from '../shared/stored';
+import { lowersTalos, startOfChange, TalosReturn, type AttemptEnd } from '../versions/talos-return';
+
+const VersionsByPart = z.partialRecord(word<VersionPart>(), z.array(z.string()));
 
 export const MaintenanceRecord = z.object({
-  upgradedFrom: z.partialRecord(word<VersionPart>(), z.array(z.string())).optional(),
+  upgradedFrom: VersionsByPart.optional(),
+  /** The versions that the platform chose and then set back, since the tenant last changed that version. */
+  takenBack: VersionsByPart.optional(),
+  /** The latest return from each Talos release, oldest first. */
+  talosReturns: z.array(TalosReturn).optional(),
   /** When the latest patch upgrade began. No machine is touched before there is a newer backup. */
   patchedAt: z.string().optional(),
   /** When the platform last began an upgrade that keeps to the window. Earlier requests do not exempt it. */
@@ -39,6 +46,8 @@ export interface PlatformUpgrade {
   readonly isImmediate: boolean;
   /** Why an operator ignores the window. */
   readonly overrideReason?: string | undefined;
+  /** It sets the versions back after an upgrade of the platform was given up. */
+  readonly isReset?: true;
 }
 
 /** More upgrades than this without a commit to Git would take years. */
@@ -50,6 +59,7 @@ export function recordChange(
   [before, after]: readonly [ClusterSpec, ClusterSpec],
   platform: PlatformUpgrade | undefined,
   now: Date,
+  end?: AttemptEnd,
 ): MaintenanceRecord {
   const changed = VERSION_PARTS.filter((part) => before[part] !== after[part]);
   const isNewAttempt = changed.includes('talosVersion') || changesImages(before, after);
@@ -57,18 +67,54 @@ export function recordChange(
   if (changed.length === 0) {
     return record;
   }
-  const { patchedAt: _patchedAt, upgradedAt: _upgradedAt, postponedUntil: _postponedUntil, ...rest } = record;
-  const upgradedFrom = { ...record.upgradedFrom };
-  for (const part of changed) {
-    const named = new Set([...(upgradedFrom[part] ?? []), namedVersion(before, part)]);
-    upgradedFrom[part] = platform === undefined ? [] : [...named].slice(-MOST_REMEMBERED);
+  const chosen = changed.reduce((sum, part) => recordChooser(sum, part, [before, after], platform), record);
+  const next = lowersTalos(before, after)
+    ? withReturn(chosen, { from: before.talosVersion, at: now.toISOString(), ...(end && { end }) })
+    : chosen;
+  // A Kubernetes upgrade of the platform may still be under way, and keeps its terms.
+  if (platform?.isReset === true || (lowersTalos(before, after) && changed.length === 1)) {
+    return next;
   }
+  const { patchedAt: _patchedAt, upgradedAt: _upgradedAt, postponedUntil: _postponedUntil, ...rest } = next;
   return {
     ...rest,
-    upgradedFrom,
     ...(platform?.isPatch === true && { patchedAt: now.toISOString() }),
     ...(platform?.isImmediate === false && { upgradedAt: now.toISOString() }),
   };
+}
+
+/** Remembers the versions that the tenant's file may name although the platform has left them. */
+function recordChooser(
+  record: MaintenanceRecord,
+  part: VersionPart,
+  [before, after]: readonly [ClusterSpec, ClusterSpec],
+  platform: PlatformUpgrade | undefined,
+): MaintenanceRecord {
+  const { upgradedFrom, takenBack } = record;
+  const adding = (versions: readonly string[] | undefined, version: string): string[] =>
+    [...new Set([...(versions ?? []), version])].slice(-MOST_REMEMBERED);
+  if (platform === undefined) {
+    return {
+      ...record,
+      upgradedFrom: { ...upgradedFrom, [part]: [] },
+      ...(takenBack && { takenBack: { ...takenBack, [part]: [] } }),
+    };
+  }
+  if (platform.isReset !== true) {
+    const named = adding(upgradedFrom?.[part], namedVersion(before, part));
+    return { ...record, upgradedFrom: { ...upgradedFrom, [part]: named } };
+  }
+  const earlier = (upgradedFrom?.[part] ?? []).filter((named) => named !== namedVersion(after, part));
+  return {
+    ...record,
+    upgradedFrom: { ...upgradedFrom, [part]: earlier },
+    takenBack: { ...takenBack, [part]: adding(takenBack?.[part], before[part]) },
+  };
+}
+
+function withReturn(record: MaintenanceRecord, latest: TalosReturn): MaintenanceRecord {
+  const others = (record.talosReturns ?? []).filter(({ from }) => from !== latest.from);
+  return { ...record, talosReturns: [...others, latest].slice(-MOST_REMEMBERED) };
 }
 
 /** Reasons of the condition ConfigUpToDate with which machines still get a config change. */
@@ -139,7 +185,7 @@ function machineInputs(spec: ClusterSpec, other: ClusterSpec): string {
  * because a machine has only one config.
  */
 export const changesMachines = (before: ClusterSpec, after: ClusterSpec): boolean =>
-  machineInputs(before, after) !== machineInputs(after, before);
+  machineInputs(startOfChange(before, after), after) !== machineInputs(after, before);
 
 /** Whether a change of the spec gives existing machines another image. */
 export const changesImages = (before: ClusterSpec, after: ClusterSpec): boolean =>

@@ -17,6 +17,7 @@ const UPGRADE_REASONS: readonly ConditionReason[] = [
   'OutsideWindow',
   'RolledBack',
   'UpgradeTimedOut',
+  'Withdrawn',
   'ComponentTimedOut',
   'ComponentRefused',
   'ImagesMissing',

@@ -4,8 +4,9 @@ import { describeSet } from '../shared/display-labels';
 import { sameVersion } from '../versions/parse-version';
 import { talosHas } from '../versions/talos-capabilities';
 import { apiDowntime } from './api-downtime';
-import { listImageChanges, type ImageChange } from '../schematic/list-image-changes';
+import type { ImageChange } from '../schematic/list-image-changes';
 import {
+  listNewImages,
   listUpgradeActions,
   replacesControlPlane,
   withActions,
@@ -28,7 +29,7 @@ export function describeRollout(change: PreviewedChange, configs: readonly Confi
   return [
     ...(upgradesTalos ? [talosUpgrade(change)] : []),
     ...(needsNts ? [NEEDS_NTS] : []),
-    ...listImageChanges(before, after).map((image) => reimaging(image, upgradesTalos)),
+    ...listNewImages(change).map((image) => reimaging(image, upgradesTalos)),
     ...(upgradesKubernetes ? [kubernetesUpgrade(change, groups)] : []),
     ...(upgradesTalos || upgradesKubernetes ? lockedMachines(change) : skippedMachines(groups)),
     ...groups.flatMap((group) => configChange(group, upgradesTalos)),

@@ -17,7 +17,7 @@ export function listConsequences(
   after: ClusterSpec,
   groups: readonly ConfigGroup[],
   machines: readonly RunningMachine[] = [],
-  traits: Pick<PreviewedChange, 'hiddenNodes' | 'upgradesInPlace'> = {},
+  traits: Pick<PreviewedChange, 'hiddenNodes' | 'upgradesInPlace' | 'isGivenUp'> = {},
 ): Consequence[] {
   if (before === undefined) {
     const created = listMachineSets(after)

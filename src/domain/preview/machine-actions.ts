@@ -4,7 +4,7 @@ import { listMachineSets } from '../clusters/list-machine-sets';
 import { findReplacementObstacle, isPatchUpgrade } from '../clusters/upgrade-by-replacement';
 import type { MarkKind } from '../machines/machine-marks';
 import { readVersion, sameVersion } from '../versions/parse-version';
-import { hasOwnImage, listImageChanges } from '../schematic/list-image-changes';
+import { hasOwnImage, listImageChanges, type ImageChange } from '../schematic/list-image-changes';
 import type { ConfigEffect, ConfigGroup } from './preview-configs';
 
 /** Without its versions, a machine is taken to run those of the stored spec. */
@@ -25,6 +25,8 @@ export interface PreviewedChange {
   readonly hiddenNodes?: boolean | undefined;
   /** The operator has turned upgrades by replacement off. */
   readonly upgradesInPlace?: boolean;
+  /** The Talos upgrade stays given up, so no machine gets another release or image. */
+  readonly isGivenUp?: boolean;
 }
 
 export const UPGRADE_ACTIONS = ['replace', 'reboot', 'restart-components', 'skip', 'none'] as const;
@@ -80,6 +82,7 @@ export function listUpgradeActions(change: PreviewedChange): ReadonlyMap<string,
   const isReplaced = replacesControlPlane(change);
   const actionOf = (machine: PreviewedMachine): UpgradeAction => {
     const has = (part: Part): boolean =>
+      (part === 'talosVersion' && change.isGivenUp === true) ||
       sameVersion(installedVersion(machine, part) ?? before[part], after[part]);
     if (machine.state === 'Deleting' || (has('talosVersion') && has('kubernetesVersion'))) {
       return 'none';
@@ -95,13 +98,14 @@ export function listUpgradeActions(change: PreviewedChange): ReadonlyMap<string,
   return new Map(machines.map((machine) => [machine.name, actionOf(machine)]));
 }
 
+export const listNewImages = ({ before, after, isGivenUp }: PreviewedChange): readonly ImageChange[] =>
+  isGivenUp === true ? [] : listImageChanges(before, after);
+
 export function withActions(change: PreviewedChange, groups: readonly ConfigGroup[]): GroupWithAction[] {
   const { before, after } = change;
   const isUpgrade = !sameVersion(before.talosVersion, after.talosVersion);
   const isReplaced = isUpgrade && replacesControlPlane(change);
-  const reimaged = new Set(
-    listImageChanges(before, after).map(({ machine, machineSet }) => machine ?? machineSet),
-  );
+  const reimaged = new Set(listNewImages(change).map(({ machine, machineSet }) => machine ?? machineSet));
   const ownImages = new Set(after.machines.filter(hasOwnImage).map(({ machineId }) => machineId));
   const actionOf = ({ effect, role, machine, machineSet }: ConfigGroup): GroupWithAction['action'] => {
     if (effect === 'install' || effect === 'remove') {

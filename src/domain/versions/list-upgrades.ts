@@ -6,7 +6,7 @@ import { latestKubernetes } from './kubernetes-releases';
 import { checkClusterVersionChange } from './check-version-change';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
-import type { VersionSpan, VersionContext, VersionPair } from './version-verdict';
+import type { ReleaseInForce, VersionSpan, VersionContext, VersionPair } from './version-verdict';
 
 export interface UpgradeRemark {
   readonly code: string;
@@ -28,22 +28,28 @@ export interface UpgradeTarget {
 export interface Upgrades {
   readonly talos: readonly UpgradeTarget[];
   readonly kubernetes: readonly UpgradeTarget[];
+  /** The return to the release in force, after a Talos upgrade has stopped. */
+  readonly talosReturn?: UpgradeTarget;
 }
 
 export interface ClusterVersions extends VersionPair {
   /** The Talos versions that the machines run, if they differ from the spec. */
   readonly observedTalos?: readonly string[];
   readonly kubernetesSpan?: VersionSpan | undefined;
+  /** Set if the upgrade to the spec's Talos release has stopped. */
+  readonly inForce?: ReleaseInForce | undefined;
+  readonly createdWithTalos?: string;
 }
 
 export function listUpgrades(current: ClusterVersions, context: VersionContext): Upgrades {
-  const { talosVersion, kubernetesVersion } = current;
+  const { talosVersion, kubernetesVersion, inForce } = current;
   const known = knownKubernetes(kubernetesVersion, context);
   const nextKubernetes = known.filter((v) => minorsUp(kubernetesVersion, v) === 1).at(-1);
   const evaluate = (to: Partial<VersionPair>, version: string, next: string | undefined): UpgradeTarget =>
     checkTarget(current, { talosVersion, kubernetesVersion, ...to }, version, next, context);
   const nextTalos = nextStop(talosVersion, kubernetesVersion, context);
   return {
+    ...(inForce && { talosReturn: evaluate({ talosVersion: inForce.version }, inForce.version, undefined) }),
     talos: worthNaming(talosVersion, knownTalos(context))
       .map((version) => evaluate({ talosVersion: version }, version, nextTalos))
       .reverse(),
@@ -60,9 +66,9 @@ function checkTarget(
   next: string | undefined,
   context: VersionContext,
 ): UpgradeTarget {
-  const { observedTalos = [], kubernetesSpan } = from;
+  const { talosVersion, kubernetesVersion, observedTalos = [], ...machines } = from;
   const { violations, warnings } = checkClusterVersionChange(
-    { from, to, observedTalos, kubernetesSpan },
+    { ...machines, from: { talosVersion, kubernetesVersion }, to, observedTalos },
     context,
   );
   const remark = ({ code, reason, remedy }: UpgradeRemark): UpgradeRemark => ({ code, reason, remedy });

@@ -4,6 +4,7 @@ import { latestOfMinor } from './release';
 import type { Violation } from '../shared/errors';
 import { listRemedies } from './offer-talos';
 import { compareVersions, isMinorVersion, minorOf } from './parse-version';
+import { declinedReleases, type TalosReturn } from './talos-return';
 import { KUBERNETES_PATH, TALOS_PATH, type VersionContext, type VersionPair } from './version-verdict';
 
 export const VERSION_PARTS = ['talosVersion', 'kubernetesVersion'] as const;
@@ -27,6 +28,8 @@ export interface VersionRequest {
   /** Absent for a new cluster. */
   readonly current?: VersionPair | undefined;
   readonly upgradedFrom?: UpgradedFrom | undefined;
+  /** The versions that the platform chose and then set back. A file may have been updated to one meanwhile. */
+  readonly takenBack?: UpgradedFrom | undefined;
 }
 
 /** The version as the cluster's template names it. */
@@ -46,19 +49,24 @@ function latestAllowed(
 }
 
 /** The patch release to which a cluster that follows a minor version is due to be upgraded. */
-export function duePatch(spec: Versions, part: VersionPart, context: VersionContext): string | undefined {
+export function duePatch(
+  spec: Versions & { readonly talosReturns: readonly TalosReturn[] | undefined },
+  part: VersionPart,
+  context: VersionContext,
+): string | undefined {
   const latest =
     spec.follows?.includes(part) && latestAllowed(part, minorOf(spec[part]), spec[part], context);
-  return latest && compareVersions(latest, spec[part]) > 0 ? latest : undefined;
+  const declined = part === 'talosVersion' ? declinedReleases(spec.talosReturns) : [];
+  return latest && compareVersions(latest, spec[part]) > 0 && !declined.includes(latest) ? latest : undefined;
 }
 
 /** A cluster that already runs the minor version keeps its release, because patches wait for its maintenance window. */
 export function resolveVersions(
-  { written, exact, current, upgradedFrom }: VersionRequest,
+  { written, exact, current, upgradedFrom, takenBack }: VersionRequest,
   context: VersionContext,
 ): { readonly versions: Versions; readonly warnings: readonly Violation[] } {
   const warnings: Violation[] = [];
-  const resolve = (part: VersionPart): string => {
+  const choose = (part: VersionPart): string => {
     const named = written[part];
     const asked = exact?.[part];
     const running = current?.[part];
@@ -76,6 +84,15 @@ export function resolveVersions(
     const refused = part === 'talosVersion' ? latestOfMinor(context.catalogue, named)?.version : undefined;
     return isMinorVersion(named) ? (latestAllowed(part, named, running, context) ?? refused ?? named) : named;
   };
+  const resolve = (part: VersionPart): string => {
+    const version = choose(part);
+    const running = current?.[part] ?? version;
+    if (version === running || exact?.[part] !== undefined || takenBack?.[part]?.includes(version) !== true) {
+      return version;
+    }
+    warnings.push(warnOfTakeBack(part, version, running));
+    return running;
+  };
   const follows = VERSION_PARTS.filter((part) => isMinorVersion(written[part]));
   const versions = { talosVersion: resolve('talosVersion'), kubernetesVersion: resolve('kubernetesVersion') };
   return { versions: { ...versions, ...(follows.length > 0 && { follows }) }, warnings };
@@ -86,4 +103,16 @@ const warnOfUpgrade = (part: VersionPart, named: string, running: string): Viola
   code: 'UPGRADED_BY_PLATFORM',
   reason: `The platform upgraded the cluster from ${PART_NAMES[part]} ${named} to ${running}, which it keeps.`,
   remedy: `Write v${running}, or v${minorOf(running)} to follow that minor version.`,
+});
+
+const FLAGS = { talosVersion: '--talos', kubernetesVersion: '--kubernetes' } as const;
+
+const warnOfTakeBack = (part: VersionPart, named: string, running: string): Violation => ({
+  path: PATHS[part],
+  code: 'UPGRADED_BY_PLATFORM',
+  reason: `The platform gave up its upgrade to ${PART_NAMES[part]} ${named}, so the cluster keeps ${running}.`,
+  remedy:
+    compareVersions(named, running) > 0
+      ? `Write v${running}. To try the upgrade again, run: quorate cluster upgrade NAME ${FLAGS[part]} v${named}`
+      : `Write v${running}.`,
 });

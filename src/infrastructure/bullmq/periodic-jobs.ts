@@ -26,6 +26,7 @@ export class JobIntervals {
   fleetUpgrades = 5_000;
   patchUpgrades = 20_000;
   configUpgrades = 20_000;
+  upgradeResets = 30_000;
   supportWarnings = 3_600_000;
   tokenWarnings = 3_600_000;
   sizeAdvice = 300_000;

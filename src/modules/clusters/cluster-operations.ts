@@ -1,4 +1,6 @@
 import { Injectable } from '@nestjs/common';
+import { isStaff } from '../../domain/access/staff-actor';
+import { platformVersionsOf } from '../../domain/maintenance/maintenance-record';
 import { OPERATION_KINDS, type OperationKind } from '../../domain/operations/step-table';
 import {
   MAINTENANCE_KINDS,
@@ -32,6 +34,14 @@ const SUPERSEDING: Partial<Record<OperationKind, string>> = {
   restore: 'the restore of a backup',
 };
 
+/** The platform's upgrade may stay open for days or fail, and `sync --wait` must do neither with it. */
+function isPlatformUpgrade({ kind, requestedBy, finishedAt }: OperationRow, cluster: ClusterRow): boolean {
+  const isOfTalos = isStaff(requestedBy) && platformVersionsOf(cluster.maintenance).includes('talosVersion');
+  return (
+    kind.startsWith('upgrade') && (awaitingWindow(cluster).length > 0 || (isOfTalos && finishedAt === null))
+  );
+}
+
 @Injectable()
 export class ClusterOperations {
   constructor(
@@ -58,6 +68,11 @@ export class ClusterOperations {
   ): Promise<OperationRow> {
     await this.supersede(tx, cluster, { kinds: supersededBy(kinds[0]) }, what);
     return this.create(tx, cluster, kinds, requestedBy);
+  }
+
+  /** Starts an update that leaves all other operations running. */
+  startBeside(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
+    return this.create(tx, cluster, ['update'], requestedBy);
   }
 
   /** Starts the operations of an upgrade in place of its earlier ones, and leaves all others running. */
@@ -141,9 +156,8 @@ export class ClusterOperations {
   /** For a template sync without changes, returns the latest operation that applied the template, running or finished. */
   async latest(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
     const newest = await this.operations.findNewest(tx, cluster.id);
-    // The platform's upgrade may stay open for days, and `sync --wait` must not wait for it.
-    if (newest?.kind.startsWith('upgrade') === true && awaitingWindow(cluster).length > 0) {
-      return this.create(tx, cluster, ['update'], requestedBy);
+    if (newest !== undefined && isPlatformUpgrade(newest, cluster)) {
+      return this.startBeside(tx, cluster, requestedBy);
     }
     // If the cluster's old operations were pruned, start a new one that tracks whether it has converged.
     return newest ?? this.start(tx, cluster, 'update', requestedBy);

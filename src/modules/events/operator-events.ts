@@ -28,6 +28,8 @@ export const OPERATOR_EVENTS: readonly string[] = [
   ...CLUSTER_STATES,
   ...Object.values(VERDICT_EVENTS),
   ...HALTS,
+  'Withdrawn',
+  'UpgradeTakenBack',
   'OperatorAction',
   'OperatorRestore',
   'UpgradeStarted',

@@ -44,11 +44,12 @@ export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
       this.repository.queued(id),
       this.rules.contextForSpec(tenantId, spec),
     ]);
+    const follower = { ...spec, talosReturns: maintenance.talosReturns };
     // A fleet upgrade notices only a little later that a cluster no longer needs it.
     const isDue = ({ rollout: { kind, versions } }: QueuedUpgrade): boolean =>
       kind === 'patch'
         ? VERSION_PARTS.some(
-            (part) => versions[part] !== undefined && versions[part] === duePatch(spec, part, context),
+            (part) => versions[part] !== undefined && versions[part] === duePatch(follower, part, context),
           )
         : isBehind(versions, spec);
     const timing = { window: spec.maintenanceWindow, postponedUntil: maintenance.postponedUntil };

@@ -8,6 +8,7 @@ import { PostponeMaintenanceHandler, StartMaintenanceHandler } from './maintenan
 import { MaintenanceController } from './maintenance.controller';
 import { MaintenanceRepository } from './maintenance.repository';
 import { PatchUpgrades } from './patch-upgrades';
+import { UpgradeResets } from './upgrade-resets';
 import { WaitingWork } from './waiting-work';
 
 @Module({
@@ -17,11 +18,12 @@ import { WaitingWork } from './waiting-work';
     MaintenanceRepository,
     PatchUpgrades,
     MaintenanceNotices,
+    UpgradeResets,
     WaitingWork,
     GetMaintenanceHandler,
     StartMaintenanceHandler,
     PostponeMaintenanceHandler,
   ],
-  exports: [MaintenanceNotices, PatchUpgrades, WaitingWork],
+  exports: [MaintenanceNotices, PatchUpgrades, UpgradeResets, WaitingWork],
 })
 export class MaintenanceModule {}

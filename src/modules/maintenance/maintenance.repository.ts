@@ -10,6 +10,8 @@ import { newId } from '../../platform/ids';
 import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
 import type { AskedVersions } from '../../domain/versions/version-verdict';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
+import type { TalosReturn } from '../../domain/versions/talos-return';
+import { STOPS } from '../../domain/planner/status/condition-queries';
 import type { ClusterOverview } from '../clusters/cluster-rows';
 
 export interface RunningCluster extends NewMember, Versions {
@@ -19,7 +21,10 @@ export interface RunningCluster extends NewMember, Versions {
   /** The size of a managed control plane. */
   readonly size: string | null;
   readonly warnedOf: readonly string[];
+  readonly talosReturns: readonly TalosReturn[];
 }
+
+export type StoppedCluster = Pick<RunningCluster, 'clusterId' | 'tenantId' | 'cluster'>;
 
 export interface ClusterWithoutBackup extends Pick<ClusterOverview, 'id' | 'backup' | 'conditions'> {
   readonly spec: ClusterSpec;
@@ -64,11 +69,22 @@ export class MaintenanceRepository {
       SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name || '/' || c.name AS name,
              s."talosVersion", s."kubernetesVersion", coalesce(s.follows, '[]') AS follows,
              CASE WHEN c.managed THEN s."controlPlane" #>> '{source,size}' END AS size,
-             coalesce(c.maintenance -> 'warnedOf', '[]') AS "warnedOf"
+             coalesce(c.maintenance -> 'warnedOf', '[]') AS "warnedOf",
+             coalesce(c.maintenance -> 'talosReturns', '[]') AS "talosReturns"
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id,
            jsonb_to_record(c.spec) AS s("talosVersion" text, "kubernetesVersion" text, follows jsonb, "controlPlane" jsonb)
       WHERE ${filter} AND t.kind = 'tenant' AND c.delete_requested_at IS NULL AND c.bootstrapped_at IS NOT NULL
       ORDER BY c.managed DESC, md5(c.id::text)`;
+  }
+
+  /** The clusters whose Talos version the platform chose, and whose status says that the upgrade to it has stopped. */
+  withStoppedUpgrade(): Promise<StoppedCluster[]> {
+    return this.prisma.$queryRaw<StoppedCluster[]>`
+      SELECT id::text AS "clusterId", tenant_id::text AS "tenantId", name AS cluster FROM clusters
+      WHERE maintenance #> '{upgradedFrom,talosVersion,0}' IS NOT NULL AND observed_generation = generation
+        AND jsonb_path_exists(conditions, '$[*] ? (@.type == "TalosUpToDate" && @.reason == $stops[*])',
+                              ${JSON.stringify({ stops: STOPS })}::jsonb)
+      ORDER BY md5(id::text)`;
   }
 
   /** Those of the given clusters that have no backup. */

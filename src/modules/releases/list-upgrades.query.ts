@@ -1,6 +1,10 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { refuseUnavailableChange } from '../../domain/templates/refuse-unavailable-change';
+import { releaseInForce } from '../../domain/planner/observe/changes/release-in-force';
+import { hasStopped } from '../../domain/planner/status/condition-queries';
+import type { ReleaseInForce } from '../../domain/versions/version-verdict';
+import { ClusterInspector } from '../clusters/ports/cluster-inspector';
 import { DomainError } from '../../domain/shared/errors';
 import { listUpgrades, type Upgrades, type UpgradeTarget } from '../../domain/versions/list-upgrades';
 import type { ClusterRow } from '../clusters/cluster-rows';
@@ -34,6 +38,7 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     private readonly machines: ClusterMachineRepository,
     private readonly rules: VersionRules,
     private readonly backups: BackupAvailability,
+    private readonly inspector: ClusterInspector,
   ) {}
 
   async execute({ tenantId, cluster: name }: ListUpgrades): Promise<ClusterUpgrades> {
@@ -47,14 +52,21 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     const context = await this.rules.contextForSpec(tenantId, spec);
     const kubernetesSpan = cluster.kubernetesSpan ?? undefined;
     const living = { talosVersion, kubernetesVersion, observedTalos, kubernetesSpan };
-    const found = listUpgrades(living, context);
+    const { createdWithTalos } = cluster;
+    const inForce = await this.findInForce(cluster);
+    const found = listUpgrades({ ...living, createdWithTalos, inForce }, context);
     const isProtected = expectsBackup(cluster, spec, await this.backups.hasStore());
     return {
       talosVersion,
       kubernetesVersion,
+      ...found,
       talos: found.talos.map((t) => asCarriedOut(t, spec, isProtected)),
-      kubernetes: found.kubernetes,
     };
+  }
+
+  private async findInForce({ id, conditions }: ClusterRow): Promise<ReleaseInForce | undefined> {
+    const inspected = hasStopped(conditions, 'TalosUpToDate') ? await this.inspector.inspect(id) : undefined;
+    return inspected && releaseInForce(inspected.snapshot);
   }
 }
 

@@ -3,6 +3,7 @@ import type { CatalogueNews, Withdrawal } from '../../domain/versions/extend-cat
 import type { KubernetesRelease } from '../../domain/versions/kubernetes-releases';
 import type { PolicyPart, WrittenPolicies } from '../../domain/versions/version-policy';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { KUBERNETES_FEED } from './ports/release-feed';
 
 export interface PolicySubject {
@@ -24,6 +25,13 @@ export class ReleaseCatalogRepository {
         return written === null ? [] : [{ version, reason: written.reason, use: written.use }];
       }),
     };
+  }
+
+  /** Triggers a reconcile of every tenant's clusters that want a Talos release and do not run it everywhere. */
+  async announceToClusters(version: string): Promise<void> {
+    await this.prisma.$executeRaw`
+      ${INSERT_OUTBOX} SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM clusters
+      WHERE spec ->> 'talosVersion' = ${version} AND NOT conditions @> '[{"type": "TalosUpToDate", "status": "True"}]'`;
   }
 
   async kubernetesReleases(): Promise<KubernetesRelease[]> {

@@ -22,7 +22,14 @@ const Target = z
 const Versions = z.strictObject({ current: z.string(), targets: z.array(Target) });
 
 export const ClusterUpgradesView = z
-  .strictObject({ cluster: z.string(), talos: Versions, kubernetes: Versions })
+  .strictObject({
+    cluster: z.string(),
+    talos: Versions,
+    kubernetes: Versions,
+    talosReturn: Target.optional().describe(
+      'After a Talos upgrade has halted, or was aborted or withdrawn: the release that the machines ran before, and whether the cluster can return to it.',
+    ),
+  })
   .meta({ id: 'ClusterUpgrades' });
 
 export function presentUpgrades(
@@ -33,6 +40,7 @@ export function presentUpgrades(
     cluster,
     talos: { current: found.talosVersion, targets: found.talos.map(presentTarget) },
     kubernetes: { current: found.kubernetesVersion, targets: found.kubernetes.map(presentTarget) },
+    ...(found.talosReturn && { talosReturn: presentTarget(found.talosReturn) }),
   };
 }
 

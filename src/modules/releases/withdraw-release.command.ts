@@ -5,6 +5,7 @@ import { readVersion } from '../../domain/versions/parse-version';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { ReleaseCatalogRepository } from './release-catalog.repository';
 import { ReleaseRepository } from './release.repository';
 import { isWithdrawnUpstream, presentRelease, type ReleaseView } from './releases.schemas';
 import { VersionRules } from './version-rules';
@@ -28,6 +29,7 @@ export class WithdrawReleaseHandler implements ICommandHandler<WithdrawRelease> 
     private readonly releases: ReleaseRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
+    private readonly catalog: ReleaseCatalogRepository,
   ) {}
 
   async execute({ invocation, version: named, reason, use }: WithdrawRelease): Promise<ReleaseView> {
@@ -55,6 +57,7 @@ export class WithdrawReleaseHandler implements ICommandHandler<WithdrawRelease> 
         use: instead,
       });
     });
+    await this.catalog.announceToClusters(version);
     return present(await this.rules.catalogue(), version);
   }
 }
@@ -76,6 +79,7 @@ export class RestoreReleaseHandler implements ICommandHandler<RestoreRelease> {
     private readonly releases: ReleaseRepository,
     private readonly work: TenantUnitOfWork,
     private readonly audit: AuditLog,
+    private readonly catalog: ReleaseCatalogRepository,
   ) {}
 
   async execute({ invocation, version: named }: RestoreRelease): Promise<ReleaseView> {
@@ -91,6 +95,7 @@ export class RestoreReleaseHandler implements ICommandHandler<RestoreRelease> {
       await this.releases.restore(tx, version);
       await this.audit.allowed(tx, invocation, 'release.restore', `release/${version}`);
     });
+    await this.catalog.announceToClusters(version);
     return present(await this.rules.catalogue(), version);
   }
 }

@@ -134,12 +134,12 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     const compiled = cluster?.convertedAt ? ignoreOptOut(asWritten) : asWritten;
     const { written, source, locate } = compiled;
     const spec = keepBackupInterval(compiled.spec, cluster?.spec);
-    const upgradedFrom = cluster?.maintenance.upgradedFrom;
+    const { upgradedFrom, takenBack } = cluster?.maintenance ?? {};
     if (upgradedFrom === undefined && !Object.values(written).some(isMinorVersion)) {
       return { ...compiled, spec };
     }
     const { versions, warnings } = resolveVersions(
-      { written, exact: source.versions, current: cluster?.spec, upgradedFrom },
+      { written, exact: source.versions, current: cluster?.spec, upgradedFrom, takenBack },
       await this.rules.contextForSpec(tenantId, spec),
     );
     return {

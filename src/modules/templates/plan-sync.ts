@@ -46,6 +46,7 @@ import {
 } from './ports/template-compiler';
 import { refuseStaleRequest, requestToken } from './preview-token';
 import { HaltCheck, warnOfHalt } from './halt-check';
+import { planStoppedUpgrade } from './stopped-upgrade';
 import { SubnetCheck } from './subnet-check';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
@@ -176,10 +177,12 @@ export class SyncPlanner {
       await this.ports.admit(tx.tenantId, compiled, existing);
     }
     const halts = action === 'none' ? await this.halts.list(tx, existing) : [];
+    const stopped = planStoppedUpgrade(inspected?.snapshot, { existing, spec, action });
     const others = [
       ...checkWriters({ spec, existing, action }, options),
       ...review.warnings,
       ...halts.map(warnOfHalt),
+      ...placed(compiled, stopped.warnings),
       ...warnOfHolds(existing),
       ...warnOfWebhooks(existing, spec),
       ...warnOfMaintenance(existing, compiled),
@@ -187,6 +190,7 @@ export class SyncPlanner {
     ];
     return {
       ...found,
+      ...stopped,
       token,
       spec,
       existing,

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { protectionAfterSync } from '../../domain/clusters/deletion-protection';
+import { describeFate } from '../../domain/preview/given-up-upgrade';
 import { immediateStart } from '../../domain/preview/immediate-start';
 import type { RunningMachine } from '../../domain/preview/leaving-machines';
 import { listConsequences, withRunningCounts } from '../../domain/preview/list-consequences';
@@ -14,6 +15,7 @@ import {
 import type { ConfigGroup } from '../../domain/preview/preview-configs';
 import type { Effect } from '../../domain/shared/effect';
 import { DomainError } from '../../domain/shared/errors';
+import { startOfChange } from '../../domain/versions/talos-return';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import type { TemplateReview } from './ports/template-compiler';
 import type { SyncPlan } from './sync-plan';
@@ -52,7 +54,14 @@ export function previewSync(
   const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
   const machines = running.map((one) => ({ ...one, isWantedAgain: removals.withdrawn.includes(one.name) }));
   const groups = withRunningCounts(spec, ofTemplate, machines);
-  const change = existing && { before: existing.spec, after: spec, machines, upgradesInPlace };
+  const fate = refused ? undefined : outcome.upgradeFate;
+  const before = existing && (refused ? existing.spec : startOfChange(existing.spec, spec));
+  const traits = {
+    hiddenNodes: existing?.hiddenNodes,
+    upgradesInPlace,
+    isGivenUp: fate === 'stays-given-up',
+  };
+  const change = before && { before, after: spec, machines, ...traits };
   const actions = actionsOf(change, groups);
   return {
     spec,
@@ -67,10 +76,8 @@ export function previewSync(
     ...actions,
     consequences: [
       ...pendingConsequences(removals),
-      ...listConsequences(existing?.spec, spec, groups, machines, {
-        hiddenNodes: existing?.hiddenNodes,
-        upgradesInPlace,
-      }),
+      ...(existing ? describeFate(fate, existing.spec, spec) : []),
+      ...listConsequences(before, spec, groups, machines, traits),
       ...objects,
       ...(refused ? [] : outcome.addresses.consequences),
       ...(existing && warnOfHolds(existing).length === 0

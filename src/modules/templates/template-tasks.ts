@@ -9,6 +9,7 @@ import { refuseTurningOff } from '../../domain/konnectivity/refuse-turning-off';
 import { listNetworks, networkOf, type TargetNetwork } from '../../domain/network/configured-networks';
 import { warnOfKeptImages } from '../../domain/schematic/list-image-changes';
 import { manifestConsequences } from '../../domain/preview/manifest-consequences';
+import { startOfChange } from '../../domain/versions/talos-return';
 import { previewConfigs } from '../../domain/preview/preview-configs';
 import type { ReleaseCatalogue } from '../../domain/versions/release';
 import { checkKernelArgs } from '../../domain/schematic/check-kernel-args';
@@ -123,7 +124,13 @@ async function review({
       ...(before ? warnOfKeptImages(before, spec) : []),
     ]),
     groups: isShown
-      ? previewConfigs({ before, after: spec, contractVersion, konnectivityDefault, configRevision })
+      ? previewConfigs({
+          before: before && startOfChange(before, spec),
+          after: spec,
+          contractVersion,
+          konnectivityDefault,
+          configRevision,
+        })
       : [],
     objects: errors.length === 0 ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
     isFormatOnly: isShown && before !== undefined && differsOnlyInFormat(before, spec),

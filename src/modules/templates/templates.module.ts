@@ -4,6 +4,7 @@ import { ClustersModule } from '../clusters/clusters.module';
 import { EventRepository } from '../events/event.repository';
 import { ExportGate } from '../backups/export-gate';
 import { ExportLog } from '../backups/export-log';
+import { EventsModule } from '../events/events.module';
 import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
 import { OperationsModule } from '../operations/operations.module';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
@@ -31,6 +32,7 @@ import { HaltCheck } from './halt-check';
 import { SubnetCheck } from './subnet-check';
 import { InstallationChecks } from './installation-checks';
 import { ManagedCatalogue } from './managed-catalogue.repository';
+import { PlatformResets } from './platform-resets';
 import { SyncPlanner } from './plan-sync';
 import { TemplateCompiler } from './ports/template-compiler';
 import { ConvertTemplateHandler } from './queries/convert-template.query';
@@ -50,6 +52,7 @@ import { TemplatesController } from './templates.controller';
 @Module({
   imports: [
     ClustersModule,
+    EventsModule,
     OfferedClassesModule,
     OperationsModule,
     QuotaModule,
@@ -75,6 +78,7 @@ import { TemplatesController } from './templates.controller';
     ChangeFacts,
     TemplateReferencesRepository,
     BackupWaivers,
+    PlatformResets,
     InstallationChecks,
     ClassAdmission,
     CreationDefaults,

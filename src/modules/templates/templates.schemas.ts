@@ -146,7 +146,11 @@ const Status = z
   .strictObject({
     cluster: z.string(),
     exists: z.boolean(),
-    inSync: z.boolean().describe("The template matches the cluster's last sync."),
+    inSync: z
+      .boolean()
+      .describe(
+        "The template matches the cluster's last sync. It is fully applied only if `halts` is empty.",
+      ),
     lastWriter: LastWriter,
     status: ClusterView.nullable(),
     operation: OperationView.nullable().describe('The newest operation of the cluster.'),

@@ -56,13 +56,18 @@ export class PlanUpgradeHandler implements IQueryHandler<PlanUpgrade> {
     });
     const preview = await this.own.preview(tenantId, name, withVersions(input), terms);
     const dated = (hold: StoredHold): Hold => ({ ...hold, at: new Date(hold.at) });
-    const held = upgradeHoldOf({ ...cluster, spec: preview.spec });
+    const hold = upgradeHoldOf({ ...cluster, spec: preview.spec });
+    // An abort holds no Kubernetes version that is asked for afterwards.
+    const isPassed = hold?.kind === 'aborted' && hold.kubernetesVersion !== preview.spec.kubernetesVersion;
+    const held = isPassed ? undefined : hold;
+    const upgrades = upgradeKinds(cluster.spec, preview.spec);
+    const onlyReturns = upgrades.length === 0 && preview.plan?.upgradeFate === 'returns';
     const holds = [...(cluster.pause === null ? [] : [dated(cluster.pause)]), ...(held ? [held] : [])];
     return {
       preview,
-      operations: upgradeKinds(cluster.spec, preview.spec),
-      checks: preflightUpgrade({ conditions: cluster.conditions, machines, holds }),
-      machines: upgradeOrder(machines),
+      operations: onlyReturns ? ['update'] : upgrades,
+      checks: onlyReturns ? [] : preflightUpgrade({ conditions: cluster.conditions, machines, holds }),
+      machines: onlyReturns ? [] : upgradeOrder(machines),
     };
   }
 }

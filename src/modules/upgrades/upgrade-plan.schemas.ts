@@ -33,7 +33,9 @@ export const UpgradePlanView = z
       .describe('The error that upgrade:start would answer with. Not every one has violations.'),
     violations: z.array(ViolationView).describe('Why the upgrade would be rejected.'),
     warnings: z.array(ViolationView),
-    operations: z.array(z.enum(OPERATION_KINDS)).describe('Run sequentially.'),
+    operations: z
+      .array(z.enum(OPERATION_KINDS))
+      .describe('Run sequentially. A return to the running Talos release is an update.'),
     checks: z.array(
       z.strictObject({
         name: z.string(),
@@ -50,7 +52,9 @@ export const UpgradePlanView = z
           machineSet: z.string(),
           action: z
             .enum(UPGRADE_ACTIONS)
-            .describe('skip: the machine is locked. none: it has these versions, or is leaving.'),
+            .describe(
+              'skip: the machine is locked. none: it has these versions, is leaving, or its upgrade stays given up.',
+            ),
           reboots: z.boolean().describe('The action is reboot.'),
         }),
       )
@@ -107,7 +111,7 @@ export const startUpgrade = declareRoute({
   tag: 'Clusters',
   summary: 'Upgrades a cluster',
   description:
-    "Equivalent to syncing the cluster's template with these versions; update your copy too. Changing both creates two operations, Talos first, and returns the last. Requesting the current versions starts nothing and returns `unchanged`.",
+    "Equivalent to syncing the cluster's template with these versions; update your copy too. It also returns to the Talos release that every machine still runs. Changing both creates two operations, Talos first, and returns the last. Requesting the current versions starts nothing and returns `unchanged`.",
   access: { resource: 'cluster', verb: 'start-upgrade' },
   params: ClusterParams,
   query: z.strictObject({ accept: Accept }),

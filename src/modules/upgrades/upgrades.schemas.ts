@@ -86,7 +86,7 @@ export const abortUpgrade = declareRoute({
   tag: 'Clusters',
   summary: 'Aborts the rollout after the current machine finishes; the rest stay unchanged',
   description:
-    'The operation fails with UPGRADE_ABORTED. No machine is rolled back. Restart with upgrade:retry or by syncing other versions.',
+    'The operation fails with UPGRADE_ABORTED, and later changes go on without the upgrade. Machines that run the new version keep it; a Talos image that awaits its reboot is undone with a reboot. Start again with upgrade:retry or by syncing another version.',
   access: { resource: 'cluster', verb: 'abort-upgrade' },
   params: ClusterParams,
   body: WithReason,
@@ -102,7 +102,7 @@ export const retryUpgrade = declareRoute({
   summary:
     'Retries an upgrade that was aborted, or halted because a machine rolled back or did not come back',
   description:
-    'A platform admin can retry a halt of a managed control plane, unless the tenant has paused the cluster or its rollout, or has a halt of its own to resolve.',
+    'A withdrawn Talos release is not installed; the request fails with TALOS_WITHDRAWN if nothing else has halted. A platform admin can retry a halt of a managed control plane, unless the tenant has paused the cluster or its rollout, or has a halt of its own to resolve.',
   access: { resource: 'cluster', verb: 'retry-upgrade' },
   params: ClusterParams,
   status: 202,

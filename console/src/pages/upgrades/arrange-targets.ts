@@ -4,19 +4,20 @@ import type { Schemas } from '../../api/client';
 export type Target = Schemas['UpgradeTarget'];
 
 export interface Offer {
-  readonly kind: 'Newest patch' | 'Next minor version';
+  readonly kind: 'Return to the running release' | 'Newest patch' | 'Next minor version';
   readonly target: Target;
 }
 
 const minorOf = (version: string): number => Number(version.split('.')[1]);
 
 /** `targets` are newest first. If no release of the next minor version is allowed, its newest says why. */
-export function offersOf(current: string, targets: readonly Target[]): Offer[] {
+export function offersOf(current: string, targets: readonly Target[], back?: Target): Offer[] {
   const ahead = (minors: number): Target[] =>
     targets.filter(({ version }) => minorOf(version) - minorOf(current) === minors);
   const patch = ahead(0).find(({ allowed }) => allowed);
   const minor = ahead(1).find(({ allowed }) => allowed) ?? ahead(1)[0];
   return [
+    ...(back ? [{ kind: 'Return to the running release', target: back } as const] : []),
     ...(patch ? [{ kind: 'Newest patch', target: patch } as const] : []),
     ...(minor ? [{ kind: 'Next minor version', target: minor } as const] : []),
   ];

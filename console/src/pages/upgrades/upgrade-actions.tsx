@@ -14,7 +14,7 @@ const ASKED = {
   abort: {
     title: 'Abort upgrade',
     label: 'Abort',
-    text: 'The current machine finishes upgrading. The others keep their version. Nothing is rolled back.',
+    text: 'The current machine finishes upgrading. The others keep their version. A Talos image that awaits its reboot is undone with a reboot.',
   },
 } as const;
 
@@ -41,16 +41,26 @@ export function HoldUpgrade({ verb, isOver, close }: { verb: Hold; isOver: boole
   );
 }
 
-export function UpgradeActions({ isPaused, ask }: { isPaused: boolean; ask: (verb: Hold) => void }) {
+interface ActionsProps {
+  readonly isPaused: boolean;
+  /** An upgrade has an open operation. One of Kubernetes can run after that of Talos has stopped. */
+  readonly isRunning: boolean;
+  readonly ask: (verb: Hold) => void;
+}
+
+export function UpgradeActions({ isPaused, isRunning, ask }: ActionsProps) {
   const { tenant, cluster, found } = useCluster();
   const params = { path: { tenant, cluster } };
+  const mayRetry = refusalOf(found, 'retry-upgrade') === undefined;
+  const isWithdrawn = found.refusedActions.some(({ code }) => code === 'TALOS_WITHDRAWN');
   return (
     <div className={classes.actions}>
-      {refusalOf(found, 'retry-upgrade') === undefined ? (
+      {mayRetry && (
         <RequestButton refused={undefined} act={() => api.POST(`${PATH}:retry`, { params })}>
           Try again
         </RequestButton>
-      ) : (
+      )}
+      {(isRunning || !(mayRetry || isWithdrawn)) && (
         <>
           {isPaused ? (
             <RequestButton

@@ -26,6 +26,7 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
   };
   const hasChosen = Object.keys(request).length > 0;
+  const isReturn = kubernetes === undefined && talos !== undefined && talos === data.talosReturn?.version;
   const showProgress = (): void => {
     choose({ talos: undefined, kubernetes: undefined });
     scrollTo({ top: 0 });
@@ -35,6 +36,7 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
       <Path
         name="Talos"
         path={data.talos}
+        back={data.talosReturn}
         chosen={talos}
         isUnderWay={isUnderWay}
         isPaired={kubernetes !== undefined}
@@ -52,9 +54,15 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   );
   return (
     <>
-      {isUnderWay ? <Fold title="Choose other versions">{paths}</Fold> : paths}
+      {isUnderWay ? (
+        <Fold title="Choose other versions" opens={data.talosReturn?.allowed === true}>
+          {paths}
+        </Fold>
+      ) : (
+        paths
+      )}
       <HidesTemplate value>
-        {hasChosen && <UpgradePlan request={request} done={showProgress} />}
+        {hasChosen && <UpgradePlan request={request} isReturn={isReturn} done={showProgress} />}
       </HidesTemplate>
     </>
   );
@@ -63,6 +71,8 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
 interface PathProps {
   readonly name: string;
   readonly path: Schemas['ClusterUpgrades']['talos'];
+  /** The release that the machines ran before an upgrade that has stopped. */
+  readonly back?: Target | undefined;
   readonly chosen: string | undefined;
   /** Some machines may not have the current version yet. */
   readonly isUnderWay: boolean;
@@ -71,8 +81,16 @@ interface PathProps {
   readonly choose: (version: string | undefined) => void;
 }
 
-function Path({ name, path: { current, targets }, chosen = '', isUnderWay, isPaired, choose }: PathProps) {
-  const offers = offersOf(current, targets);
+function Path({
+  name,
+  path: { current, targets },
+  back,
+  chosen = '',
+  isUnderWay,
+  isPaired,
+  choose,
+}: PathProps) {
+  const offers = offersOf(current, targets, back);
   const others = targets.filter((one) => !offers.some(({ target }) => target === one));
   // A reason is given once: by the plan for the chosen version, or else beside the first version that it refuses.
   const planned = targets.filter(({ version }) => version === chosen);

@@ -19,7 +19,14 @@ import { UpgradeWarning } from './upgrade-warning';
 import upgrade from './upgrade.module.css';
 import { UPGRADE_ACTION_LABELS } from '../../../../src/domain/shared/display-labels';
 
-export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: () => void }) {
+interface PlanProps {
+  readonly request: UpgradeTarget;
+  /** The request only returns to the Talos release that the machines run. */
+  readonly isReturn: boolean;
+  readonly done: () => void;
+}
+
+export function UpgradePlan({ request, isReturn, done }: PlanProps) {
   const { tenant, cluster, found } = useCluster();
   const refused = useRefusals(tenant);
   const plan = useQuery({
@@ -43,14 +50,18 @@ export function UpgradePlan({ request, done }: { request: UpgradeTarget; done: (
     .map(([name, version]) => `--${name} ${version ?? ''}`);
   const button = (
     <ConfirmButton
-      text="Start upgrade…"
+      text={isReturn ? 'Give up upgrade…' : 'Start upgrade…'}
       look="primary"
       refused={refused('cluster', 'start-upgrade') ?? whyNotStart(plan.data, plan.isPlaceholderData)}
-      title={`Upgrade ${cluster}`}
-      label="Upgrade"
+      title={isReturn ? `Give up the upgrade of ${cluster}` : `Upgrade ${cluster}`}
+      label={isReturn ? 'Give up' : 'Upgrade'}
       act={start}
     >
-      <UpgradeWarning managed={found.managed} consequences={consequences} />
+      {isReturn ? (
+        <Consequences consequences={consequences} />
+      ) : (
+        <UpgradeWarning managed={found.managed} consequences={consequences} />
+      )}
       <Violations violations={warnings} />
       <UndoNotice />
     </ConfirmButton>

@@ -11,7 +11,11 @@ export function UpgradeWarning({ managed, consequences }: Pick<Preview, 'managed
       {minor.length > 0 ? (
         <Notice tone="warn">{minor.map(({ what }) => `${what}.`).join(' ')}</Notice>
       ) : (
-        managed && <Notice tone="warn">This cannot be undone: a managed cluster is never downgraded.</Notice>
+        managed && (
+          <Notice tone="warn">
+            This cannot be undone once it works: a managed cluster is never downgraded.
+          </Notice>
+        )
       )}
     </>
   );

@@ -65,7 +65,7 @@ export function UpgradesPage() {
             {[...new Set(openWork)].map((text) => (
               <p key={text}>{text}</p>
             ))}
-            <UpgradeActions isPaused={state === 'Paused'} ask={ask} />
+            <UpgradeActions isPaused={state === 'Paused'} isRunning={running.length > 0} ask={ask} />
           </div>
           <Rollout />
         </Section>

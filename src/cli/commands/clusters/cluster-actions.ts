@@ -79,8 +79,9 @@ export async function upgrades(session: Session, name: string): Promise<void> {
   const next = (['talos', 'kubernetes'] as const).flatMap((part) =>
     found[part].targets.filter(({ allowed }) => allowed).map(({ version }) => `--${part} ${version}`),
   );
-  if (next[0] !== undefined) {
-    session.terminal.err(`Next: quorate cluster upgrade ${name} ${next[0]}\n`);
+  const flag = found.talosReturn?.allowed === true ? `--talos ${found.talosReturn.version}` : next[0];
+  if (flag !== undefined) {
+    session.terminal.err(`Next: quorate cluster upgrade ${name} ${flag}\n`);
   }
 }
 

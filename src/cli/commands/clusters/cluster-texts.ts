@@ -204,8 +204,11 @@ export function explainLines(explain: Explain, now: number): string[] {
 }
 
 /** Lists Talos and Kubernetes upgrade targets, newest first, with the reason for each refused one. */
-export function upgradesText({ talos, kubernetes }: ClusterUpgrades): string {
-  return [...upgradeLines('Talos', talos), ...upgradeLines('Kubernetes', kubernetes)]
+const RETURNS = 'Gives the upgrade up. Every machine still runs this release, so none changes.';
+
+export function upgradesText({ talos, kubernetes, talosReturn }: ClusterUpgrades): string {
+  const back = talosReturn === undefined ? [] : [`  ${targetLine(talosReturn, RETURNS)}`];
+  return [...upgradeLines('Talos', talos), ...back, ...upgradeLines('Kubernetes', kubernetes)]
     .map((line) => `${plain(line)}\n`)
     .join('');
 }
@@ -215,9 +218,12 @@ function upgradeLines(what: string, { current, targets }: ClusterUpgrades['talos
   return [`${what} ${current}`, ...none, ...targets.map((target) => `  ${targetLine(target)}`)];
 }
 
-function targetLine({ version, allowed, reason = '', remedy = '', warnings }: UpgradeTarget): string {
+function targetLine(
+  { version, allowed, reason = '', remedy = '', warnings }: UpgradeTarget,
+  note = '',
+): string {
   const said = allowed
-    ? warnings.map((warning) => warning.reason).join(' ')
+    ? [note, ...warnings.map((warning) => warning.reason)].join(' ').trim()
     : formatViolation({ reason, remedy });
   return [version.padEnd(10), allowed ? 'yes' : 'no ', said].join(' ').trimEnd();
 }

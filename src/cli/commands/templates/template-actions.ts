@@ -37,21 +37,14 @@ export async function sync(session: Session, flags: SyncFlags): Promise<void> {
 type StatusTree = TemplateStatus & { readonly machines: readonly ClusterMachine[] };
 
 /** Formats the cluster, its problems, its machines by set, and the latest operation. */
-function statusText({
-  cluster,
-  exists,
-  inSync,
-  lastWriter,
-  status,
-  operation,
-  machines,
-}: StatusTree): string {
+function statusText(found: StatusTree): string {
+  const { cluster, exists, lastWriter, status, operation, machines } = found;
   if (!exists || status === null) {
     return `${cluster}: does not exist\n`;
   }
   const sets = [...new Set(machines.map(({ set }) => set))];
   const lines = [
-    `${cluster}: ${healthCell(status)}, ${inSync ? 'in sync with the template' : 'out of sync with the template'}`,
+    `${cluster}: ${healthCell(status)}, ${describeSync(found)}`,
     ...(lastWriter ? [`  last written with ${describeWriter(lastWriter)} by ${lastWriter.by}`] : []),
     ...status.conditions
       .filter((c) => c.status !== 'True')
@@ -65,6 +58,14 @@ function statusText({
     ...(operation === null ? [] : [`  operation ${operation.id}: ${operation.kind} ${operation.state}`]),
   ];
   return `${lines.map(plain).join('\n')}\n`;
+}
+
+/** A server of an older release lists no halts. */
+function describeSync({ inSync, halts = [] }: Partial<TemplateStatus>): string {
+  if (inSync !== true) {
+    return 'out of sync with the template';
+  }
+  return halts.length === 0 ? 'in sync with the template' : 'a halted change of the template is not applied';
 }
 
 function setLines(set: string, machines: readonly ClusterMachine[]): string[] {

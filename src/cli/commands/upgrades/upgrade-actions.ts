@@ -95,7 +95,8 @@ const findingLine = (violation: Violation): string =>
 function planText(plan: UpgradePlan): string {
   const { cluster, allowed, operations, violations, warnings, checks, consequences, machines } = plan;
   if (allowed && operations.length === 0) {
-    return `${plain(cluster)}: already on these versions\n`;
+    const isHalted = warnings.some(({ code }) => code === 'CHANGE_HALTED');
+    return `${plain(cluster)}: ${isHalted ? 'nothing to change, and a halted change stays halted' : 'already on these versions'}\n`;
   }
   const order = machines.map(({ name, action }) => `${name}, ${UPGRADE_ACTION_LABELS[action]}`);
   const section = (title: string, lines: readonly string[]): string[] =>

@@ -20,6 +20,9 @@ export const hasHalted = (conditions: readonly ConditionDraft[]): boolean =>
 /** Condition reasons of an upgrade that is over, and has not finished. */
 export const STOPS: readonly ConditionReason[] = [...HALTS, 'Aborted', 'Withdrawn'];
 
+/** Those that only a Talos upgrade has. Another condition repeats them while its work waits for that upgrade. */
+export const TALOS_STOPS: readonly ConditionReason[] = ['RolledBack', 'UpgradeTimedOut', 'Withdrawn'];
+
 /** Condition reasons of the platform's work that waits for the window or a disruption budget. */
 export const DEFERRALS: readonly ConditionReason[] = ['OutsideWindow', 'DisruptionBudget'];
 

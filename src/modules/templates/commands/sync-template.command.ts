@@ -10,6 +10,7 @@ import {
   recordChange,
   type PlatformUpgrade,
 } from '../../../domain/maintenance/maintenance-record';
+import type { OperationKind } from '../../../domain/operations/step-table';
 import { NEWEST_CONFIG_REVISION } from '../../../domain/platform-config/config-revisions';
 import { kindsOfEffects, type Effect, type EffectKind } from '../../../domain/shared/effect';
 import type { Violation } from '../../../domain/shared/errors';
@@ -36,6 +37,7 @@ import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { CreationDefaults } from '../creation-defaults';
 import { newEndpointHost } from '../new-endpoint-host';
 import { SyncPlanner } from '../plan-sync';
+import { PlatformResets } from '../platform-resets';
 import type { ChangeTerms, CompiledTemplate, TemplateSource } from '../ports/template-compiler';
 import { refuseStalePreview } from '../preview-token';
 import { RestoreAdmission } from '../restore-admission';
@@ -92,6 +94,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly exports: ExportLog,
     private readonly facts: ChangeFacts,
     private readonly waivers: BackupWaivers,
+    private readonly resets: PlatformResets,
   ) {}
 
   async execute({ invocation, source, terms }: SyncTemplate): Promise<SyncedTemplate> {
@@ -100,7 +103,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const writer = terms.platform === undefined ? invocation.writer : undefined;
       const plan = await this.planner.plan(tx, compiled, { lock: true, ...terms, writer });
-      await this.restores.admit(tx, plan, terms.role);
+      await this.admit(tx, plan, terms);
       const effects =
         terms.platform === undefined
           ? await this.facts.effectsOfSync(tx, plan, { source, writer }, storage)
@@ -125,6 +128,13 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       }
       return { operation, unchanged: isKept, halts: plan.halts, warnings: plan.warnings };
     });
+  }
+
+  private async admit(tx: TenantTx, plan: SyncPlan, { role, platform }: SyncTerms): Promise<void> {
+    await this.restores.admit(tx, plan, role);
+    if (platform?.isReset === true && plan.existing !== undefined) {
+      await this.resets.admit(tx, plan.existing, plan);
+    }
   }
 
   private async keep(
@@ -188,14 +198,13 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
               [existing.spec, spec],
               terms.platform,
               new Date(),
+              plan.attemptEnd,
             ),
             upgradeHold: holdAfterSync(existing, spec),
           });
     await this.requestChanges(tx, plan, terms);
-    const kinds = existing === undefined ? (['create'] as const) : kindsOfSync(existing, spec);
-    const operation = await this.waivers.start(tx, plan, terms, () =>
-      this.operations.startInOrder(tx, cluster, kinds, invocation.actor),
-    );
+    const kinds = kindsOf(plan, terms);
+    const operation = await this.startOperations(tx, invocation, plan, { cluster, kinds, terms });
     await this.planner.admit(tx, compiled, plan, cluster.id);
     await this.audit.allowed(tx, invocation, `cluster.${kinds[0]}`, `cluster/${cluster.name}`, {
       generation: cluster.generation,
@@ -210,6 +219,18 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     return existing === undefined && terms.awaitAcknowledgement === true
       ? this.operations.awaitAcknowledgement(tx, operation)
       : operation;
+  }
+
+  /** The platform's reset supersedes no operation, because a tenant may be waiting for it. */
+  private startOperations(
+    tx: TenantTx,
+    { actor }: Invocation,
+    plan: SyncPlan,
+    { cluster, kinds, terms }: { cluster: ClusterRow; kinds: Kinds; terms: SyncTerms },
+  ): Promise<OperationRow> {
+    return terms.platform?.isReset === true
+      ? this.operations.startBeside(tx, cluster, actor)
+      : this.waivers.start(tx, plan, terms, () => this.operations.startInOrder(tx, cluster, kinds, actor));
   }
 
   /** A person's sync applies the template's other changes after a halt or an abort, also if it is the same template. */
@@ -246,6 +267,15 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       ? { configRevision: NEWEST_CONFIG_REVISION }
       : {};
   }
+}
+
+type Kinds = readonly [OperationKind, ...OperationKind[]];
+
+function kindsOf({ existing, spec }: SyncPlan, { platform }: SyncTerms): Kinds {
+  if (existing === undefined) {
+    return ['create'];
+  }
+  return platform?.isReset === true ? ['update'] : kindsOfSync(existing, spec);
 }
 
 function writerOf({ writer: kind, actor }: Invocation, { fileName }: TemplateSource): Writer | undefined {

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterPlan, MachineProjection } from '../../../domain/planner/model/cluster-plan';
 import { FAILING } from '../../../domain/planner/status/failing-condition';
-import { isSettled } from '../../../domain/planner/status/condition-queries';
+import { isSettled, TALOS_STOPS } from '../../../domain/planner/status/condition-queries';
 import { mergeConditions, type Condition } from '../../../domain/shared/condition';
 import type { ClusterRow, ClusterRows, ProjectionRow } from '../cluster-rows';
 import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
@@ -108,11 +108,22 @@ function difference(
 const IN_SERVICE_STATES: readonly string[] = ['Ready', 'Upgrading', 'Updating', 'Scaling', 'Degraded'];
 
 /**
- * Whether TalosUpToDate turned true although no machine was being upgraded: the target was changed back, or the last
- * outdated machine is unreachable or gone. Its event would report a finished upgrade.
+ * Whether an upgrade's condition turned true although no machine was being upgraded: the target was changed back, or the
+ * last outdated machine is unreachable or gone. Its event would report a finished upgrade.
  */
-const isMootUpgrade = (before: Condition, { type, status }: Condition): boolean =>
-  type === 'TalosUpToDate' && status === 'True' && !['Upgrading', 'UpgradeTimedOut'].includes(before.reason);
+function isMootUpgrade(cluster: ClusterRow, before: Condition, { type, status }: Condition): boolean {
+  if (type !== 'TalosUpToDate') {
+    return type === 'KubernetesUpToDate' && status === 'True' && TALOS_STOPS.includes(before.reason);
+  }
+  const hasReturned =
+    cluster.observedGeneration < cluster.generation &&
+    cluster.maintenance?.reachedTalos === cluster.spec.talosVersion;
+  return status === 'True' && (hasReturned || !['Upgrading', 'UpgradeTimedOut'].includes(before.reason));
+}
+
+/** No step records a withdrawal, and the condition of the upgrade that it stops is false already. */
+const isNewWithdrawal = (before: Condition, { type, reason }: Condition): boolean =>
+  type === 'TalosUpToDate' && reason === 'Withdrawn' && before.reason !== reason;
 
 function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
   const known = new Map(cluster.conditions.map((c) => [c.type, c]));
@@ -121,7 +132,8 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
     before.status !== status && (status === 'False' || ![before.reason, reason].includes('NotSeenYet'));
   const turned = conditions.filter((one) => {
     const before = known.get(one.type) ?? one;
-    return one.type !== 'Ready' && isNews(before, one) && !isMootUpgrade(before, one) && !opensIncident(one);
+    const hasTurned = isNews(before, one) || isNewWithdrawal(before, one);
+    return one.type !== 'Ready' && hasTurned && !isMootUpgrade(cluster, before, one) && !opensIncident(one);
   });
   return !IN_SERVICE_STATES.includes(cluster.state)
     ? []

@@ -36,7 +36,7 @@ export function whyTalosWaits(snapshot: ClusterSnapshot): Cause | undefined {
 
 export function judgeTalos(snapshot: ClusterSnapshot): ConditionDraft {
   const { target, ahead, behind, lacking, isWithdrawn, inFlight: disrupted } = observeRollout(snapshot);
-  const halt = findHalt(snapshot);
+  const halt = describeHalt(snapshot);
   if (halt !== undefined) {
     // No retry can end the halt of a withdrawn release.
     return isWithdrawn
@@ -62,7 +62,7 @@ export function judgeTalos(snapshot: ClusterSnapshot): ConditionDraft {
       );
 }
 
-function findHalt(snapshot: ClusterSnapshot): Cause | undefined {
+export function describeHalt(snapshot: ClusterSnapshot): Cause | undefined {
   const { failed } = observeRollout(snapshot);
   const [first] = failed;
   if (first?.upgrade?.failure === undefined) {

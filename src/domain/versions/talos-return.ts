@@ -1,0 +1,38 @@
+/** A template's return from a Talos release to the one that its machines run. */
+import { z } from 'zod';
+import type { Stored } from '../shared/stored';
+import { compareVersions, readVersion } from './parse-version';
+import type { VersionPair } from './version-verdict';
+
+/** How the attempt at a release had ended when the template left it. */
+export const AttemptEnd = z.object({
+  kind: z.enum(['halted', 'aborted', 'withdrawn']),
+  /** Both tenants and operators read it. */
+  message: z.string(),
+  /** The release has failed on a worker or a self-hosted machine, or for a cause that the tenant controls. */
+  isTenantFailure: z.boolean(),
+});
+export type AttemptEnd = Stored<typeof AttemptEnd>;
+
+export const TalosReturn = z.object({
+  /** The release that the template has left. */
+  from: z.string(),
+  /** In ISO 8601. */
+  at: z.string(),
+  /** Absent if the upgrade was only waiting. */
+  end: AttemptEnd.optional(),
+});
+export type TalosReturn = Stored<typeof TalosReturn>;
+
+/** The version checks accept a lower release only if every machine runs it. */
+export const lowersTalos = (before: VersionPair, after: VersionPair): boolean =>
+  [before, after].every(({ talosVersion }) => readVersion(talosVersion) !== undefined) &&
+  compareVersions(after.talosVersion, before.talosVersion) < 0;
+
+/** What a change starts from. A return changes no machine, because none has the release of `before`. */
+export const startOfChange = <S extends VersionPair>(before: S, after: VersionPair): S =>
+  lowersTalos(before, after) ? { ...before, talosVersion: after.talosVersion } : before;
+
+/** The releases that no automatic patch brings again. A withdrawn one is offered again if an operator restores it. */
+export const declinedReleases = (returns: readonly TalosReturn[] = []): string[] =>
+  returns.filter(({ end }) => end?.kind !== 'withdrawn').map(({ from }) => from);
