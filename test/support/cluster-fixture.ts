@@ -54,6 +54,7 @@ const workerOptions = (awaitsJournal: boolean) => ({
     // These then share the sweep's tick. A scenario is long, and waits for few of them.
     backups: 1_000,
     fleetUpgrades: 1_000,
+    upgradeResets: 1_000,
     // Each record needs a new connection. A reconcile still writes one before a step that needs it.
     ...(!awaitsJournal && { journal: 60_000 }),
   },
