@@ -77,9 +77,18 @@ test.each(['template diff -f -', 'cluster upgrade shop --talos v1.13.9 --dry-run
 test('after a later change has succeeded, "template status --wait" still exits with 8', async () => {
   terminal.stdin = template('v1.13.9').replace('name: shop', 'name: shop\nlabels: { team: web }');
   expect(await terminal.run('template', 'sync', '-f', '-', '--wait')).toBe(0);
+  expect(terminal.stderr).toContain('stays given up');
   expect(await run('template status -f - --wait')).toBe(8);
   expect(terminal.stderr).toContain(`Next: ${RETRY}`);
   expect(await run('template sync -f - --wait')).toBe(0);
+});
+
+test('"template status" does not say "in sync", and "cluster upgrades" says why the cluster cannot return', async () => {
+  expect(await run('template status -f -')).toBe(0);
+  expect(terminal.stdout).toContain('a halted change of the template is not applied');
+  expect(await run('cluster upgrades shop')).toBe(0);
+  // The control plane has the new release, which works.
+  expect(terminal.stdout).toMatch(/1\.13\.8 +no .* is a downgrade, because .* runs Talos 1\.13\.9/);
 });
 
 test('right after a retry, the same sync waits for the upgrade and succeeds', async () => {

@@ -175,12 +175,14 @@ test("a cluster's applied patches become its last good ones before it gets a cha
 });
 
 test.each([
-  ['VersionAhead', 1],
-  ['RolledBack', 0],
-  ['Upgrading', 0],
+  ['VersionAhead', true, 1],
+  ['RolledBack', true, 1],
+  ['RolledBack', false, 0],
+  ['Upgrading', true, 0],
 ])(
-  'while the Talos upgrade is %s, the applied patches of %i cluster become the last good ones',
-  async (reason, count) => {
+  'while the Talos upgrade is %s (marked by 0.9.0: %s), the applied patches of %i cluster become the last good ones',
+  async (reason, isMarked, count) => {
+    await api.sql.query('UPDATE clusters SET takes_back_since = $1', [isMarked ? now : null]);
     const condition = {
       type: 'TalosUpToDate',
       status: 'False',

@@ -1,7 +1,7 @@
 /** The server's Talos client against a simulated machine that has a past: old containers, boots and installs. */
 import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
-import type { ConfiguredTarget } from '../../src/reconcile/ports/talos-machines';
+import type { ConfiguredTarget, TalosRollbackCall } from '../../src/reconcile/ports/talos-machines';
 import type { SimulatedDataCenter } from '../../src/simulator/simulated-data-center';
 import { newSecrets, startDataCenter, temporaryDirectory, until } from '../support/simulated-cloud';
 import { ControlPlaneMachine, patched } from '../support/simulated-control-plane';
@@ -84,4 +84,48 @@ test('a machine that waits for etcd and knows no other machine reports that, unt
   await until('its own affiliate', async () => (await talos.probe(target)).seesOnlyItself === true);
   await machine.bootstrap();
   expect(await talos.probe(target)).not.toHaveProperty('seesOnlyItself');
+});
+
+describe('a rollback', () => {
+  const [OLD, NEW] = ['1.13.9', '1.13.10'];
+  const NO_RECORDS = { upgrade: undefined, installerRun: undefined, talosRollback: undefined };
+
+  /** Waits for a boot with that release, and returns a call that its recorded failure allows. */
+  async function callOn(version: string): Promise<TalosRollbackCall> {
+    const { bootId = '' } = await until(`Talos ${version} runs`, async () => {
+      const facts = await talos.probe(target);
+      return facts.talosVersion === version && facts.stage === 'running' && facts;
+    });
+    const upgrade = { target: version, from: OLD, failure: 'UpgradeTimedOut' };
+    return { bootId, records: { ...NO_RECORDS, upgrade }, beforeCall: () => Promise.resolve() };
+  }
+
+  beforeEach(async () => {
+    await machine.install();
+    await machine.bootstrap();
+  });
+
+  test('is refused by Talos if the other boot slot is empty', async () => {
+    await expect(talos.rollBack(target, await callOn(OLD))).rejects.toMatchObject({
+      code: 'MACHINE_REFUSED',
+    });
+  });
+
+  test('needs a recorded failure in the same boot, and each call flips the boot slot', async () => {
+    await machine.talos.upgrade(`ghcr.io/siderolabs/installer:v${NEW}`);
+    const call = await callOn(NEW);
+    const beforeCall = jest.fn(call.beforeCall);
+    await expect(talos.rollBack(target, { ...call, beforeCall, records: NO_RECORDS })).rejects.toMatchObject({
+      code: 'DOWNGRADE_REFUSED',
+    });
+    await expect(talos.rollBack(target, { ...call, beforeCall, bootId: 'earlier' })).rejects.toMatchObject({
+      kind: 'stale',
+    });
+    expect(beforeCall).not.toHaveBeenCalled();
+
+    await talos.rollBack(target, call);
+    await talos.rollBack(target, await callOn(OLD));
+
+    expect((await callOn(NEW)).bootId).not.toBe(call.bootId);
+  });
 });

@@ -135,7 +135,9 @@ describe("a tenant's upgrade", () => {
     await untilReason('shop', 'TalosUpToDate', 'Withdrawn');
     expect(await world.events(idOf('shop'), 'Withdrawn')).toHaveLength(1);
     expect(await act('shop', '/upgrade:retry')).toMatchObject({ code: 'TALOS_WITHDRAWN' });
-    expect(await api.finish(await act('shop', ':rotate-ca', { reason }))).toMatchObject({ state: 'Succeeded' });
+    expect(await api.finish(await act('shop', ':rotate-ca', { reason }))).toMatchObject({
+      state: 'Succeeded',
+    });
   });
 
   test('the return to the running release is offered, and changes no machine', async () => {
@@ -144,7 +146,9 @@ describe("a tenant's upgrade", () => {
     const shown = await preview('shop', OLD, '3h');
     expect(linesOf(shown)).toEqual([expect.stringContaining('no machine changes')]);
     expect(shown).toMatchObject({ effects: [], groups: [{ action: 'none', diff: '' }] });
-    expect(await act('shop', '/upgrade:plan', { talosVersion: OLD })).toMatchObject({ operations: ['update'] });
+    expect(await act('shop', '/upgrade:plan', { talosVersion: OLD })).toMatchObject({
+      operations: ['update'],
+    });
     const disruptions = await world.disruptions(idOf('shop'));
 
     expect(await api.finish(await sync('shop', OLD, '3h'))).toMatchObject({ state: 'Succeeded' });
@@ -157,7 +161,12 @@ describe("a tenant's upgrade", () => {
   test('a return either sees an upgrade that starts at the same time, or stops it', async () => {
     const prisma = api.app.get(SystemPrisma);
     const [machine] = await rows('SELECT id, facts FROM machines WHERE cluster_id = $1', idOf('shop'));
-    const upgrade = { kind: 'upgrade', target: NEW, bootId: machine.facts.bootId, sentAt: new Date() } as const;
+    const upgrade = {
+      kind: 'upgrade',
+      target: NEW,
+      bootId: machine.facts.bootId,
+      sentAt: new Date(),
+    } as const;
     const isBlocked = `SELECT FROM pg_stat_activity WHERE datname = current_database()
                        AND wait_event_type = 'Lock' AND query LIKE 'SELECT id FROM clusters WHERE name%'`;
     await whilePaused('shop', async () => {
@@ -211,7 +220,10 @@ describe("a tenant's upgrade", () => {
     await untilReason('shop', 'TalosUpToDate', 'AllAtVersion');
     const synced = await sync('shop', OLD, '6h');
     const started = await act('shop', '/upgrade:start', { talosVersion: OLD, allowDowngrade: true });
-    expect(codesOf([...synced.errors, ...started.errors])).toEqual(['DOWNGRADE_REFUSED', 'DOWNGRADE_REFUSED']);
+    expect(codesOf([...synced.errors, ...started.errors])).toEqual([
+      'DOWNGRADE_REFUSED',
+      'DOWNGRADE_REFUSED',
+    ]);
     expect(await api.tenant('GET', 'clusters/shop/upgrades')).not.toHaveProperty('talosReturn');
     const fleet = await api.operator('POST', 'fleet/upgrades', { talosVersion: OLD, reason });
     expect(fleet).toMatchObject({ code: 'FLEET_UPGRADE_EMPTY' });
@@ -231,7 +243,11 @@ describe("the platform's upgrade", () => {
     await world.cloud.setFault(machineOf('blog').ref, { kind: 'roll-back' });
     await act('blog', '/maintenance:start');
     await untilReason('blog', 'TalosUpToDate', 'RolledBack');
-    await until('blog', 'the failure is recorded', (cluster) => cluster.failed_changes?.release !== undefined);
+    await until(
+      'blog',
+      'the failure is recorded',
+      (cluster) => cluster.failed_changes?.release !== undefined,
+    );
     await world.cloud.setFault(machineOf('blog').ref, { kind: 'none' });
     const failed = (await clusterOf('blog')).spec.talosVersion;
     expect((await sync('blog', '1.13')).halts).toMatchObject([{ requester: 'platform' }]);
@@ -243,10 +259,14 @@ describe("the platform's upgrade", () => {
       await untilReason('blog', 'TalosUpToDate', 'RolledBack');
       return operation;
     });
-    await resets.run();
+    const isSetBack = async (): Promise<boolean> => {
+      await resets.run();
+      return (await clusterOf('blog')).spec.talosVersion === OLD;
+    };
+    await eventually('the template is set back', isSetBack, LIMIT_MS);
 
     expect(await clusterOf('blog')).toMatchObject({
-      spec: { talosVersion: OLD, follows: ['talosVersion'] },
+      spec: { follows: ['talosVersion'] },
       failed_changes: { release: { talosVersion: failed } },
     });
     expect(await api.finish(own)).toMatchObject({ state: 'Succeeded' });
@@ -273,9 +293,14 @@ describe("the platform's upgrade", () => {
   test('a release whose leading controller manager crashes halts the first stage, and its canary serves again', async () => {
     await api.finish(await sync('blog', OLD, '2h'));
     world.cloud.brokenReleases.set(CRASHING, 'leader-crash');
-    const run = await api.operator('POST', 'fleet/upgrades', { talosVersion: CRASHING, reason, stages: ['1'] });
-    const [first, second] = (await membersOf(run.id)).map(({ name }) => String(name).replace('acme/', ''));
-    const [canary = '', next = ''] = [first, second];
+    const run = await api.operator('POST', 'fleet/upgrades', {
+      talosVersion: CRASHING,
+      reason,
+      stages: ['1'],
+    });
+    const [canary = '', next = ''] = (await membersOf(run.id)).map(({ name }) =>
+      String(name).replace('acme/', ''),
+    );
     const [version, ttl] = [machineOf(canary).talosVersion, ttlOf(canary)];
     await until(canary, 'the upgrade starts', ({ spec }) => spec.talosVersion === CRASHING);
     const unchanged = await sync(canary, version, ttl);

@@ -105,7 +105,7 @@ async function outlastSuccessor(id: string, evidence: string, ...modules: Type[]
   await world.restartWorker(() => world.backdate(id, 11), ...modules);
   await has(
     'the upgrade halts',
-    `SELECT FROM clusters WHERE id = $1 AND stuck @> '[{"waitsFor": "RolledBack"}]'`,
+    `SELECT FROM operations WHERE cluster_id = $1 AND error ->> 'code' = 'ROLLED_BACK'`,
     id,
   );
 }
@@ -286,7 +286,7 @@ test(
 );
 
 test(
-  "one tenant's overloaded successor halts only its cluster and keeps the verdict, and a second tenant's halts the fleet upgrade",
+  "one tenant's overloaded successor halts only its cluster, whose tenant is told why, and a second tenant's halts the fleet upgrade",
   async () => {
     const [first, last] = await Promise.all([create('first'), create('last')]);
     world.tenantId = newId();
@@ -316,8 +316,10 @@ test(
     ]);
     await settlesOnOneMachine(first.id);
     expect(await versionsOf(first.id)).toEqual([{ hostname: first.old, version: OLD.talosVersion }]);
-    expect(await rows('SELECT verdict FROM clusters WHERE id = $1', first.id)).toMatchObject([
-      { verdict: { reason: 'Overloaded', actor: 'tenant', next: expect.stringContaining('cluster resize') } },
+    const told = `SELECT FROM events WHERE cluster_id = $1 AND reason = 'UpgradeTakenBack'`;
+    await has('the template is set back', told, first.id);
+    expect(await world.events(first.id, 'UpgradeTakenBack')).toEqual([
+      expect.stringMatching(/overload|memory/),
     ]);
   },
   3 * LIMIT_MS,

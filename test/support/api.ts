@@ -160,7 +160,12 @@ async function seed(sql: Client): Promise<TestApi['tenantIds']> {
   return ids;
 }
 
-export async function addToken(sql: Client, tenantId: string, role: AccessRole, expiresAt?: Date): Promise<string> {
+export async function addToken(
+  sql: Client,
+  tenantId: string,
+  role: AccessRole,
+  expiresAt?: Date,
+): Promise<string> {
   const token = `qt_${randomBytes(32).toString('base64url')}`;
   const name = `${role}-${randomBytes(3).toString('hex')}`;
   await sql.query(

@@ -89,6 +89,22 @@ describe('clusters without workers', () => {
     );
   });
 
+  test('after an aborted Talos upgrade an apply returns to the running release, and goes no lower', async () => {
+    const [path, workspace] = ['/tenants/demo/clusters/sigint', finished.get('sigint')];
+    await post(`${path}:pause`, { reason: 'holds the upgrade' });
+    workspace?.edit('cluster.yaml', 'v1.13', 'v1.14');
+    const first = workspace?.tofu(APPLY);
+    await untilMatch(path, /"talosVersion":"1\.14\./);
+    await post(`${path}/upgrade:abort`, { reason: 'wrong version' });
+    await post(`${path}:resume`, {});
+    expect(await first).toMatch(/^exit 1 .*UPGRADE_ABORTED/);
+    workspace?.edit('cluster.yaml', 'v1.14', 'v1.13');
+    expect(await workspace?.tofu(APPLY)).toMatch(/^exit 0 .*no machine changes/);
+    workspace?.edit('cluster.yaml', 'v1.13', 'v1.13.8');
+    expect(await workspace?.tofu('plan')).toMatch(/^exit 1 .*is a downgrade/);
+    workspace?.edit('cluster.yaml', 'v1.13.8', 'v1.13');
+  });
+
   test('a creation that times out fails, and leaves the cluster in the state as tainted', async () => {
     const late = await example();
     late.edit('cluster.yaml', 'size: 2', 'size: 0');

@@ -1,5 +1,5 @@
 import { firstTargetOf, turnoverAfterSync, type StoredPool, Turnover } from '../../domain/clusters/turnover';
-import { DEFERRALS } from '../../domain/planner/status/condition-queries';
+import { DEFERRALS, STOPS } from '../../domain/planner/status/condition-queries';
 import { hasCrashingComponent } from '../../domain/machines/component-runs';
 import { MachineHistory } from '../../domain/machines/machine-history';
 import type { SetTargets } from '../../domain/clusters/autoscale-range';
@@ -170,6 +170,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
       configRevision: true,
       blockedDrain: true,
       goodPatches: true,
+      takesBackSince: true,
       spec: true,
       konnectivityDefault: true,
     },
@@ -184,6 +185,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
     configRevision,
     blockedDrain,
     goodPatches,
+    takesBackSince,
     ...cluster
   } = found;
   const isTenantWaiting = (blockedDrain as Pick<BlockedDrain, 'holdsTenantChange'> | null)?.holdsTenantChange;
@@ -193,10 +195,10 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
   const isApplied = readColumn({ conditions }, 'conditions', Conditions).some(
     (c) => c.type === 'ConfigUpToDate' && !isUntried(c) && (c.status === 'True' || held.includes(c.reason)),
   );
-  // A machine that awaits its Talos upgrade gets no config, which ConfigUpToDate does not report.
+  // A machine that awaits its Talos upgrade gets no config. None awaits one that is given up.
+  const settled = [...held, 'VersionAhead', ...(takesBackSince === null ? [] : STOPS)];
   const isUpgrading = readColumn({ conditions }, 'conditions', Conditions).some(
-    (c) =>
-      c.type === 'TalosUpToDate' && c.status === 'False' && ![...held, 'VersionAhead'].includes(c.reason),
+    (c) => c.type === 'TalosUpToDate' && c.status === 'False' && !settled.includes(c.reason),
   );
   if (
     isApplied &&

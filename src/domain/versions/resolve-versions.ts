@@ -30,6 +30,8 @@ export interface VersionRequest {
   readonly upgradedFrom?: UpgradedFrom | undefined;
   /** The versions that the platform chose and then set back. A file may have been updated to one meanwhile. */
   readonly takenBack?: UpgradedFrom | undefined;
+  /** The Talos releases that the machines run, in ascending order. */
+  readonly runningTalos?: readonly string[] | undefined;
 }
 
 /** The version as the cluster's template names it. */
@@ -60,9 +62,26 @@ export function duePatch(
   return latest && compareVersions(latest, spec[part]) > 0 && !declined.includes(latest) ? latest : undefined;
 }
 
+/** The release for a template that names another minor version than the cluster's spec. */
+function releaseOfMinor(
+  part: VersionPart,
+  minor: string,
+  { running, runningTalos }: { running: string | undefined; runningTalos: readonly string[] },
+  context: VersionContext,
+): string {
+  if (part === 'kubernetesVersion') {
+    return latestAllowed(part, minor, running, context) ?? minor;
+  }
+  // After a minor upgrade that has stopped, the earlier minor version stands for the release that the machines run.
+  const inForce = runningTalos.filter((version) => minorOf(version) === minor).at(-1);
+  // If no release is allowed, the version checks say why.
+  const refused = latestOfMinor(context.catalogue, minor)?.version;
+  return inForce ?? latestAllowed(part, minor, running, context) ?? refused ?? minor;
+}
+
 /** A cluster that already runs the minor version keeps its release, because patches wait for its maintenance window. */
 export function resolveVersions(
-  { written, exact, current, upgradedFrom, takenBack }: VersionRequest,
+  { written, exact, current, upgradedFrom, takenBack, runningTalos = [] }: VersionRequest,
   context: VersionContext,
 ): { readonly versions: Versions; readonly warnings: readonly Violation[] } {
   const warnings: Violation[] = [];
@@ -80,9 +99,7 @@ export function resolveVersions(
       warnings.push(warnOfUpgrade(part, named, running));
       return running;
     }
-    // If no release is allowed, the version checks say why.
-    const refused = part === 'talosVersion' ? latestOfMinor(context.catalogue, named)?.version : undefined;
-    return isMinorVersion(named) ? (latestAllowed(part, named, running, context) ?? refused ?? named) : named;
+    return isMinorVersion(named) ? releaseOfMinor(part, named, { running, runningTalos }, context) : named;
   };
   const resolve = (part: VersionPart): string => {
     const version = choose(part);

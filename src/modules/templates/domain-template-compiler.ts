@@ -138,8 +138,9 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     if (upgradedFrom === undefined && !Object.values(written).some(isMinorVersion)) {
       return { ...compiled, spec };
     }
+    const runningTalos = cluster?.runningVersions?.talos;
     const { versions, warnings } = resolveVersions(
-      { written, exact: source.versions, current: cluster?.spec, upgradedFrom, takenBack },
+      { written, exact: source.versions, current: cluster?.spec, upgradedFrom, takenBack, runningTalos },
       await this.rules.contextForSpec(tenantId, spec),
     );
     return {

@@ -17,7 +17,9 @@ export const UpgradeRunView = z
     cluster: z.string(),
     state: z
       .enum(RUN_STATES)
-      .describe('Halted: a machine rolled back or did not come back. Use upgrade:retry to retry it.'),
+      .describe(
+        'Halted: a machine rolled back or did not come back, or the Talos release was withdrawn. Other changes go on meanwhile.',
+      ),
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
     hold: HoldView.nullable().describe('Who paused or aborted it, when and why.'),

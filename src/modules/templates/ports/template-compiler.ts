@@ -2,6 +2,7 @@ import type { ConfigFeatures } from '../../../domain/templates/config-features';
 import type { AccessRole } from '../../../domain/access/roles';
 import type { BackupSpec } from '../../../domain/clusters/backup-interval';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import type { RunningVersions } from '../../../domain/versions/running-versions';
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { VersionPair, ReleaseInForce, VersionSpan } from '../../../domain/versions/version-verdict';
 import type { Condition } from '../../../domain/shared/condition';
@@ -80,6 +81,7 @@ export interface ReviewedCluster extends Omit<StoredCluster, 'configRevision'> {
 export interface VersionedCluster {
   readonly spec: VersionPair & BackupSpec;
   readonly maintenance: MaintenanceRecord;
+  readonly runningVersions: RunningVersions | null;
   /** Since its conversion, a template cannot turn its konnectivity off. */
   readonly convertedAt?: Date | null;
 }
