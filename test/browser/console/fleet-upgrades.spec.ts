@@ -131,6 +131,11 @@ describe('the console', () => {
     await tenant.getByRole('group', halt).getByText('The platform will resolve this halt').waitFor();
     expect(await tenant.getByRole('main').innerText()).not.toContain('Check the machine');
     expect(await faultsOf(tenant, '/t/demo/clusters/rolled/upgrades')).toEqual([]);
+    await tenant.goto(`${url}/t/demo/clusters/rolled/upgrades`);
+    await tenant.getByText('Return to the running release').waitFor();
+    await tenant.getByRole('radio', { name: '1.13.9', exact: true }).click();
+    await tenant.getByText('no machine changes, because all of them still run 1.13.9').waitFor();
+    await tenant.getByRole('button', { name: 'Give up upgrade…', exact: true }).waitFor();
 
     const page = await enter(operatorToken);
     const row = (text: string) => page.getByRole('row').filter({ hasText: text });
