@@ -87,7 +87,8 @@ test('a machine that waits for etcd and knows no other machine reports that, unt
 });
 
 describe('a rollback', () => {
-  const [OLD, NEW] = ['1.13.9', '1.13.10'];
+  const OLD = '1.13.9';
+  const NEW = '1.13.10';
   const NO_RECORDS = { upgrade: undefined, installerRun: undefined, talosRollback: undefined };
 
   /** Waits for a boot with that release, and returns a call that its recorded failure allows. */

@@ -43,7 +43,7 @@ const act = (name: string, action: string, body?: object): Promise<Body> =>
   api.tenant('POST', `clusters/${name}${action}`, body);
 
 const rows = async (text: string, ...values: unknown[]): Promise<Body[]> =>
-  (await world.sql.query<Body>(text, values)).rows;
+  (await world.sql.query(text, values)).rows;
 const clusterOf = async (name: string): Promise<Body> =>
   (await rows('SELECT * FROM clusters WHERE name = $1', name))[0];
 const machineOf = (name: string): ReturnType<ClusterFixture['cloud']['list']>[number] =>
@@ -301,7 +301,8 @@ describe("the platform's upgrade", () => {
     const [canary = '', next = ''] = (await membersOf(run.id)).map(({ name }) =>
       String(name).replace('acme/', ''),
     );
-    const [version, ttl] = [machineOf(canary).talosVersion, ttlOf(canary)];
+    const version = machineOf(canary).talosVersion;
+    const ttl = ttlOf(canary);
     await until(canary, 'the upgrade starts', ({ spec }) => spec.talosVersion === CRASHING);
     const unchanged = await sync(canary, version, ttl);
 
@@ -314,7 +315,8 @@ describe("the platform's upgrade", () => {
     expect(await api.operator('GET', `fleet/upgrades/${run.id}`)).toMatchObject({ state: 'Halted' });
     expect(await membersOf(run.id)).toMatchObject([{ state: 'Failed' }, { state: 'Waiting' }]);
     expect((await clusterOf(next)).spec.talosVersion).not.toBe(CRASHING);
-    const [stale, updated] = [await sync(canary, version, ttl), await sync(canary, CRASHING, ttl)];
+    const stale = await sync(canary, version, ttl);
+    const updated = await sync(canary, CRASHING, ttl);
     expect([stale.unchanged, updated.unchanged]).toEqual([true, true]);
     expect(codesOf(stale.warnings)).not.toContain('UPGRADED_BY_PLATFORM');
     expect(codesOf(updated.warnings)).toContain('UPGRADED_BY_PLATFORM');

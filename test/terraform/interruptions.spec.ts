@@ -90,7 +90,8 @@ describe('clusters without workers', () => {
   });
 
   test('after an aborted Talos upgrade an apply returns to the running release, and goes no lower', async () => {
-    const [path, workspace] = ['/tenants/demo/clusters/sigint', finished.get('sigint')];
+    const path = '/tenants/demo/clusters/sigint';
+    const workspace = finished.get('sigint');
     await post(`${path}:pause`, { reason: 'holds the upgrade' });
     workspace?.edit('cluster.yaml', 'v1.13', 'v1.14');
     const first = workspace?.tofu(APPLY);

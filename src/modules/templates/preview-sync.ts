@@ -51,10 +51,11 @@ export function previewSync(
   upgradesInPlace: boolean,
 ): Omit<SyncPreview, 'effects'> {
   const refused = outcome instanceof DomainError;
-  const removals = refused ? NO_PENDING_REMOVALS : outcome.removals;
+  const plan = refused ? undefined : outcome;
+  const removals = plan?.removals ?? NO_PENDING_REMOVALS;
   const machines = running.map((one) => ({ ...one, isWantedAgain: removals.withdrawn.includes(one.name) }));
   const groups = withRunningCounts(spec, ofTemplate, machines);
-  const fate = refused ? undefined : outcome.upgradeFate;
+  const fate = plan?.upgradeFate;
   const before = existing && (refused ? existing.spec : startOfChange(existing.spec, spec));
   const traits = {
     hiddenNodes: existing?.hiddenNodes,
@@ -66,13 +67,9 @@ export function previewSync(
   return {
     spec,
     exists: existing !== undefined,
-    plan: refused ? undefined : outcome,
+    plan,
     refusal: refused ? outcome : undefined,
-    isFormatOnly:
-      isFormatOnly &&
-      !refused &&
-      outcome.action === 'update' &&
-      protectionAfterSync(existing, spec) === existing?.deletionProtection,
+    isFormatOnly: isFormatOnly && keepsProtection(plan),
     ...actions,
     consequences: [
       ...pendingConsequences(removals),
@@ -86,6 +83,10 @@ export function previewSync(
     ],
   };
 }
+
+const keepsProtection = (plan: SyncPlan | undefined): boolean =>
+  plan?.action === 'update' &&
+  protectionAfterSync(plan.existing, plan.spec) === plan.existing?.deletionProtection;
 
 /** `change` is undefined for a new cluster. */
 function actionsOf(
