@@ -360,7 +360,11 @@ export class Simulation {
     const restless = database
       .table('cluster')
       .rows.filter(
-        (r) => r['state'] !== 'Ready' || isHalted(r) || isUnfinished(r['move'] as StoredMove | null),
+        (r) =>
+          r['state'] !== 'Ready' ||
+          r['caRotation'] !== null ||
+          isHalted(r) ||
+          isUnfinished(r['move'] as StoredMove | null),
       );
     return [...open, ...restless];
   }

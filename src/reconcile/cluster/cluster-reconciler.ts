@@ -15,7 +15,6 @@ import type { Delays, Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
 import { withDrift } from './backups/find-drift';
 import type { ClusterRow, ClusterRows } from './cluster-rows';
-import { hasNewPatches } from './config/successor-inputs';
 import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
@@ -25,6 +24,7 @@ import { WorkerLags } from '../../domain/shared/worker-lags';
 import { findSet, targetOf } from './step-target';
 import { statusWrite } from './status/status-write';
 import { withImages } from './provision/wanted-image';
+import { hasProvenPatches } from './config/reverted-patches';
 
 export interface ObservedCluster {
   readonly rows: ClusterRows;
@@ -97,9 +97,13 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
     if (status !== undefined) {
       await this.tools.store.writeStatus(lease, status);
     }
-    // A control plane that is rebuilt starts with the last good patches, so they cannot wait for the next sync.
+    // The last good patches cannot wait for the next sync, which may come during a rollout or after a rebuild.
     const isApplied = plan.complete && isTrue(plan.conditions, 'ConfigUpToDate');
-    if (isApplied && rows.sets.some((set) => hasNewPatches(rows, set)) && !hasUntriedPatches(snapshot)) {
+    if (
+      isApplied &&
+      rows.sets.some(({ id }) => !hasProvenPatches(rows, id)) &&
+      !hasUntriedPatches(snapshot)
+    ) {
       await this.tools.store.keepGoodPatches(lease);
     }
     return status !== undefined;

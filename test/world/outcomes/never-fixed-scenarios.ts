@@ -104,4 +104,13 @@ export const NEVER_FIXED_SCENARIOS: readonly NamedScenario[] = [
     [{ at: 6 * MINUTE, kind: 'badPatch', luck: choosing('scheduler') }],
     ['rotateCa', 'patch'],
   ),
+  neverFixed(
+    "A bad patch that arrived with a rotation's phase held that rotation for ever",
+    'm',
+    [
+      { at: 6 * MINUTE, kind: 'rotateCa', luck: 0 },
+      { at: 6 * MINUTE + 15_000, kind: 'badPatch', luck: choosing('scheduler') },
+    ],
+    ['patch'],
+  ),
 ];

@@ -24,12 +24,22 @@ const RESTORE = {
 
 test.each<[string, SnapshotBuilder, string[]]>([
   ['patches that alone failed are taken from all machines', rolledBack({ goodConfigHash: 'hash' }), ['all']],
+  ['so are those that hold up another change', rolledBack({ goodConfigHash: 'other' }), ['all']],
   [
-    'patches that failed with other changes are kept from new machines',
-    rolledBack({ goodConfigHash: 'other' }),
+    "patches that failed with the platform's config are kept from new machines",
+    rolledBack({ goodConfigHash: 'other' }).with({
+      maintenance: { requested: 1, settled: 0, carried: { hasTenantChange: true } },
+    }),
     ['new'],
   ],
   ['that is recorded once', sparing(rolledBack({ goodConfigHash: 'other' })), []],
+  [
+    'a CA rotation takes them from all machines',
+    sparing(rolledBack({ goodConfigHash: 'other' })).with({
+      caRotation: { by: 'ann', at: LATE, reason: '' },
+    }),
+    ['all'],
+  ],
   [
     'patches that an older Talos rejected are kept from new machines',
     rolledBack({ goodConfigHash: 'hash', configRejection: { ...FAILURE, rejectedAtOnce: true } }).seen('a', {

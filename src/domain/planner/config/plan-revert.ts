@@ -1,6 +1,6 @@
 /**
- * Reverts a machine set to its last good patches after a config has failed. If only the patches had changed, the whole set
- * reverts. Otherwise only its new machines do, until a machine is healthy with the template's config.
+ * Reverts a machine set to its last good patches after a config has failed, so that its other changes go on. If the
+ * patches may be innocent, only its new machines revert, until a machine is healthy with the template's config.
  */
 import {
   isInService,
@@ -48,7 +48,7 @@ function revertAfterFailure(
     return undefined;
   }
   const because = `${hostname} ${describeRejection(configRejection)}`;
-  if (areOnlyPatchesToBlame(snapshot, machine)) {
+  if (revertsWholeSet(snapshot, machine, sparesNewMachines === true)) {
     const fields = {
       setId,
       ...(configRejection.rejectedAtOnce && { rejectedAtOnce: true as const }),
@@ -66,12 +66,21 @@ function revertAfterFailure(
 }
 
 /**
- * Whether the failed config differs from the machine's current one only in its patches. A rejection by an outdated Talos
- * does not count while its upgrade is still to come, because the machine may accept the patches then.
+ * An outdated Talos may accept the patches after its upgrade, and a config of the platform may have failed instead of
+ * them. A CA rotation cannot wait to learn which it was.
  */
-const areOnlyPatchesToBlame = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.goodConfigHash === machine.configHash &&
-  (!isRejectedByOlderTalos(snapshot, machine) || isGivenUp(snapshot));
+function revertsWholeSet(snapshot: ClusterSnapshot, machine: MachineView, hasSparedNew: boolean): boolean {
+  const { goodConfigHash, configHash, desiredConfigHash } = machine;
+  const { caRotation, maintenance } = snapshot.cluster;
+  if (isRejectedByOlderTalos(snapshot, machine) && !isGivenUp(snapshot)) {
+    return false;
+  }
+  const mayBePlatforms = hasSparedNew || maintenance?.carried !== undefined;
+  return (
+    goodConfigHash === configHash ||
+    (goodConfigHash !== desiredConfigHash && (caRotation !== undefined || !mayBePlatforms))
+  );
+}
 
 const isRejectedByOlderTalos = ({ cluster }: ClusterSnapshot, machine: MachineView): boolean =>
   machine.configRejection?.rolledBack !== true &&

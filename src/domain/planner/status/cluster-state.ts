@@ -15,6 +15,7 @@ import type { ConditionDraft } from '../../shared/condition';
 import { isTrue, isDone, UPGRADES, hasStopped } from './condition-queries';
 import { leavingMembers } from '../observe/supply/member-machines';
 import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
+import { CONFIG_HALTS } from '../config/config-conditions';
 
 /** Whether a Kubernetes component is restarting on a machine, whose API server may then be briefly unavailable. */
 export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
@@ -81,6 +82,11 @@ export const pollsRemoval = (snapshot: ClusterSnapshot, { type, target }: Cluste
   (type === 'DrainNode' || type === 'RunHealthChecks') &&
   leavingMembers(snapshot).some(({ hostname }) => hostname === target);
 
+/** Talos renders the bootstrap manifests from the config, so they wait with a halted rollout of that, or of Kubernetes. */
+const areManifestsHeld = (conditions: readonly ConditionDraft[]): boolean =>
+  hasStopped(conditions, 'KubernetesUpToDate') ||
+  conditions.some(({ reason }) => CONFIG_HALTS.includes(reason));
+
 /** Whether all requested changes to the cluster are done, except for those that wait for a user. */
 export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {
   return (
@@ -88,7 +94,7 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     areWorkersComplete(snapshot) &&
     isDone(conditions, 'ConfigUpToDate') &&
     UPGRADES.every((type) => isDone(conditions, type)) &&
-    (hasStopped(conditions, 'KubernetesUpToDate') || !awaitsManifests(snapshot)) &&
+    (areManifestsHeld(conditions) || !awaitsManifests(snapshot)) &&
     isSized(snapshot) &&
     areManifestsDone(snapshot)
   );

@@ -104,7 +104,12 @@ function progressOfRotation(plan: ClusterPlan, cluster: ClusterRow): OperationPr
   const awaitsOnlyUpgrade = isTrue(plan.conditions, 'Ready') && !isDone(plan.conditions, 'TalosUpToDate');
   const complete = isOver && (plan.complete || awaitsOnlyUpgrade);
   const summary = (complete ? cluster.credentials?.rotationResult : undefined) ?? plan.explain.summary;
-  return { ...plan, progress, complete, explain: { ...plan.explain, summary }, begun: true };
+  // A rotation goes on with the last good patches, so it fails only if a machine cannot take its own config.
+  const isBlocked =
+    plan.stuck.some(({ cause }) => cause === 'ConfigRejected') &&
+    !plan.steps.some(({ type }) => type === 'RevertPatches');
+  const conditions = plan.conditions.filter(({ type }) => isBlocked || type !== 'ConfigAccepted');
+  return { ...plan, progress, conditions, complete, explain: { ...plan.explain, summary }, begun: true };
 }
 
 /** Selects the part of a plan that belongs to one of several concurrent operations. */
