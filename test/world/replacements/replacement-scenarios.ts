@@ -1,4 +1,5 @@
 /** The enumerated replacements, and each single event in each phase of an upgrade by replacement. */
+import { LEADER_CRASH_CASES } from '../outcomes/leader-crash-scenarios';
 import type { NamedScenario } from '../scenario';
 import { EVENT_NAMES, luckOf, PHASES, type EventName, type Phase } from './patch-by-replacement';
 import { enumerateCases } from './enumerate-cases';
@@ -37,7 +38,11 @@ const SINGLE_EVENTS = PHASES.flatMap((phase) =>
 );
 
 /** The single events come first, because the stage `world` runs only the first cases. */
-export const ALL_REPLACEMENT_SCENARIOS: readonly NamedScenario[] = [...SINGLE_EVENTS, ...CASES];
+export const ALL_REPLACEMENT_SCENARIOS: readonly NamedScenario[] = [
+  ...SINGLE_EVENTS,
+  ...CASES,
+  ...LEADER_CRASH_CASES,
+];
 
 /** A prime, so that the sample has every command and every way. */
 const SAMPLE_STEP = 173;
