@@ -11,7 +11,7 @@ const CHANGES = ['release', 'patch'] as const;
 /** A repair leaves three members, on which the change is then made in place. */
 const WAYS_OF_CHANGE: readonly WayName[] = ['an upgrade', 'a resize to m', "a member's repair"];
 
-export const LEADER_CRASH_SCENARIOS: readonly NamedScenario[] = WAYS_OF_CHANGE.flatMap((way) =>
+const UNDISTURBED: readonly NamedScenario[] = WAYS_OF_CHANGE.flatMap((way) =>
   CHANGES.map((of) => ({
     name: `A ${of} that crashed only the leading controller manager passed ${way}`,
     scenario: {
@@ -23,6 +23,25 @@ export const LEADER_CRASH_SCENARIOS: readonly NamedScenario[] = WAYS_OF_CHANGE.f
     },
   })),
 );
+
+export const LEADER_CRASH_SCENARIOS: readonly NamedScenario[] = [
+  ...UNDISTURBED,
+  {
+    name: 'A member took such a patch during an outage, and a resize spread it to untried successors',
+    scenario: {
+      seed: 100038,
+      lagMs: 60000,
+      clusters: [{ size: 'm', workers: 0, isHidden: true }],
+      incidents: [],
+      replacement: {
+        way: 'a resize of three members',
+        phase: 'requested',
+        fault: { of: 'patch', kind: 'leader' },
+        command: { kind: 'overridePowerCycle', luck: 0.11872799368575215 },
+      },
+    },
+  },
+];
 
 /** Above the seeds of the other enumerated cases. */
 const FIRST_SEED = 100_001;

@@ -39,7 +39,7 @@ export function whyNotServing(
   if (successor === undefined || !isVoter(observeMembership(snapshot), successor.id)) {
     return 'it is not a healthy etcd voter yet';
   }
-  const isTried = old !== undefined && !isAlike(successor, old);
+  const isTried = old !== undefined && bringsChange(successor, old);
   const defect = findDefect(successor, old) ?? (isTried ? judgeSuccessor(snapshot, successor) : undefined);
   // The other waits only spare the clients of an old machine that serves.
   if (defect !== undefined || old === undefined || hasOutage(old, 'serving')) {
@@ -53,18 +53,25 @@ export function whyNotServing(
     : whyWorkersCannotUse(snapshot, successor);
 }
 
-/** What a successor has yet to show if it has another release or other patches than a machine that it replaces. */
+/** What a successor has yet to show if it has another release than a machine that it replaces, or patches that are new. */
 export function judgeSuccessor(snapshot: ClusterSnapshot, successor: MachineView): TrialProblem | undefined {
   const { olds = [], successors = [] } = observeSuccession(snapshot) ?? {};
   const isNew = (machine: MachineView): boolean => successors.some((one) => one.machine === machine);
-  if (!isNew(successor) || olds.every((old) => isAlike(successor, old))) {
+  if (!isNew(successor) || !olds.some((old) => bringsChange(successor, old))) {
     return undefined;
   }
   const hasChange = (other: MachineView): boolean =>
     isAlike(successor, other) ||
     (isNew(other) && other.newPatches === successor.newPatches && releaseTrial(successor).hasChange(other));
-  return judgeTrial(snapshot, { machine: successor, hasChange, mustLead: true });
+  const isExcused = (name: string): boolean =>
+    olds.every((old) => isAlike(successor, old) && isComponentBroken(old, name));
+  const components = componentsOf(successor).filter((name) => !isExcused(name));
+  return judgeTrial(snapshot, { machine: successor, components, hasChange, mustLead: true });
 }
+
+/** An old machine that took new patches while its API server was down has not shown that they work. */
+const bringsChange = (successor: MachineView, old: MachineView): boolean =>
+  !isAlike(successor, old) || successor.newPatches === 'due';
 
 export interface Defect {
   readonly symptom: Extract<Symptom, 'Overloaded' | 'ComponentDown' | 'BootBlocked' | 'NotReady'>;
