@@ -130,7 +130,9 @@ function progressOfOperation(
     ({ reason }) => reason === 'Paused' || (DEFERRALS.includes(reason) && isDeferred),
   );
   const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
-  const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused;
+  // A machine that does not answer may lack the release, although the condition is true of all the others.
+  const isTalosUnknown = plan.progress.some(({ name, state }) => name === STEP.talos && state === 'unknown');
+  const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused && !isTalosUnknown;
   // An upgrade of both Talos and Kubernetes runs as two operations, each with its own steps.
   if (kind === 'upgrade' && kinds.includes('upgrade-kubernetes')) {
     const progress = plan.progress.filter(({ name }) => name !== STEP.kubernetes);
@@ -138,7 +140,8 @@ function progressOfOperation(
     return { ...plan, progress, conditions, complete: hasTalos, begun: true };
   }
   const waits = kind === 'upgrade-kubernetes' && kinds.includes('upgrade') && !hasTalos;
-  const complete = plan.complete && !(isPaused && TEMPLATE_OPERATIONS.includes(kind));
+  const isHeld = (isPaused && TEMPLATE_OPERATIONS.includes(kind)) || (isTalosUnknown && kind === 'upgrade');
+  const complete = plan.complete && !isHeld;
   return { ...plan, complete, begun: !waits };
 }
 

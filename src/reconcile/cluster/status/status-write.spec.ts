@@ -554,3 +554,16 @@ describe('a Talos upgrade that halts', () => {
     expect(statesOf(['update'], ['talosVersion'])).toEqual(['Succeeded']);
   });
 });
+
+test.each([[['upgrade']], [['upgrade', 'upgrade-kubernetes']]])(
+  'with the operations %j, the Talos upgrade does not succeed while a machine does not answer',
+  (kinds) => {
+    const conditions = (['Ready', 'TalosUpToDate'] as const).map(
+      (type) => ({ type, status: 'True', reason: 'AllAtVersion', message: '' }) as const,
+    );
+    const progress = [{ name: STEP.talos, state: 'unknown', message: '' }] as const;
+    const operations = kinds.map((kind) => anOperationRow(kind, { id: kind, state: 'Pending' }));
+    const written = statusWrite(rows([], { operations }), plan({ conditions, progress, complete: true }), T0);
+    expect(written?.operations[0]).toMatchObject({ kind: 'upgrade', state: 'Running' });
+  },
+);
