@@ -14,6 +14,7 @@ import { activeMachines } from '../observe/supply/member-machines';
 import { upgradeHoldOf } from '../observe/changes/requested-hold';
 import { isRollingBackTalos, observeRollout } from '../observe/changes/observe-talos-versions';
 import { rollbackOfRelease } from '../observe/changes/observe-rollback';
+import { findPlatformReset } from '../observe/changes/platform-reset';
 import { releaseInForce } from '../observe/changes/release-in-force';
 import {
   awaitsNewAttempt,
@@ -63,18 +64,34 @@ export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remed
     const wait = `Wait until a machine with Talos ${replacement.release} has replaced ${replacement.old.hostname}, and see:`;
     return tellTenant(retry.actor, wait, TENANT_COMMANDS.explain(snapshot.cluster.name));
   }
+  const isBroken = activeMachines(snapshot).some((machine) => hasBrokenRelease(snapshot, machine));
+  const mayRetry = !isWithdrawn && !(isBroken && !awaitsNewAttempt(snapshot));
+  const reset = findPlatformReset(snapshot)?.talosVersion;
+  if (reset !== undefined) {
+    return adviseOnReset(snapshot, reset, retry);
+  }
   const inForce = releaseInForce(snapshot);
   const back = inForce === undefined || inForce.obstacle !== undefined ? '' : `v${inForce.version} or `;
-  const other = `set ${back}a newer Talos release than ${target} in the template`;
-  const isBroken = activeMachines(snapshot).some((machine) => hasBrokenRelease(snapshot, machine));
-  if (isWithdrawn || (isBroken && !awaitsNewAttempt(snapshot))) {
-    return tellTenant(
-      isWithdrawn ? 'tenant' : retry.actor,
-      `A retry cannot help, so ${other}, and run:`,
-      TENANT_COMMANDS.sync(),
-    );
+  const other = `set ${back}a Talos release newer than ${target} in the template`;
+  if (mayRetry) {
+    return { ...retry, action: `To give this upgrade up, ${other}. ${retry.action}` };
   }
-  return { ...retry, action: `To give the upgrade up, ${other}. ${retry.action}` };
+  const actor = isWithdrawn ? 'tenant' : retry.actor;
+  const remedy = tellTenant(actor, `A retry cannot help, so ${other}, and run:`, TENANT_COMMANDS.sync());
+  const told = `A retry cannot help, so start a fleet upgrade to a Talos release newer than ${target}. To find the cause:`;
+  return actor === 'platform'
+    ? tellOperators(remedy, told, OPERATOR_COMMANDS.timeline(snapshot.cluster.name))
+    : remedy;
+}
+
+/** The halt lasts only until the platform's next run, so the advice is about what follows it. */
+function adviseOnReset({ cluster: { name } }: ClusterSnapshot, version: string, { actor }: Remedy): Remedy {
+  const fact = `The platform began this upgrade, and sets the template back to Talos ${version}.`;
+  return tellOperators(
+    tellTenant(actor, `${fact} To follow that, run:`, TENANT_COMMANDS.explain(name)),
+    `${fact} Another fleet upgrade tries it again. To find the cause first:`,
+    OPERATOR_COMMANDS.timeline(name),
+  );
 }
 
 /** No sync starts a halted upgrade again, so a corrected template needs a retry too. */

@@ -90,7 +90,7 @@ describe('a new attempt', () => {
   test('installs no withdrawn release, and nobody advises it', () => {
     const plan = planCluster(halted().with({ isTalosWithdrawn: true }).build());
     expect(plan.stuck).toMatchObject([{ command: 'quorate template sync -f FILE' }]);
-    expect(plan.stuck[0]?.action).toContain(`set v${GOOD} or a newer Talos release`);
+    expect(plan.stuck[0]?.action).toContain(`set v${GOOD} or a Talos release newer than ${BAD}`);
     expect(stepsOf(halted().with({ isTalosWithdrawn: true, upgradeRetriedAt: LATE }))).toEqual([]);
   });
 

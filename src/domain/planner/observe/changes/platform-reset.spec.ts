@@ -10,6 +10,7 @@ import {
 } from '../../../../../test/support/a-given-up-upgrade';
 import type { VersionPart } from '../../../versions/resolve-versions';
 import type { ClusterView } from '../../model/cluster-snapshot';
+import { planCluster } from '../../plan-cluster';
 import { findPlatformReset } from './platform-reset';
 
 const HALT = withFailedRelease({ talosVersion: BAD, workingVersion: GOOD });
@@ -66,4 +67,13 @@ test.each([
   ],
 ])('nothing is set back while %s', (_, given) => {
   expect(findPlatformReset(given.build())).toBeUndefined();
+});
+
+test.each([
+  ['the platform', chosen(HALT), `sets the template back to Talos ${GOOD}`, 'Another fleet upgrade'],
+  ['the tenant', wanting(3).with(HALT), `set v${GOOD} or a Talos release newer than ${BAD}`, 'Then retry'],
+])('the advice on a halted upgrade that %s began names the way back', (_, given, forTenant, forOperators) => {
+  expect(planCluster(given.build()).stuck).toMatchObject([
+    { action: expect.stringContaining(forTenant), operatorAction: expect.stringContaining(forOperators) },
+  ]);
 });
