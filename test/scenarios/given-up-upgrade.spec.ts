@@ -191,6 +191,16 @@ describe("a tenant's upgrade", () => {
     });
   });
 
+  test('a return from a minor upgrade that no machine got needs no consent, although its etcd is older', async () => {
+    await whilePaused('shop', async () => {
+      const started = await api.tenant('POST', 'templates:sync?accept=minor', template('shop', '1.14', '3h'));
+      expect(started).toMatchObject({ kind: 'upgrade' });
+      expect(await sync('shop', '1.13', '3h')).toMatchObject({ kind: 'update' });
+      expect((await clusterOf('shop')).spec.talosVersion).toBe(OLD);
+      await sync('shop', OLD, '3h');
+    });
+  });
+
   test('after an abort, a sync applies its patch', async () => {
     const started = await whilePaused('shop', async () => {
       const operation = await sync('shop', NEW, '3h');

@@ -110,7 +110,10 @@ async function review({
   const etcd =
     before === undefined
       ? []
-      : refuseEtcdDowngrade(before, spec, { catalogue, createdWithTalos: contractVersion });
+      : refuseEtcdDowngrade(startOfChange(before, spec), spec, {
+          catalogue,
+          createdWithTalos: contractVersion,
+        });
   return {
     contents,
     ...reviewNetworks(spec, before),
