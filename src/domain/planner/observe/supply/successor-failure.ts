@@ -125,14 +125,23 @@ function hasUnprovenRelease(
   if (machine === undefined || !hasConfig(machine)) {
     return snapshot.cluster.workingRelease === undefined;
   }
-  // A machine that does not answer has the release of its config, which a sync may have changed since.
+  return runningVersionOf(machine) === undefined
+    ? change === 'upgrade' || wasInstalledWithTarget(snapshot, machine, request)
+    : runsTarget(snapshot, machine);
+}
+
+/** A machine that does not answer has the release of its config, which a sync may have changed since. */
+function wasInstalledWithTarget(
+  { cluster }: ClusterSnapshot,
+  machine: MachineView,
+  request: MachineRequestView | undefined,
+): boolean {
   const { configHash = machine.desiredConfigHash, desiredConfigHash, hasWorkingRelease } = machine;
-  const wanted = snapshot.cluster.spec.talosVersion;
+  const wanted = cluster.spec.talosVersion;
   const hasTarget =
     (machine.configTalos ?? wanted) === wanted &&
     (configHash === desiredConfigHash || request?.talosVersion === wanted);
-  const isInstalledWithTarget = change === 'upgrade' || (hasTarget && !hasWorkingRelease);
-  return runningVersionOf(machine) === undefined ? isInstalledWithTarget : runsTarget(snapshot, machine);
+  return hasTarget && !hasWorkingRelease;
 }
 
 /** Repairs deal with the faults of a member that has worked, and with a joining machine that brings no new release. */
