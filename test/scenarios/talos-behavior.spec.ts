@@ -51,6 +51,17 @@ test.each([
   expect((await Promise.all(leases)).map((lease) => lease !== undefined)).toEqual(expected);
 });
 
+test('a scheduler whose config renames its lease is verified by that lease', async () => {
+  const id = await world.create('renamed', 'xs', 1);
+  expect(await outcome(id, 'create')).toBe('Succeeded');
+  const holders = () => column(id, `facts #>> '{leases,kube-scheduler,process}'`);
+  const before = await holders();
+  expect(await update(id, 'cluster: {scheduler: {config: {leaderElection: {resourceName: mine}}}}')).toBe(
+    'Succeeded',
+  );
+  expect(await holders()).not.toEqual(before);
+});
+
 test('a machine takes a first config of more than 1 MiB', async () => {
   const id = await world.create('large', 'xs', 1);
   await world.patch(

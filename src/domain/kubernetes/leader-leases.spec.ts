@@ -12,6 +12,12 @@ test.each([
   expect(leaseOf('kube-scheduler', flags)).toEqual(lease);
 });
 
+test("a scheduler's config can rename its lease, and a flag overrides that", () => {
+  const config = { resourceName: 'mine', resourceNamespace: 'locks' };
+  expect(leaseOf('kube-scheduler', '', config)).toEqual({ namespace: 'locks', name: 'mine' });
+  expect(leaseOf('kube-scheduler', '--leader-elect-resource-name=other', config)?.name).toBe('other');
+});
+
 test.each([
   ['was renewed within its duration is held', { renewTime: '2026-01-01T00:00:50.000000Z' }, true],
   ['has expired is not held', { renewTime: '2026-01-01T00:00:44.000000Z' }, false],

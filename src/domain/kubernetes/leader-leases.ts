@@ -19,14 +19,27 @@ export interface LeaseSpec {
   readonly leaseDurationSeconds?: number | undefined;
 }
 
-/** Finds a component's lease from the flags in the text of its pod. Undefined if leader election is off. */
-export function leaseOf(component: string, pod: string): LeaseRef | undefined {
+/** The section `leaderElection` of a scheduler's config file. */
+export const ElectionConfig = z.object({
+  resourceName: z
+    .string()
+    .regex(/^[\w.-]+$/)
+    .optional(),
+  resourceNamespace: z
+    .string()
+    .regex(/^[\w.-]+$/)
+    .optional(),
+});
+export type ElectionConfig = Stored<typeof ElectionConfig>;
+
+/** Finds a component's lease. The flags in the text of its pod override its config. Undefined if leader election is off. */
+export function leaseOf(component: string, pod: string, config: ElectionConfig = {}): LeaseRef | undefined {
   const flag = (name: string): string | undefined => new RegExp(`--${name}=([\\w.-]+)`).exec(pod)?.[1];
   return /^(false|f|0)$/i.test(flag('leader-elect') ?? '')
     ? undefined
     : {
-        namespace: flag('leader-elect-resource-namespace') ?? 'kube-system',
-        name: flag('leader-elect-resource-name') ?? component,
+        namespace: flag('leader-elect-resource-namespace') ?? config.resourceNamespace ?? 'kube-system',
+        name: flag('leader-elect-resource-name') ?? config.resourceName ?? component,
       };
 }
 

@@ -13,8 +13,8 @@ export async function findLeaderless(
   if (pods === undefined) {
     return { leaderless: ELECTED_COMPONENTS };
   }
-  const elected = pods.flatMap(({ id, yaml }) => {
-    const ref = ELECTED_COMPONENTS.includes(id) ? leaseOf(id, yaml) : undefined;
+  const elected = pods.flatMap(({ id, yaml, election }) => {
+    const ref = ELECTED_COMPONENTS.includes(id) ? leaseOf(id, yaml, election) : undefined;
     return ref === undefined ? [] : { id, ref };
   });
   const found = await Promise.all(

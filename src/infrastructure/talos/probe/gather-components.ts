@@ -2,16 +2,25 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { COMPONENT_NAMES, COMPONENTS } from '../../../domain/kubernetes/components';
+import { ElectionConfig } from '../../../domain/kubernetes/leader-leases';
 import type { ContainerFact, MachineFacts } from '../../../domain/machines/machine-facts';
 import { versionOfImage } from '../../../domain/machine-config/render/kubernetes-images';
 import type { ContainerInfo } from '../../../generated/proto/talos/machine/machine';
 import { containersOf, RUNNING } from './list-containers';
-import { listResources, parseSpec, readResourceYaml } from '../read-resource';
+import { listResources, parseSpec, readResource, readResourceYaml } from '../read-resource';
 import type { TalosConnection } from '../connection/talos-connection';
 
 const STATIC_PODS = ['k8s', 'StaticPods.kubernetes.talos.dev'] as const;
 export const STATIC_POD_STATUSES = ['k8s', 'StaticPodStatuses.kubernetes.talos.dev'] as const;
+const SCHEDULER_CONFIG = [
+  'controlplane',
+  'SchedulerConfigs.kubernetes.talos.dev',
+  COMPONENT_NAMES.scheduler,
+] as const;
 
+const SchedulerConfig = z.object({
+  config: z.object({ leaderElection: ElectionConfig.optional() }).nullish(),
+});
 const KubeletSpec = z.object({ image: z.string() });
 const Terminated = z.object({ exitCode: z.number(), finishedAt: z.string().nullish() }).optional();
 const ContainerStatus = z.object({
@@ -127,11 +136,25 @@ export function runningContainers(
   };
 }
 
-/** The static pods that Talos offers to the kubelet, or undefined if it did not list them. */
-export type OfferedPods = readonly { readonly id: string; readonly yaml: string }[] | undefined;
+interface OfferedPod {
+  readonly id: string;
+  readonly yaml: string;
+  /** The scheduler's config is a file, so the pod does not show it. */
+  readonly election?: ElectionConfig | undefined;
+}
 
-export const listOfferedPods = (connection: TalosConnection, deadline: number): Promise<OfferedPods> =>
-  listResources(connection, STATIC_PODS, deadline).catch(() => undefined);
+/** The static pods that Talos offers to the kubelet, or undefined if it did not list them. */
+export type OfferedPods = readonly OfferedPod[] | undefined;
+
+export async function listOfferedPods(connection: TalosConnection, deadline: number): Promise<OfferedPods> {
+  const [pods, election] = await Promise.all([
+    listResources(connection, STATIC_PODS, deadline).catch(() => undefined),
+    readResource(connection, SCHEDULER_CONFIG, deadline)
+      .then((spec) => SchedulerConfig.parse(spec).config?.leaderElection)
+      .catch(() => undefined),
+  ]);
+  return pods?.map((pod) => (pod.id === COMPONENT_NAMES.scheduler ? { ...pod, election } : pod));
+}
 
 /** The offered pods change as soon as a config is applied. */
 export function staticPodSpecs(offered: OfferedPods = []): Pick<MachineFacts, 'staticPodSpecs'> {

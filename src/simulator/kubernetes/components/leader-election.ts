@@ -18,7 +18,8 @@ const SHARE_OF_TERM = 0.25;
 
 export interface Candidate {
   readonly store: EtcdStore;
-  readonly component: string;
+  /** The name of the lease in `kube-system`. */
+  readonly lease: string;
   readonly hostname: string;
   /** How long the component fails at first, while its pod seems ready. */
   readonly startMs: number;
@@ -38,7 +39,7 @@ export class LeaderElections {
     this.running.set(identity, signal);
     await sleep(candidate.startMs, signal);
     while (!signal.aborted) {
-      const holder = await this.tryLease(registry, candidate.component, identity).catch(() => undefined);
+      const holder = await this.tryLease(registry, candidate.lease, identity).catch(() => undefined);
       if (holder === identity) {
         if (leadsSince === undefined) {
           candidate.onLeading();

@@ -6,7 +6,7 @@ import { describeKill } from '../../control-plane/oom-killer';
 import { flaggedChain } from '../../control-plane/serving-chain';
 import { refuseDeniedFlags, talosFlags } from '../../control-plane/talos-flags';
 import { StoreOfMembers } from '../../etcd/store-of-members';
-import type { KubeObject } from '../../kubernetes/kube-object';
+import { isJsonObject, type KubeObject } from '../../kubernetes/kube-object';
 import { startKubelet, type Kubelet } from '../../kubernetes/components/kubelet';
 import { startKubernetesApi, type KubernetesApi } from '../../kubernetes/kubernetes-api';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
@@ -20,6 +20,12 @@ import type {
 } from './kube-backend';
 import type { ReleaseFault } from '../faults';
 import type { Machine } from '../machine-environment';
+
+function leaseNameOf(component: string, { cluster }: NodeConfig): string {
+  const election = component === 'kube-scheduler' ? cluster.scheduler?.config?.['leaderElection'] : undefined;
+  const name = isJsonObject(election) ? election['resourceName'] : undefined;
+  return typeof name === 'string' ? name : component;
+}
 
 /** Throws what the real component would exit with. */
 function exitOnBadFlags(flags: Flags): void {
@@ -102,7 +108,7 @@ export class SimulatedBackend implements KubeBackend {
       const { hostname, world } = this.machine;
       const candidate = {
         store: this.store(),
-        component: name,
+        lease: leaseNameOf(name, config),
         hostname,
         startMs: world.podSyncMs,
         onLeading,

@@ -254,6 +254,14 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
     ]),
   },
   'NodeStatuses.kubernetes.talos.dev': { namespace: 'k8s', view: nodeStatus },
+  'SchedulerConfigs.kubernetes.talos.dev': {
+    namespace: 'controlplane',
+    view: whenConfigured(({ config }) =>
+      config?.cluster.scheduler === undefined
+        ? []
+        : [{ id: 'kube-scheduler', spec: { config: config.cluster.scheduler.config ?? {} } }],
+    ),
+  },
   'StaticPods.kubernetes.talos.dev': {
     namespace: 'k8s',
     view: async ({ kube }) =>
