@@ -209,6 +209,21 @@ function withGivingUp(scenario: Scenario): Scenario {
   };
 }
 
+/** Lets some bad changes crash only the leading controller manager. Apply it last, because other layers read their kinds. */
+function withLeaderCrash(scenario: Scenario): Scenario {
+  if (!new SeededRandom(scenario.seed + 29_000_003).chance(0.2)) {
+    return scenario;
+  }
+  const kinds: Partial<Record<IncidentKind, IncidentKind>> = {
+    badRelease: 'leaderRelease',
+    badPatch: 'leaderPatch',
+  };
+  return {
+    ...scenario,
+    incidents: scenario.incidents.map((one) => ({ ...one, kind: kinds[one.kind] ?? one.kind })),
+  };
+}
+
 function withOverload(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 13_000_003);
   const overloads = (['slowServers', 'fullQueue'] as const).flatMap((kind) =>
@@ -280,7 +295,7 @@ export function drawScenarios(
     }
     scenario = withOverload(withBadChange(withStaffRetry(scenario), spoiled));
     scenario = withGivingUp(withConversion(scenario, converted));
-    return { name: `seed ${seed}`, scenario };
+    return { name: `seed ${seed}`, scenario: withLeaderCrash(scenario) };
   });
 }
 

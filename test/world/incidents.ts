@@ -27,7 +27,7 @@ import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { interruptUpgrade } from './upgrades/interrupt-upgrade';
 import { patchByReplacement } from './replacements/patch-by-replacement';
-import { syncBadPatch, syncBadRelease } from './outcomes/bad-changes';
+import { syncBadPatch, syncBadRelease, syncLeaderPatch, syncLeaderRelease } from './outcomes/bad-changes';
 import {
   abortUpgrade,
   crashApiServer,
@@ -124,6 +124,8 @@ const EPISODES = {
   patchByReplacement,
   badRelease: toCluster(syncBadRelease),
   badPatch: toCluster(syncBadPatch),
+  leaderRelease: toCluster(syncLeaderRelease),
+  leaderPatch: toCluster(syncLeaderPatch),
   abortUpgrade: toCluster(abortUpgrade),
   withdrawRelease: toCluster(withdrawRelease),
   returnToRelease: toCluster(returnToRelease),

@@ -90,6 +90,8 @@ const BACKED_UP: readonly IncidentKind[] = [
   'patchByReplacement',
   'badRelease',
   'badPatch',
+  'leaderRelease',
+  'leaderPatch',
 ];
 /** How often people look at what Quorate advises, once the faults have ended. */
 const ADVICE_EVERY_MS = 20 * MINUTE;

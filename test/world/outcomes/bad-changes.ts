@@ -27,9 +27,9 @@ export const withBadPatch = (spec: ClusterSpec, breakage: Breakage): ClusterSpec
 
 /** A cluster that has never worked has nothing to keep, so it gets no bad change. */
 const syncing =
-  (spoil: typeof withBadPatch) =>
+  (spoil: typeof withBadPatch, breakages: readonly Breakage[] = BREAKAGES) =>
   async ({ world, orders }: IncidentTarget, { tenant, name }: LivingCluster, luck: number): Promise<void> => {
-    const breakage = BREAKAGES[Math.floor(luck * BREAKAGES.length)] ?? 'boot';
+    const breakage = breakages[Math.floor(luck * breakages.length)] ?? 'boot';
     const where = { clusterName: name, kind: 'create', state: 'Succeeded' };
     if (world.database.table('operation').find({ where }).length > 0) {
       await orders.change(tenant, name, (spec) => spoil(spec, breakage));
@@ -38,6 +38,8 @@ const syncing =
 
 export const syncBadRelease = syncing(withBadRelease);
 export const syncBadPatch = syncing(withBadPatch);
+export const syncLeaderRelease = syncing(withBadRelease, ['leader']);
+export const syncLeaderPatch = syncing(withBadPatch, ['leader']);
 
 /** The template's release if it is bad, or a bad one that a member keeps although the template went back. */
 function findBadRelease(world: World, name: string, { talosVersion }: ClusterSpec): string | undefined {

@@ -2,7 +2,7 @@
 import type { PatchSpec } from '../../../src/domain/clusters/cluster-spec';
 
 export const BREAKAGES = ['boot', 'apiServer', 'scheduler', 'controllerManager'] as const;
-/** With `leader`, the controller manager is ready as a standby, and crashes once it leads. Seeds draw only from `BREAKAGES`. */
+/** With `leader`, the controller manager is ready as a standby, and crashes once it leads. It has its own incidents. */
 const ALL_BREAKAGES = [...BREAKAGES, 'leader'] as const;
 export type Breakage = (typeof ALL_BREAKAGES)[number];
 

@@ -68,7 +68,7 @@ export class Orders {
   /** By cluster name, why its latest command was refused. */
   private readonly refusals = new Map<string, DomainError>();
   /** A command reads the cluster that the previous one has left. */
-  private lastCommand: Promise<unknown> = Promise.resolve();
+  private lastCommand: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly world: World,
@@ -362,21 +362,22 @@ export class Orders {
     execute: (invocation: Invocation, cluster: ClusterRow) => Promise<void>,
   ): Promise<void> {
     const run = async (): Promise<void> => {
-      const cluster = await this.work.run(tenant.id, (tx) => this.clusters.find(tx, name));
       this.refusals.delete(name);
       try {
+        const cluster = await this.work.run(tenant.id, (tx) => this.clusters.find(tx, name));
         await (cluster && execute(invocationOf(tenant.id, by), cluster));
       } catch (error) {
         if (!(error instanceof DomainError)) {
-          throw error;
+          // Many orders are not awaited, so a rejection would go unnoticed.
+          this.world.break(`an order failed: ${String((error as Error).stack)}`);
+          return;
         }
         this.refusals.set(name, error);
         this.world.note(by, verb, name, 'refused', error.code, ...error.violations.map(({ code }) => code));
       }
     };
-    const sent = this.lastCommand.then(run);
-    this.lastCommand = sent.catch(() => undefined);
-    return sent;
+    this.lastCommand = this.lastCommand.then(run);
+    return this.lastCommand;
   }
 
   private on(
