@@ -20,7 +20,9 @@ const byComponent = <T>(value: T): Record<string, T> =>
 export class ProbedMembers {
   now = T0;
   /** The lease of the controller manager. The scheduler's stays with `a`. */
-  lease: { holder: string; isRenewed?: false; isExpired?: true } | undefined = { holder: 'a' };
+  lease: { holder: string; process?: string; isRenewed?: false; isExpired?: true } | undefined = {
+    holder: 'a',
+  };
   private readonly base: ClusterSnapshot;
   private readonly machines = new Map<string, MachineView>();
   private cluster: Partial<ClusterView> = {};
@@ -113,7 +115,8 @@ export class ProbedMembers {
   private leaseFacts(): Pick<MachineFacts, 'leases' | 'expiredLeases'> {
     const { holder = '', isRenewed, isExpired } = this.lease ?? {};
     const renewal = later(this.now.getTime() - T0.getTime() - 365 * 86_400_000).toISOString();
-    const process = `${holder}-${this.machines.get(holder)?.facts?.containers?.[MANAGER]?.id}`;
+    const process =
+      this.lease?.process ?? `${holder}-${this.machines.get(holder)?.facts?.containers?.[MANAGER]?.id}`;
     const manager = { hostname: holder, process, renewal: (isRenewed ?? !isExpired) ? renewal : 'long ago' };
     return {
       leases: {

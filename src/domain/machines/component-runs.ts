@@ -22,6 +22,8 @@ const LeaseTerm = z.object({
   since: z.date(),
   /** The process has renewed the lease, and held it for the trial time. */
   hasLasted: z.literal(true).optional(),
+  /** How many terms in a row before this one ended sooner. */
+  shortTerms: z.number().optional(),
 });
 
 export const ComponentRun = z.object({
@@ -40,6 +42,8 @@ export const ComponentRun = z.object({
   restarts: z.number().optional(),
   /** How often it has exited by itself beside a steady API server, since it last led for the trial time. */
   crashes: z.number().optional(),
+  /** When the latest of those exits was seen. */
+  crashedAt: z.date().optional(),
   /** The lease, as seen since the container started. */
   term: LeaseTerm.optional(),
   /** A process with this spec has led for the trial time. */
@@ -97,12 +101,12 @@ function trackProcess(
   if (id === undefined || restarts === undefined) {
     return name === API_SERVER ? trackReadiness(run, probe) : run;
   }
-  const crashes = (run.crashes ?? 0) + (countsCrashes ? countExits(name, run, restarts, probe) : 0);
+  const exits = countsCrashes ? countExits(name, run, restarts, probe) : 0;
   const current = {
     ...(id === run.container ? run : withoutProcess(withoutMark(run))),
     container: id,
     restarts,
-    ...(crashes > 0 && { crashes }),
+    ...(exits > 0 && { crashes: (run.crashes ?? 0) + exits, crashedAt: probe.at }),
   };
   // Pod statuses are up to 15 seconds old, and the list of running containers is not.
   if (facts.runningContainers !== undefined && !runsAlone(facts, name)) {
@@ -181,7 +185,7 @@ function trackLease(name: string, known: ComponentRun, probe: RunProbe): Compone
   if (term.hasLasted !== true || lease.hostname !== facts.hostname) {
     return { ...run, term };
   }
-  const { crashes: _crashes, ...leader } = run;
+  const { crashes: _crashes, crashedAt: _crashedAt, ...leader } = run;
   return { ...leader, term, hasLed: true };
 }
 
@@ -192,12 +196,20 @@ function extendTerm(
   probe: RunProbe,
 ): NonNullable<ComponentRun['term']> {
   if (known?.process !== process) {
-    return { process, firstRenewal: renewal, since: probe.at };
+    const shortTerms = known === undefined || known.hasLasted === true ? 0 : (known.shortTerms ?? 0) + 1;
+    return { process, firstRenewal: renewal, since: probe.at, ...(shortTerms > 0 && { shortTerms }) };
   }
   return renewal !== known.firstRenewal && hasPassed(known.since, probe)
     ? { ...known, hasLasted: true }
     : known;
 }
+
+/** More than the moves of any trial. */
+const MAX_SHORT_TERMS = 25;
+
+/** Whether the lease shows nothing: it cannot be read, or something else keeps rewriting it. */
+export const lacksUsableLease = (run: ComponentRun | undefined): boolean =>
+  run?.lacksLease === true || (run?.term?.shortTerms ?? 0) >= MAX_SHORT_TERMS;
 
 /** One exit can follow a short loss of etcd, or an earlier outage of the API server. */
 const CRASHES = 2;

@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import { isChangeInFlight, unreadyApiServer } from '../observe/changes/observe-config-change';
 import { controlPlaneMachines } from '../observe/changes/judge-trial';
-import { dueRollbacks, isRolloutOpen, mayGoBack } from '../observe/changes/verified-changes';
+import { awaitsLateTrial, dueRollbacks, isRolloutOpen, mayGoBack } from '../observe/changes/verified-changes';
 
 export function planVerifiedChanges(snapshot: ClusterSnapshot): Contribution {
   const kept = snapshot.machines.filter(({ verifiedChange }) => verifiedChange !== undefined);
@@ -13,7 +13,7 @@ export function planVerifiedChanges(snapshot: ClusterSnapshot): Contribution {
   }
   const isNeeded = isRolloutOpen(snapshot) || dueRollbacks(snapshot).length > 0;
   const steps = kept
-    .filter((machine) => !isNeeded || !mayGoBack(snapshot, machine))
+    .filter((machine) => !mayGoBack(snapshot, machine) || !(isNeeded || awaitsLateTrial(snapshot, machine)))
     .map(({ id: machineId, hostname }) =>
       step('ForgetPreviousConfig', hostname, 'the config change has ended', { machineId }),
     );

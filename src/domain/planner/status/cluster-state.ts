@@ -8,6 +8,7 @@ import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { awaitsNewMembers, isScaling, isSized } from './size-conditions';
 import { isMachineReady } from '../observe/health/machine-health';
 import { observeConfigChange } from '../observe/changes/observe-config-change';
+import { isConfigInDoubt } from '../observe/changes/open-trials';
 import { isGivingUpLease } from '../observe/changes/judge-trial';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
@@ -93,6 +94,7 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     snapshot.cluster.restore === undefined &&
     areWorkersComplete(snapshot) &&
     isDone(conditions, 'ConfigUpToDate') &&
+    !isConfigInDoubt(snapshot) &&
     UPGRADES.every((type) => isDone(conditions, type)) &&
     (areManifestsHeld(conditions) || !awaitsManifests(snapshot)) &&
     isSized(snapshot) &&

@@ -1,10 +1,12 @@
 /** For a config and for each kind of upgrade in place: which components it changes, and which members have it. */
 import { COMPONENT_NAMES } from '../../../kubernetes/components';
 import { API_CHECK, lacksPodStatuses, type ConfigChange } from '../../../machines/config-change';
+import { MINUTE_MS } from '../../../shared/units';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import type { SentComponent } from '../../model/stored/machine-upgrade';
 import { API_SERVER } from '../health/observe-components';
 import type { Member, Trial } from '../health/test-components';
+import { requestedKubernetesHold } from './requested-hold';
 import { sentComponents } from './verify-components';
 
 export const changedComponents = ({ baseline }: ConfigChange, { facts }: MachineView): readonly string[] =>
@@ -41,10 +43,20 @@ export const releaseTrial = <M extends Member>(machine: M): Trial<M> => ({
     facts?.talosVersion === machine.facts?.talosVersion && facts?.schematicId === machine.facts?.schematicId,
 });
 
-export function kubernetesTrial(machine: MachineView, sent: SentComponent): Trial {
+/** How long after its last crash the component of a halted upgrade may lead again. */
+const RETRIAL_MS = 30 * MINUTE_MS;
+
+/**
+ * Neither a halt nor a retry changes the pod, and a standby cannot show that its crashes had a passing cause, such as a
+ * slow etcd. So it is tried again after a retry, and with its remaining moves after a quiet time.
+ */
+export function kubernetesTrial(snapshot: ClusterSnapshot, machine: MachineView, sent: SentComponent): Trial {
   const upgraded = sentComponents(sent);
+  const triesAgain = sent.failure !== undefined && requestedKubernetesHold(snapshot) === undefined;
+  const quietSinceMs = triesAgain ? snapshot.now.getTime() - RETRIAL_MS : 0;
   return {
     machine,
+    crashesSince: new Date(Math.max(sent.sentAt.getTime(), quietSinceMs)),
     components: upgraded.map((component) => COMPONENT_NAMES[component]),
     hasChange: ({ facts }) =>
       upgraded.every((one) => facts?.kubernetesVersions?.[one] === machine.facts?.kubernetesVersions?.[one]),

@@ -55,11 +55,14 @@ export function judgeTrial(snapshot: ClusterSnapshot, trial: Trial): TrialProble
   };
 }
 
-/** The moves that were made for the component's current spec and boot. */
+/** The moves that were made for the component's current spec and boot, and since a retry of its upgrade. */
 function movesOf({ kubernetes, history }: MachineView, component: string): LeaseMoves[string] | undefined {
   const moves = kubernetes.leaseMoves?.[component];
   const changedAt = history.runs?.[component]?.changedAt;
-  return moves !== undefined && changedAt !== undefined && moves.at >= changedAt ? moves : undefined;
+  if (moves === undefined || changedAt === undefined) {
+    return undefined;
+  }
+  return moves.at >= changedAt && moves.at >= (kubernetes.sent?.sentAt ?? changedAt) ? moves : undefined;
 }
 
 /** Unchanged members can keep winning the lease from each other. The next changed member then has better odds. */

@@ -17,6 +17,7 @@ import { controlPlaneMachines, judgeTrial, type TrialProblem } from './judge-tri
 import { isUpgrading } from './observe-talos-versions';
 import { isAvailable } from '../health/is-available';
 import { hasConfig, mayReturn } from '../health/machine-health';
+import { API_SERVER } from '../health/observe-components';
 import { isOverloaded, OUT_OF_MEMORY } from '../health/observe-overload';
 import { observeMembership } from '../etcd/observe-membership';
 import { activeMachines } from '../supply/member-machines';
@@ -31,7 +32,7 @@ export interface ChangeVerdict extends Problem {
   readonly outcome: 'pending' | 'stalled' | 'over' | 'roll-back';
   /** The change was a rollback, and the machine is still unhealthy. */
   readonly curedNothing?: true;
-  /** The config is verified here, and can still fail on another member. */
+  /** The config is verified here, and can still fail on another member, or once the API server is back. */
   readonly keepsPrevious?: true;
 }
 
@@ -109,20 +110,28 @@ function tryComponents(
     return { ...trial, outcome: 'pending' };
   }
   const verdict = judge(snapshot, machine, change, trial);
-  // The config has brought the API server back, so the previous one is worse whatever else fails.
-  return verdict.outcome !== 'pending' && !change.baseline.passing.includes(API_CHECK)
+  return verdict.outcome !== 'pending' && mayRepairServer(machine, change)
     ? { ...trial, outcome: 'over' }
     : verdict;
+}
+
+/** A config that restarts an API server which was down may be its cure. The previous one is then worse, whatever else fails. */
+function mayRepairServer({ facts }: MachineView, { baseline }: ConfigChange): boolean {
+  const isUntouched =
+    baseline.bootId === facts?.bootId &&
+    baseline.podSpecs?.[API_SERVER] !== undefined &&
+    baseline.podSpecs[API_SERVER] === facts?.staticPodSpecs?.[API_SERVER];
+  return !baseline.passing.includes(API_CHECK) && !isUntouched;
 }
 
 function verified(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): ChangeVerdict {
   const keepsPrevious =
     change.previous !== undefined &&
     change.isRollback !== true &&
-    change.baseline.passing.includes(API_CHECK) &&
+    !mayRepairServer(machine, change) &&
     snapshot.cluster.caRotation?.turnsLeft === undefined &&
     changedComponents(change, machine).length > 0 &&
-    controlPlaneMachines(snapshot).length > 1;
+    (controlPlaneMachines(snapshot).length > 1 || machine.facts?.kubernetesReady !== true);
   return { outcome: 'over', message: 'the config is verified', ...(keepsPrevious && { keepsPrevious }) };
 }
 

@@ -122,7 +122,7 @@ export function judgeUpgradedComponents(
   if (sent === undefined || machine.role === 'worker') {
     return undefined;
   }
-  const problem = judgeTrial(snapshot, kubernetesTrial(machine, sent));
+  const problem = judgeTrial(snapshot, kubernetesTrial(snapshot, machine, sent));
   return problem?.isFinal === true || isInEffect(machine) ? problem : undefined;
 }
 

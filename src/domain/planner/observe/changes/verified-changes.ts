@@ -1,10 +1,11 @@
 /** A member keeps its previous config until the change has ended on the last member. A crash until then takes it back. */
+import { API_CHECK } from '../../../machines/config-change';
 import { oncePer } from '../../../shared/once-per';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { testComponents } from '../health/test-components';
 import { activeMachines } from '../supply/member-machines';
 import { configTrial } from './change-trials';
-import { controlPlaneMachines } from './judge-trial';
+import { controlPlaneMachines, judgeTrial, type TrialProblem } from './judge-trial';
 
 export interface DueRollback {
   readonly machine: MachineView;
@@ -23,6 +24,20 @@ export function mayGoBack({ cluster }: ClusterSnapshot, machine: MachineView): b
     (upgrade ?? kubernetes.sent ?? cluster.caRotation?.turnsLeft) === undefined
   );
 }
+
+/** What a member that took its config while its API server was down has yet to show, once that is back. */
+export function judgeLateTrial(snapshot: ClusterSnapshot, machine: MachineView): TrialProblem | undefined {
+  const { verifiedChange: change, configChange } = machine;
+  const isLate = change !== undefined && !change.baseline.passing.includes(API_CHECK);
+  return isLate && configChange === undefined && mayGoBack(snapshot, machine)
+    ? judgeTrial(snapshot, configTrial(snapshot, machine, change))
+    : undefined;
+}
+
+/** Such a member keeps its previous config until it has passed that trial. */
+export const awaitsLateTrial = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  machine.verifiedChange?.baseline.passing.includes(API_CHECK) === false &&
+  (machine.facts?.kubernetesReady !== true || judgeLateTrial(snapshot, machine) !== undefined);
 
 export const dueRollbacks = oncePer((snapshot: ClusterSnapshot): readonly DueRollback[] =>
   activeMachines(snapshot)

@@ -1,10 +1,11 @@
-import { T0 } from '../../../../../test/support/a-cluster';
+import { A_SPEC, T0 } from '../../../../../test/support/a-cluster';
 import { API_SERVER, MANAGER, ProbedMembers } from '../../../../../test/support/probed-members';
 import { baselineOf, type ConfigChange } from '../../../machines/config-change';
 import type { ClusterStep } from '../../model/cluster-step';
+import type { SentComponent } from '../../model/stored/machine-upgrade';
 import { planCluster } from '../../plan-cluster';
 import { MAX_LEASE_MOVES } from '../changes/judge-trial';
-import { hasUntriedPatches } from '../changes/open-trials';
+import { hasUntriedPatches, isConfigInDoubt } from '../changes/open-trials';
 import { isReleaseProven } from '../changes/observe-release';
 import { newestWorkingRelease } from '../changes/working-release';
 import { whyNotServing } from '../supply/observe-successor';
@@ -132,10 +133,56 @@ describe('a changed controller manager on one machine', () => {
     expect(steps(given.exit('a').exit('a'))).toEqual(['RollBackConfig a']);
   });
 
-  test('is not rolled back to a config without an API server', () => {
-    const given = new ProbedMembers(1).seen('a', { kubernetesReady: false });
-    configure(given, 'a').seen('a', { kubernetesReady: true }).pass(10).exit('a').exit('a');
-    expect(steps(given)).toEqual(['EndConfigChange a']);
+  test('is verified without a lease that something keeps rewriting', () => {
+    const given = changed();
+    const rewrite = (times: number): ProbedMembers => {
+      for (let count = 0; count < times; count += 1) {
+        given.lease = { holder: 'elsewhere', process: given.now.toISOString() };
+        given.pass(30);
+      }
+      return given;
+    };
+    expect(steps(rewrite(20))).toEqual([]);
+    expect(steps(rewrite(10))).toEqual(['EndConfigChange a']);
+  });
+});
+
+describe('a config that is sent while the API server is down', () => {
+  const sent = (): ProbedMembers =>
+    configure(new ProbedMembers(1).seen('a', { kubernetesReady: false }), 'a').marked('a', {
+      newPatches: 'due',
+    });
+  const returned = (given: ProbedMembers): ProbedMembers =>
+    given.seen('a', { kubernetesReady: true }).pass(10);
+  function kept(): ProbedMembers {
+    const given = sent().pass(10);
+    expect(planned(given)).toMatchObject([{ type: 'EndConfigChange', keepsPrevious: true }]);
+    const { configChange } = given.member('a');
+    const verifiedChange = configChange && { ...configChange, talosVersion: '1.13.9' };
+    return given.marked('a', { configChange: undefined, verifiedChange });
+  }
+
+  test('stays if it may have brought that back, and a crash then keeps its operation open', () => {
+    const given = returned(sent().replacePod('a', API_SERVER)).pass(70).replacePod('a').pass(10);
+    expect(steps(given.exit('a').exit('a'))).toEqual(['EndConfigChange a']);
+    expect(isConfigInDoubt(given.snapshot)).toBe(true);
+  });
+
+  test('is rolled back for a crash if it left the API server alone', () => {
+    expect(steps(returned(sent()).exit('a').exit('a'))).toEqual(['RollBackConfig a']);
+  });
+
+  test('is tried once the API server is back, and only then ends', () => {
+    const given = kept().pass(600);
+    expect(steps(given)).toEqual([]);
+    expect(isConfigInDoubt(returned(given).snapshot)).toBe(true);
+    expect(steps(given)).toEqual([]);
+    expect(steps(given.pass(70))).toEqual(['ForgetPreviousConfig a']);
+    expect(isConfigInDoubt(given.snapshot)).toBe(false);
+  });
+
+  test('is rolled back if it fails that trial', () => {
+    expect(steps(returned(kept().pass(600)).exit('a').exit('a'))).toEqual(['RollBackConfig a']);
   });
 });
 
@@ -171,6 +218,16 @@ describe('a changed standby among three members', () => {
 
   test('is not timed out while a pause has withheld the move', () => {
     expect(steps(standby().pass(3_600))).toEqual(['MoveLease a']);
+  });
+
+  test.each(['pause', 'freeze'])('moves no lease during a %s', (hold) => {
+    expect(
+      steps(
+        standby()
+          .with({ [hold]: { by: 'ann', at: T0, reason: '' } })
+          .pass(70),
+      ),
+    ).toEqual([]);
   });
 
   test('needs no move once another member has led with the change', () => {
@@ -303,6 +360,49 @@ describe('an upgrade in place on a standby', () => {
     moveLease(given, 'b');
     expect(steps(given)).toEqual([]);
     expect(planned(given.pass(60))).toMatchObject([{ type: 'EndComponent', failure: null }]);
+  });
+
+  describe('of Kubernetes that has halted after two crashes', () => {
+    function withSent(given: ProbedMembers, values: Partial<SentComponent>): ProbedMembers {
+      const { kubernetes } = given.member('b');
+      return given.marked('b', {
+        kubernetes: { ...kubernetes, sent: kubernetes.sent && { ...kubernetes.sent, ...values } },
+      });
+    }
+    function halted(): ProbedMembers {
+      const given = upgradedKubernetes().exit('b').exit('b');
+      const { containers, runningContainers } = given.member('b').facts ?? {};
+      given.seen('b', {
+        runningContainers: { ...runningContainers, [MANAGER]: [containers?.[MANAGER]?.id ?? ''] },
+      });
+      return withSent(given, { failure: 'ComponentTimedOut' }).pass(600);
+    }
+
+    test('leads again after half an hour, which ends the halt', () => {
+      const given = halted();
+      expect(steps(given)).toEqual([]);
+      moveLease(given.pass(1_210), 'b');
+      expect(planned(given.pass(60))).toMatchObject([{ type: 'EndComponent', failure: null }]);
+    });
+
+    test('does not while its rollout is paused', () => {
+      const { talosVersion, kubernetesVersion } = A_SPEC;
+      const upgradeHold = {
+        kind: 'paused',
+        by: 'ann',
+        at: T0,
+        reason: '',
+        talosVersion,
+        kubernetesVersion,
+      } as const;
+      expect(steps(halted().with({ upgradeHold }).pass(1_210))).toEqual([]);
+    });
+
+    test('leads again after a retry, and fails at the next crash', () => {
+      const given = halted();
+      moveLease(withSent(given, { failure: undefined, sentAt: given.now }), 'b');
+      expect(planned(given.exit('b'))).toMatchObject([{ failure: 'ComponentTimedOut' }]);
+    });
   });
 
   test.each([

@@ -4,7 +4,7 @@
  * a controller manager is ready while it waits for the lease, and starts its controllers only when it has it.
  */
 import { ELECTED_COMPONENTS } from '../../../kubernetes/leader-leases';
-import { keepsCrashing, type ComponentRun } from '../../../machines/component-runs';
+import { keepsCrashing, lacksUsableLease, type ComponentRun } from '../../../machines/component-runs';
 import { hasOutage } from '../../../machines/machine-outages';
 import type { MachineView } from '../../model/cluster-snapshot';
 import { componentsOf, isComponentWorking } from './observe-components';
@@ -23,6 +23,8 @@ export interface Trial<M extends Member = MachineView> {
   readonly ignoresLeases?: boolean;
   /** No other member gets the change before this one has led. */
   readonly mustLead?: true;
+  /** A component that has not crashed since then is tried again. */
+  readonly crashesSince?: Date;
 }
 
 /** What a component has yet to show. */
@@ -51,7 +53,7 @@ const runOf = ({ history }: Member, name: string): ComponentRun | undefined => h
 
 function testComponent<M extends Member>(
   component: string,
-  { machine, ignoresLeases }: Trial<M>,
+  { machine, ignoresLeases, crashesSince = new Date(0) }: Trial<M>,
   changed: readonly M[],
   members: readonly M[],
 ): Shortfall<M> | undefined {
@@ -59,15 +61,17 @@ function testComponent<M extends Member>(
   const isProven = changed.some((member) => runOf(member, component)?.hasLed === true);
   const isBlocked = isLeaseBlocked(component, machine, changed, members);
   const unsteady = testProcess(component, machine);
+  const hasCrashed = (one: ComponentRun | undefined): boolean =>
+    keepsCrashing(one) && (one?.crashedAt ?? crashesSince) >= crashesSince;
   // A process that has crashed as the leader is a ready standby afterwards.
   const isCrashing = isProven
-    ? unsteady !== undefined && keepsCrashing(run)
-    : changed.some((member) => keepsCrashing(runOf(member, component)));
+    ? unsteady !== undefined && hasCrashed(run)
+    : changed.some((member) => hasCrashed(runOf(member, component)));
   if (isCrashing && !isBlocked) {
     return { component, state: 'crashing', message: `${component} keeps crashing` };
   }
   const needsLease =
-    ELECTED_COMPONENTS.includes(component) && ignoresLeases !== true && run?.lacksLease !== true;
+    ELECTED_COMPONENTS.includes(component) && ignoresLeases !== true && !lacksUsableLease(run);
   return (
     unsteady ??
     (needsLease && !isProven && !isBlocked ? testLease(component, machine, changed, members) : undefined)
