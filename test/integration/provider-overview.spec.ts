@@ -319,6 +319,19 @@ describe('a loss with one dead and one serving cluster', () => {
     ]);
   });
 
+  test('a restore that its tenant has cancelled is not requested again', async () => {
+    const { body } = await asOperator('POST', `fleet/providers/${SOURCE}:declare-lost`, LOSS);
+    await runJob();
+    const cancel = { token: admin, body: { reason: 'an older backup is better' } };
+    expect((await api.send('POST', 'tenants/acme/clusters/dead:cancel-restore', cancel)).status).toBe(200);
+    await runJob(1);
+    expect((await api.sql.query('SELECT FROM clusters WHERE restore IS NOT NULL')).rows).toEqual([]);
+    expect(await reportOf(body.id)).toMatchObject([
+      { label: 'Not restored', message: 'not restored: its restore was cancelled' },
+      {},
+    ]);
+  });
+
   test('the report says that the cluster which kept serving was not restored', async () => {
     const id = await restoreTheDead();
     await runJob(16);

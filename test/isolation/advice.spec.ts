@@ -52,6 +52,7 @@ afterAll(async () => {
 
 const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   resize: ['demo', 's'],
+  returnToTalos: ['demo', '1.8.1'],
   restore: ['demo', newId()],
   kernelLog: [newId()],
 };

@@ -62,7 +62,7 @@ export class ApiError extends CliError {
   about(cluster: string | undefined): ApiError {
     const { help } = this.problem;
     const placeholder =
-      /(?<=quorate (?:cluster [a-z -]+|template history|fleet control-plane) |--cluster )NAME\b/g;
+      /(?<=quorate (?:cluster [a-z -]+|backup cancel-restore|template history|fleet control-plane) |--cluster )NAME\b/g;
     return cluster === undefined || help === undefined
       ? this
       : new ApiError(this.status, { ...this.problem, help: help.replace(placeholder, () => cluster) });

@@ -48,6 +48,10 @@ const ROLLED_BACK_DURING_KILLS = Prisma.sql`
   SELECT x.config_rejection -> 'duringKills' FROM machines x
   WHERE x.cluster_id = c.id AND x.config_rejection @> '{"rolledBack": true}' ORDER BY x.config_rejection ->> 'at' DESC LIMIT 1`;
 
+const RESTORE_CANCELLED_AT = Prisma.sql`
+  SELECT max(o.finished_at) FROM operations o
+  WHERE o.tenant_id = c.tenant_id AND o.cluster_id = c.id AND o.error ->> 'code' = 'RESTORE_CANCELLED'`;
+
 /** What a fleet upgrade needs to know of the cluster `c` of its member `m`, as JSON. */
 export const MEMBER_CLUSTER = Prisma.sql`
   jsonb_build_object(
@@ -62,6 +66,7 @@ export const MEMBER_CLUSTER = Prisma.sql`
     'isExposed', ${IS_EXPOSED},
     'isDown', coalesce(c.verdict ->> 'status' = 'unavailable', false),
     'newestBackupId', c.backup #> '{newest,id}', 'lastRestore', c.backup -> 'lastRestore',
+    'restoreCancelledAt', CASE WHEN c.verdict ->> 'status' <> 'available' THEN (${RESTORE_CANCELLED_AT}) END,
     'pause', c.pause, 'upgradeHold', c.upgrade_hold, 'isRecovering', c.recovery IS NOT NULL,
     'heldPeriods', c.verdict -> 'heldPeriods', 'configWait', c.verdict -> 'configWait',
     'failsHealthCheck', coalesce(c.explain @> '{"refused": [{"reason": "HealthCheckNotPassed"}]}'

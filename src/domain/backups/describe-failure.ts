@@ -14,7 +14,7 @@ const BY_CODE: Readonly<Record<string, string>> = {
   BUCKET_REFUSED: 'the bucket is outside the networks allowed for tenant buckets',
 };
 
-const FILE_ERRORS = /^(EIO|ENOENT|ENOTDIR|EEXIST|ESTALE)$/;
+const FILE_ERRORS = /^(EIO|ENOENT|ENOTDIR|EISDIR|ELOOP|EEXIST|ESTALE|ENOTCONN|ENODEV)$/;
 
 /** Errors of the file system by `code`, and those of S3 by `name`. */
 const BY_STORE_ERROR: readonly (readonly [RegExp, string])[] = [

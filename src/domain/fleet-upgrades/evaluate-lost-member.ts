@@ -53,6 +53,9 @@ function whyGiveUp({ state, message, cluster, isAborted, startedAt, now }: Membe
   if (typeof cluster.newestBackupId !== 'string') {
     return { state: 'Skipped', message: 'the cluster has no verified backup' };
   }
+  if (new Date(cluster.restoreCancelledAt ?? 0) >= startedAt) {
+    return { state: 'Skipped', message: 'its restore was cancelled' };
+  }
   if (!isAborted && now.getTime() - startedAt.getTime() < CONSENT_MS) {
     return undefined;
   }

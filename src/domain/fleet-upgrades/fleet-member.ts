@@ -100,6 +100,8 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly newestBackupId?: string | null;
   /** Its latest restore that has ended. */
   readonly lastRestore?: (LostWrites & { readonly endedAt: string }) | null;
+  /** When a person last cancelled a restore of it, in ISO 8601. Absent while it is available. */
+  readonly restoreCancelledAt?: string | null;
   readonly isRotating?: boolean;
   /** The cluster got the target versions in another way than from this fleet upgrade. */
   readonly isStartedByTenant?: boolean;

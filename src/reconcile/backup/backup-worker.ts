@@ -175,10 +175,11 @@ export class BackupWorker {
 
   private async deleteRetired(signal: AbortSignal | undefined): Promise<void> {
     const { repository, archive, now, log } = this.parts;
-    const again = new Date(now().getTime() + DELETED_AGAIN_MS);
     let retired = await repository.listRetired(now());
     for (let [name] = retired; name !== undefined && signal?.aborted !== true; [name] = retired) {
       const { id, clusterId } = name;
+      // Buckets that hang can make one run last longer than this delay.
+      const again = new Date(now().getTime() + DELETED_AGAIN_MS);
       await repository.retire([id], again);
       try {
         await archive.delete(name);

@@ -15,6 +15,7 @@ export function WaitingRestore({ context: { tenant, cluster, found } }: { contex
       refused={undefined}
       title={`Cancel the restore of ${cluster}`}
       label="Cancel restore"
+      closeLabel="Keep the restore"
       needsReason
       act={({ reason }) =>
         api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:cancel-restore', {

@@ -86,7 +86,7 @@ export function UpgradePlan({ request, isReturn, done }: PlanProps) {
               <OpenCheck key={check.name} {...check} />
             ))}
         </Consequences>
-        <Fold title="Details" note={`${counted(passed.length, 'check')} passed`}>
+        <Fold title="Details" note={isReturn ? undefined : `${counted(passed.length, 'check')} passed`}>
           <Consequences consequences={[]}>
             {passed.map(({ name }) => (
               <li key={name}>

@@ -12,6 +12,8 @@ import { SetBlocked } from './use-blocking';
 export interface ConfirmProps<V> extends DialogMark {
   readonly title: string;
   readonly label: string;
+  /** For the button that closes the dialog, where "Cancel" could be taken for the action. */
+  readonly closeLabel?: string;
   readonly isDanger?: boolean;
   /** `private` says that no tenant reads the reason. */
   readonly needsReason?: boolean | 'private';
@@ -96,7 +98,7 @@ function Question<V extends object>(props: DialogProps<V>) {
         )}
         <div className={classes.buttons}>
           <Button variant="default" onClick={close}>
-            Cancel
+            {props.closeLabel ?? 'Cancel'}
           </Button>
           <Button
             type="submit"

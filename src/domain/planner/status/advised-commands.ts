@@ -25,6 +25,9 @@ export const TENANT_COMMANDS = {
   retry: (cluster: string) => tenant(`cluster rollout retry ${cluster}`),
   startWindow: (cluster: string) => tenant(`cluster window start ${cluster}`),
   sync: () => tenant('template sync -f FILE'),
+  listUpgrades: (cluster: string) => tenant(`cluster upgrades ${cluster}`),
+  returnToTalos: (cluster: string, version: string) =>
+    tenant(`cluster upgrade ${cluster} --talos v${version}`),
   resize: (cluster: string, size: string) => tenant(`cluster resize ${cluster} ${size}`),
   listBackups: (cluster: string) => tenant(`backup list --cluster ${cluster}`),
   restore: (cluster: string, backup: string) =>
@@ -71,7 +74,12 @@ export const OPERATOR_COMMANDS = {
     operator(`platform standby force-delete ${standby} ${machine} ${WHY}`),
 } as const;
 
-const READS = [TENANT_COMMANDS.explain(''), TENANT_COMMANDS.listBackups(''), kubectl('get ')];
+const READS = [
+  TENANT_COMMANDS.explain(''),
+  TENANT_COMMANDS.listUpgrades(''),
+  TENANT_COMMANDS.listBackups(''),
+  kubectl('get '),
+];
 
 /** Whether a viewer may run the tenant's command too. */
 export const isForViewers = (command: string): boolean => READS.some((start) => command.startsWith(start));

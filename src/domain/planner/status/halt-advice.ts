@@ -7,7 +7,7 @@ import type { Remedy } from '../model/remedy';
 import { isManaged } from '../observe/supply/is-run-by-platform';
 import { whyDropped } from '../upgrades/prepare-component';
 import { remedyForOverload } from './advise-on-overload';
-import { TENANT_COMMANDS, OPERATOR_COMMANDS } from './advised-commands';
+import { TENANT_COMMANDS, OPERATOR_COMMANDS, type TenantCommand } from './advised-commands';
 import { refuseOperatorRetry } from './operator-retry';
 import { tenantActs, tellTenant, tellOperators } from './remedies';
 import { activeMachines } from '../observe/supply/member-machines';
@@ -15,6 +15,7 @@ import { upgradeHoldOf } from '../observe/changes/requested-hold';
 import { isRollingBackTalos, observeRollout } from '../observe/changes/observe-talos-versions';
 import { rollbackOfRelease } from '../observe/changes/observe-rollback';
 import { findPlatformReset } from '../observe/changes/platform-reset';
+import { isPlatformUpgradeOpen } from '../observe/changes/platform-work';
 import { releaseInForce } from '../observe/changes/release-in-force';
 import {
   awaitsNewAttempt,
@@ -70,18 +71,43 @@ export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remed
   if (reset !== undefined) {
     return adviseOnReset(snapshot, reset, retry);
   }
-  const inForce = releaseInForce(snapshot);
-  const back = inForce === undefined || inForce.obstacle !== undefined ? '' : `v${inForce.version} or `;
-  const other = `set ${back}a Talos release newer than ${target} in the template`;
+  const { words, command } = findWayOut(snapshot, target);
+  if (mayRetry && isPlatformUpgradeOpen(snapshot) && releaseInForce(snapshot)?.obstacle !== undefined) {
+    return mentionReset(retry, target);
+  }
   if (mayRetry) {
-    return { ...retry, action: `To give this upgrade up, ${other}. ${retry.action}` };
+    return { ...retry, action: `To give this upgrade up, ${words}, and run ${command}. ${retry.action}` };
   }
   const actor = isWithdrawn ? 'tenant' : retry.actor;
-  const remedy = tellTenant(actor, `A retry cannot help, so ${other}, and run:`, TENANT_COMMANDS.sync());
+  const remedy = tellTenant(actor, `A retry cannot help, so ${words}, and run:`, command);
   const told = `A retry cannot help, so start a fleet upgrade to a Talos release newer than ${target}. To find the cause:`;
   return actor === 'platform'
     ? tellOperators(remedy, told, OPERATOR_COMMANDS.timeline(snapshot.cluster.name))
     : remedy;
+}
+
+/** After the platform's upgrade, a file that names the earlier release keeps the newer one, so only a command returns. */
+function findWayOut(snapshot: ClusterSnapshot, target: string): { words: string; command: TenantCommand } {
+  const inForce = releaseInForce(snapshot);
+  const back = inForce?.obstacle === undefined ? inForce?.version : undefined;
+  if (back !== undefined && isPlatformUpgradeOpen(snapshot)) {
+    const command = TENANT_COMMANDS.returnToTalos(snapshot.cluster.name, back);
+    return { words: 'return to the release that the machines run', command };
+  }
+  const choice = back === undefined ? '' : `v${back} or `;
+  const words = `set ${choice}a Talos release newer than ${target} in the template`;
+  return { words, command: TENANT_COMMANDS.sync() };
+}
+
+/** The halt is announced while its failed machine still exists, and often read after the reset. */
+function mentionReset(retry: Remedy, target: string): Remedy {
+  const fact = `The platform began this upgrade, and sets the template back once no machine has Talos ${target}. Until then, it can be retried.`;
+  const { action, operatorAction } = retry;
+  return {
+    ...retry,
+    action: `${fact} ${action}`,
+    ...(operatorAction !== undefined && { operatorAction: `${fact} ${operatorAction}` }),
+  };
 }
 
 /** The halt lasts only until the platform's next run, so the advice is about what follows it. */

@@ -54,7 +54,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   UPGRADE_ABORTED: {
     status: 409,
     title: 'The upgrade was aborted',
-    help: 'Run quorate cluster rollout retry NAME, or sync to other versions.',
+    help: 'To start it again, run quorate cluster rollout retry NAME, or sync another Talos version. To hold a later change, run quorate cluster pause NAME, which also holds repairs.',
   },
   CLUSTER_MACHINE_NOT_FOUND: {
     status: 404,

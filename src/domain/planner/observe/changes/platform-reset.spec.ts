@@ -77,3 +77,17 @@ test.each([
     { action: expect.stringContaining(forTenant), operatorAction: expect.stringContaining(forOperators) },
   ]);
 });
+
+test('a tenant is given the command for a return that the platform withholds, because its file would not return', () => {
+  const given = chosen(HALT).seen('a', { schematicId: 'old' }).marked('a', { wantedSchematic: 'new' });
+  expect(planCluster(given.build()).stuck).toMatchObject([
+    { action: expect.stringContaining(`quorate cluster upgrade demo --talos v${GOOD}`) },
+  ]);
+});
+
+test('while a machine has the release, both sides are told that a retry is possible only until the reset', () => {
+  const fact = expect.stringContaining(`sets the template back once no machine has Talos ${BAD}`);
+  expect(planCluster(chosen(HALT).seen('a', { talosVersion: BAD }).build()).stuck).toMatchObject([
+    { action: fact, operatorAction: fact },
+  ]);
+});

@@ -4,7 +4,7 @@ import { TENANT_COMMANDS } from '../advised-commands';
 import { tenantActs } from '../remedies';
 import type { CauseRules } from './cause-rule';
 
-const { retry, unlock, sync } = TENANT_COMMANDS;
+const { listUpgrades, retry, unlock, sync } = TENANT_COMMANDS;
 
 const quote = ({ condition }: ConditionWait): string => condition.message;
 
@@ -14,7 +14,11 @@ export const CONDITION_CAUSES = {
     tenantText: quote,
     actor: 'tenant',
     remedy: 'Retry the rollout, return to the running version, or choose another.',
-    advise: ({ on }: Wait) => tenantActs('To continue the upgrade, run:', retry(on)),
+    advise: ({ on }: Wait) =>
+      tenantActs(
+        `To choose another version or the running one, see ${listUpgrades(on)}. To continue the upgrade, run:`,
+        retry(on),
+      ),
     stuck: 'never',
     notifyAfterMs: 'never',
   },
