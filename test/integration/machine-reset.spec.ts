@@ -1,4 +1,4 @@
-/** Tests what is stored of a machine's reset calls, which decide when its wipe is skipped, and what its release clears. */
+/** Tests what is stored of a machine's reset calls and reboots, and what its release clears. */
 import { MACHINE_COLUMNS } from '../../src/domain/planner/model/stored/columns';
 import { DomainError } from '../../src/domain/shared/errors';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
@@ -9,6 +9,7 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { newId } from '../../src/platform/ids';
 import { resetMachine } from '../../src/reconcile/cluster/teardown/execute-reset';
 import { later } from '../support/a-cluster';
+import { GOOD, TIMED_OUT } from '../support/a-given-up-upgrade';
 import { aSetRow, clusterRows } from '../support/cluster-rows';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
 import { stepTools } from '../support/step-tools';
@@ -71,6 +72,20 @@ test('failed and accepted reset calls are stored until the machine gets a new co
 
   await store.recordConfig(lease, machineId, { configHash: 'hash', configAppliedAt: later(4000) });
   expect(await stored()).toEqual({});
+});
+
+test('a failed upgrade is still stored after a reboot for a config', async () => {
+  const { id, machineId, lease, prisma, store } = await aLeasedMachine();
+  const stored = async () => {
+    const records = (await readClusterRecords(prisma, id))!;
+    return machineOf(records.machines[0]!, records).upgrade;
+  };
+  const reboot = { kind: 'config', target: GOOD, bootId: 'third', sentAt: later(1000) } as const;
+  await store.changeMachine(lease, machineId, { upgrade: { ...reboot, failedUpgrade: TIMED_OUT } });
+  expect(await stored()).toEqual({ ...reboot, failedUpgrade: TIMED_OUT });
+
+  await store.recordUpgradeEnd(lease, machineId, null);
+  expect(await stored()).toEqual(TIMED_OUT);
 });
 
 test('a released machine keeps only its installer run and its repair, and its other columns are SQL nulls', async () => {

@@ -2,7 +2,8 @@
 
 const EXEMPTIONS = {
   recentFault: 'another voter of the cluster failed less than 15 seconds before the action',
-  singleMemberRestart: 'the only etcd member, or a broken one beside its failed successor, was restarted',
+  singleMemberRestart:
+    'the only etcd member was restarted, or once without an API server beside its failed successor',
   requestedRebuild: 'a user had the only etcd member replaced',
   blindRepair: 'an operator power-cycled a control plane of which no machine answered',
   thawedServer: 'a suspended server sent a stale config',

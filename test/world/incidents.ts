@@ -31,6 +31,7 @@ import { syncBadPatch, syncBadRelease, syncLeaderPatch, syncLeaderRelease } from
 import {
   abortUpgrade,
   crashApiServer,
+  crashControllerManager,
   crowdProvider,
   refuseRollbacks,
   returnToRelease,
@@ -130,6 +131,7 @@ const EPISODES = {
   withdrawRelease: toCluster(withdrawRelease),
   returnToRelease: toCluster(returnToRelease),
   crashApiServer: toCluster(crashApiServer),
+  crashControllerManager: toCluster(crashControllerManager),
   crowdProvider: toCluster(crowdProvider),
   refuseRollbacks: toCluster(refuseRollbacks),
   blockBoot,

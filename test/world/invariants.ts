@@ -96,17 +96,21 @@ function isRequestedRebuild(world: World, { clusterId }: Machine, { voterNames }
   );
 }
 
-/** It does not serve, and etcd's only other voter is a successor that a change has broken. */
-const isBesideFailedSuccessor = (
-  { center }: World,
-  machine: Machine,
-  { etcd, voters, wasServing }: Before,
-): boolean =>
-  voters === 2 &&
-  !wasServing &&
-  center.machines.some(
-    (m) => m !== machine && etcd?.memberOf(m.id) !== undefined && m.breakage !== undefined,
-  );
+/** The failed successors for which an old machine has had its reboot. */
+const rebootedFor = new WeakSet<Machine>();
+
+/** The old one of two voters does not serve, and gets one reboot before a successor that a change has broken may stay. */
+function isRebootBeforeChoice({ center }: World, { kind, machine }: Action, before: Before): boolean {
+  const [old, newer, ...others] = [...(before.etcd?.voters ?? [])].sort((a, b) => a.joinedAt - b.joinedAt);
+  const successor = center.machines.find(({ id }) => id === newer?.machineId);
+  const isOldOfTwo = others.length === 0 && old?.machineId === machine.id;
+  if (kind !== 'Reboot' || !isOldOfTwo || before.wasServing || successor?.breakage === undefined) {
+    return false;
+  }
+  const isFirst = !rebootedFor.has(successor);
+  rebootedFor.add(successor);
+  return isFirst;
+}
 
 /** The only member gives way to a machine that exists, because its release keeps it from serving, and its disk is kept. */
 function isRebuiltForRelease(world: World, { kind, machine }: Action): boolean {
@@ -153,9 +157,7 @@ export const INVARIANTS = {
       !isRebuiltForRelease(world, action) &&
       !world.exemptions.excuse({
         // `keepsKeys` checks that the member returns.
-        singleMemberRestart:
-          (voters === 1 && isRestart) ||
-          (kind === 'Reboot' && isBesideFailedSuccessor(world, machine, before)),
+        singleMemberRestart: (voters === 1 && isRestart) || isRebootBeforeChoice(world, action, before),
         requestedRebuild: isRequestedRebuild(world, machine, before),
         blindRepair: kind === 'Reboot' && isBlindRepair(world, machine),
         recentFault: hasJustLostVoter,

@@ -26,6 +26,18 @@ import {
 
 export const HOLD = { by: ACTOR, at: VALUE, reason: MESSAGE };
 
+const SENT_UPGRADE = {
+  kind: WORD,
+  target: VERSION,
+  from: VERSION,
+  sentAt: VALUE,
+  schematicId: SCHEMATIC,
+  bootId: NAME,
+  recordsInstaller: VALUE,
+  failure: WORD,
+  successorFault: MESSAGE,
+};
+
 export const CONFIG_REJECTION = {
   hash: NAME,
   message: MESSAGE,
@@ -274,17 +286,7 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   configRejection: CONFIG_REJECTION,
   configChange: CONFIG_CHANGE,
   verifiedChange: { ...CONFIG_CHANGE, talosVersion: VERSION },
-  upgrade: {
-    kind: WORD,
-    target: VERSION,
-    from: VERSION,
-    sentAt: VALUE,
-    schematicId: SCHEMATIC,
-    bootId: NAME,
-    recordsInstaller: VALUE,
-    failure: WORD,
-    successorFault: MESSAGE,
-  },
+  upgrade: { ...SENT_UPGRADE, failedUpgrade: SENT_UPGRADE },
   installerRun: {
     bootId: NAME,
     version: VERSION,

@@ -67,4 +67,12 @@ export const BROKEN_MEMBER_SCENARIOS: readonly NamedScenario[] = [
       },
     },
   ),
+  unattended('A member and its failed successor both stayed, each without another component', 'xs', [], [], {
+    replacement: {
+      way: 'an upgrade',
+      phase: 'voter',
+      fault: { of: 'release', kind: 'scheduler' },
+      command: { kind: 'crashControllerManager', luck: 0 },
+    },
+  }),
 ];

@@ -4,6 +4,7 @@ import { compareVersions } from '../../../src/domain/versions/parse-version';
 import { lasting, type IncidentTarget, type LivingCluster } from '../incident-target';
 import { FAULT_NOTICE_MS } from '../replacements/phases';
 import type { World } from '../universe/world';
+import type { Breakage } from '../universe/breakages';
 import { configuredMachines } from './running-changes';
 
 /** The release that the template wants, and the oldest one that a machine still runs instead. */
@@ -36,17 +37,23 @@ export async function returnToRelease(
   await (upgrade && orders.change(tenant, name, (spec) => ({ ...spec, talosVersion: upgrade.from })));
 }
 
-/** The API server of the oldest member fails until that machine reboots. */
-export function crashApiServer(simulation: IncidentTarget, { name }: LivingCluster): void {
+/** A component of the oldest member fails until that machine reboots. */
+function crash(simulation: IncidentTarget, { name }: LivingCluster, crashed: Breakage): void {
   const { world } = simulation;
   const members = configuredMachines(world, world.clusterNamed(name)?.['id']);
   const machine = members.find(({ memberId }) => memberId !== undefined);
   if (machine !== undefined) {
     world.note('fate', machine.ref);
-    Object.assign(machine, { hasCrashedApiServer: true, lastFaultAt: world.clock.now });
+    Object.assign(machine, { crashed, lastFaultAt: world.clock.now });
     lasting(simulation, FAULT_NOTICE_MS);
   }
 }
+
+export const crashApiServer = (simulation: IncidentTarget, cluster: LivingCluster): void =>
+  crash(simulation, cluster, 'apiServer');
+
+export const crashControllerManager = (simulation: IncidentTarget, cluster: LivingCluster): void =>
+  crash(simulation, cluster, 'controllerManager');
 
 /** Talos refuses every Rollback on the cluster's present machines. */
 export function refuseRollbacks({ world }: IncidentTarget, { name }: LivingCluster): void {

@@ -118,8 +118,8 @@ export class Machine {
   /** Its member was removed. etcd stays down until the next boot (left) or reset (removed). */
   etcdEnded: 'left' | 'removed' | undefined;
   hasAlarmUntil = 0;
-  /** Its API server is down until the next boot. */
-  hasCrashedApiServer = false;
+  /** The component that is down until the next boot. */
+  crashed: Breakage | undefined;
   /** An extension service keeps its boots from finishing, while all else runs. */
   bootWaitsUntil = 0;
 
@@ -162,9 +162,7 @@ export class Machine {
   }
 
   private newKubernetes(): KubernetesParts {
-    return new KubernetesParts(() =>
-      this.hasCrashedApiServer ? 'apiServer' : breakageOfRelease(this.talosVersion),
-    );
+    return new KubernetesParts(() => this.crashed ?? breakageOfRelease(this.talosVersion));
   }
 
   get answersPlatform(): boolean {
@@ -213,7 +211,7 @@ export class Machine {
     this.awayUntil = this.clock.now + ms;
     this.awayBecause = because;
     this.isHung = false;
-    this.hasCrashedApiServer = false;
+    this.crashed = undefined;
     this.talosHangsUntil = 0;
     this.boots += 1;
     this.talosVersion = this.slots.boot(this.talosVersion);

@@ -16,7 +16,7 @@ import { controlPlaneRequests } from '../observe/supply/observe-move';
 
 export function awaitWorkingRelease(snapshot: ClusterSnapshot, restore: RestoreView): Decision | undefined {
   if (restore.leavesRelease === true) {
-    return withdrawWithoutSuccessor(snapshot);
+    return withdrawUnlessBothAnswer(snapshot);
   }
   const machine = findUnfitObstacle(snapshot);
   if (machine === undefined) {
@@ -58,11 +58,11 @@ function adviseOn(snapshot: ClusterSnapshot, machine: MachineView): string {
   return awaitsNewAttempt(snapshot) ? 'retry the rollout, which replaces it' : 'sync a newer release first';
 }
 
-/** The only member is given up only while the machine that takes its place exists. */
-function withdrawWithoutSuccessor(snapshot: ClusterSnapshot): Decision | undefined {
-  const { successor } = findReleaseReplacement(snapshot) ?? {};
-  const because = 'the new machine does not answer, or is no longer needed';
-  return successor?.facts?.contact === 'maintenance'
+/** The only member is given up only while the machine that takes its place exists, and it is seen not to serve. */
+function withdrawUnlessBothAnswer(snapshot: ClusterSnapshot): Decision | undefined {
+  const { old, successor } = findReleaseReplacement(snapshot) ?? {};
+  const because = 'the old or the new machine does not answer, or the new one is no longer needed';
+  return old?.facts?.contact === 'configured' && successor?.facts?.contact === 'maintenance'
     ? undefined
     : { ...NOTHING, followUps: [step('WithdrawRestore', snapshot.cluster.name, because, {})] };
 }

@@ -66,6 +66,9 @@ function operationsInProgress({ cluster, requests, machines }: ClusterSnapshot):
   ];
 }
 
+const mayLackRelease = (snapshot: ClusterSnapshot): boolean =>
+  isAttemptOver(snapshot) || (isPlatformUpgradeOpen(snapshot) && isDeferral(talosHoldOf(snapshot)));
+
 /** A machine whose upgrade by the platform is waiting matches its records with the older version. */
 function complaintsOf(snapshot: ClusterSnapshot, machine: MachineView): string[] {
   const { spec, maintenance } = snapshot.cluster;
@@ -83,11 +86,9 @@ function complaintsOf(snapshot: ClusterSnapshot, machine: MachineView): string[]
   const other = Object.entries(kubernetesVersions).find(
     ([component, version]) => compareVersions(version, recorded[component] ?? spec.kubernetesVersion) !== 0,
   );
-  const talosWaits =
-    isAttemptOver(snapshot) || (isPlatformUpgradeOpen(snapshot) && isDeferral(talosHoldOf(snapshot)));
   const talos = talosVersionState(machine, spec.talosVersion);
   return [
-    ...(talos === 'ahead' || (talos === 'behind' && !talosWaits)
+    ...(talos === 'ahead' || (talos === 'behind' && !mayLackRelease(snapshot))
       ? [`${hostname} runs Talos ${talosVersion}, but the template specifies ${spec.talosVersion}`]
       : []),
     ...(other === undefined

@@ -58,7 +58,8 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   }
   const machines = machinesByRequest(snapshot);
   const upgraded = (runningReplacement(snapshot) ?? findReleaseReplacement(snapshot))?.old.requestId;
-  const outdated = alive.filter((r) => r.outdated || r.id === upgraded);
+  const partner = findReleaseReplacement(snapshot)?.partner?.requestId;
+  const outdated = alive.filter((r) => r.outdated || r.id === upgraded || r.id === partner);
   const replaced =
     upgraded === undefined
       ? "the machine no longer matches its set's machine spec"

@@ -165,8 +165,9 @@ function wantedMembers(snapshot: ClusterSnapshot, set: MachineSetView): number {
   if (wantsUpgradeSuccessor(snapshot, set) || runningReplacement(snapshot)?.successor !== undefined) {
     return 2;
   }
-  if (findReleaseReplacement(snapshot) !== undefined) {
-    return set.replicas + 1;
+  const replacement = findReleaseReplacement(snapshot);
+  if (replacement !== undefined) {
+    return set.replicas + (replacement.partner === undefined ? 1 : 2);
   }
   const isMoveEnding =
     mustSuspendMove(snapshot) || (isMoving(snapshot) && failedMove(snapshot.cluster)?.halt);

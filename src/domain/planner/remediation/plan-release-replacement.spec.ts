@@ -89,6 +89,14 @@ describe('a member that a release has broken, and that cannot be rolled back', (
     ]);
   });
 
+  test('keeps its cluster degraded until it has left, and is not blamed on the tenant', () => {
+    const joined = serving(1)
+      .with(RECORDED)
+      .machine('x', 'ready', { history: { ...healthy, memberId: 'x' }, hasWorkingRelease: true });
+    expect(planCluster(joined.build()).state).toBe('Degraded');
+    expect(adviceOf(serving(1).with(RECORDED).request('x'))).toContain('its Talos release has failed');
+  });
+
   test('is replaced like a faulty machine if the release works on another member', () => {
     const given = serving(3)
       .with({ failedChanges: {}, workingRelease: undefined })
@@ -151,6 +159,13 @@ describe('such an only member that does not serve', () => {
     const checked = (): SnapshotBuilder => rebuilding({ checkedAt: LATE });
     expect(stepsOf(checked().seen('a', { kubernetesReady: true }))).toEqual(['WithdrawRestore demo']);
     expect(stepsOf(checked().seen('x', { contact: 'unreachable' }))).toEqual(['WithdrawRestore demo']);
+  });
+
+  test('stays while it does not answer, because it may have taken writes since the backup', () => {
+    const silenced = (given: SnapshotBuilder): SnapshotBuilder =>
+      given.marked('a', { facts: { contact: 'unreachable' }, ...silent(19 * MINUTE_MS, 'a') });
+    expect(stepsOf(silenced(backedUp(LATE)))).not.toContain('RebuildOnSuccessor a');
+    expect(stepsOf(silenced(rebuilding({ checkedAt: LATE })))).toEqual(['WithdrawRestore demo']);
   });
 
   test('goes to its provider without a wipe', () => {

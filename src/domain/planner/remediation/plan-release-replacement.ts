@@ -57,7 +57,7 @@ function rebuild(snapshot: ClusterSnapshot, replacement: ReleaseReplacement): Co
   return { steps: [{ ...rebuilding, disruptive: true }], waiting: [] };
 }
 
-/** Since when the member has been confirmed not to serve, and its successor has existed. */
+/** Since when the member has been confirmed not to serve, and its successor has existed. A silent one may serve unseen. */
 function rebuildableSince(
   snapshot: ClusterSnapshot,
   { old, successor }: ReleaseReplacement,
@@ -65,7 +65,7 @@ function rebuildableSince(
   const stoppedAt = hasOutage(old, 'kubernetes') ? old.history.outages?.kubernetes?.since : undefined;
   const isReady =
     successor?.facts?.contact === 'maintenance' && whyNotInstall(snapshot, successor) === undefined;
-  if (!isReady || stoppedAt === undefined) {
+  if (!isReady || stoppedAt === undefined || old.facts?.contact !== 'configured') {
     return undefined;
   }
   return successor.firstSeenAt > stoppedAt ? successor.firstSeenAt : stoppedAt;

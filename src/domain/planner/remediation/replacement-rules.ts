@@ -41,7 +41,11 @@ import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
 import { NODE_STILL_READY } from './hung-talos-api';
 import { waitsToJoin } from '../observe/etcd/quorum-loss';
 import type { Refusal, ReplacementRefusal } from '../model/refusal';
-import { findReleaseReplacement, lacksWorkingRelease } from '../observe/changes/release-replacement';
+import {
+  findReleaseReplacement,
+  hasBrokenRelease,
+  lacksWorkingRelease,
+} from '../observe/changes/release-replacement';
 
 /** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
@@ -154,7 +158,7 @@ function isExemptFromLimit(snapshot: ClusterSnapshot, machine: MachineView): boo
 function refuseBlameless(
   snapshot: ClusterSnapshot,
   { role, sourceKind }: MachineSetView,
-  { isTenantControlled, reason }: HealthProblem,
+  { isTenantControlled, reason, machine }: HealthProblem,
   no: Say,
 ): No | undefined {
   if (!isTenantControlled) {
@@ -163,6 +167,9 @@ function refuseBlameless(
   if (reason === BOOT_BLOCKED) {
     const words = 'another machine with the same image and config would wait too';
     return no(sourceKind === 'managed' ? MANAGED_BOOT_BLOCKED : BOOT_BLOCKED, words);
+  }
+  if (hasBrokenRelease(snapshot, machine)) {
+    return no(NOT_MACHINE_FAULT, 'the machine itself is healthy, but its Talos release has failed');
   }
   // Without a control plane no worker is healthy, which `refuseLoss` reports.
   return role === 'control-plane' || isAvailable(snapshot)

@@ -11,6 +11,7 @@ import { observeConfigChange } from '../observe/changes/observe-config-change';
 import { isConfigInDoubt } from '../observe/changes/open-trials';
 import { isGivingUpLease } from '../observe/changes/judge-trial';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
+import { findReleaseReplacement } from '../observe/changes/release-replacement';
 import { awaitsManifests } from '../manifests/plan-bootstrap-manifests';
 import type { ConditionDraft } from '../../shared/condition';
 import { isTrue, isDone, UPGRADES, hasStopped } from './condition-queries';
@@ -68,7 +69,8 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   if (isScaling(snapshot) || (!isTrue(conditions, 'Ready') && awaitsNewMembers(snapshot))) {
     return 'Scaling';
   }
-  if (isTrue(conditions, 'Ready')) {
+  // A successor makes up the number of ready machines before the member that a release has broken has left.
+  if (isTrue(conditions, 'Ready') && findReleaseReplacement(snapshot) === undefined) {
     return 'Ready';
   }
   if ((cluster.bootstrappedAt !== undefined || cluster.restore !== undefined) && cluster.wasReady) {

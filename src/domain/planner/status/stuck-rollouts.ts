@@ -2,7 +2,7 @@
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { finalRejection, finalReverts } from '../observe/changes/config-status';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
-import { observeRollout } from '../observe/changes/observe-talos-versions';
+import { latestUpgradeOf, observeRollout } from '../observe/changes/observe-talos-versions';
 import { haltedRelease, haltedResize } from '../observe/changes/standing-failures';
 import type { Wait } from '../model/wait';
 
@@ -16,11 +16,11 @@ export const failedRollouts = (snapshot: ClusterSnapshot): Wait[] => [
 
 const failedTalos = (snapshot: ClusterSnapshot): Wait[] =>
   observeRollout(snapshot).failed.flatMap((machine) => {
-    const { hostname: on, upgrade } = machine;
+    const upgrade = latestUpgradeOf(machine);
     return upgrade?.failure === undefined
       ? []
       : {
-          on,
+          on: machine.hostname,
           cause: 'TalosUpgradeFailed',
           since: upgrade.sentAt,
           machine,

@@ -13,6 +13,7 @@ import {
 import { ago, LATE, stepsOf, word } from '../../../../test/support/a-running-control-plane';
 import { MINUTE_MS } from '../../shared/units';
 import type { ClusterView } from '../model/cluster-snapshot';
+import { configRebootOf } from '../observe/changes/config-reboot';
 import { releaseInForce } from '../observe/changes/release-in-force';
 import { planCluster } from '../plan-cluster';
 
@@ -55,6 +56,26 @@ test.each(ENDS.slice(0, 2))('%s of release 0.8.0 keeps holding a patch, and says
   const given = patched(wanting(3).with({ ...end, takesBackSince: undefined }));
   expect(stepsOf(given)).toEqual([]);
   expect(reasonOf(given, 'ConfigUpToDate')).toBe(reason);
+});
+
+describe('a reboot for a config', () => {
+  const REBOOT = { target: GOOD, bootId: 'boot', sentAt: LATE };
+  const running = (talosVersion: string) => ({ contact: 'configured', talosVersion }) as const;
+
+  test('keeps the halt that only its machine has recorded', () => {
+    const first = configRebootOf({ upgrade: TIMED_OUT, facts: running(GOOD) }, REBOOT);
+    const upgrade = configRebootOf({ upgrade: first, facts: running(GOOD) }, REBOOT);
+    const given = wanting(3).seen('a', { talosVersion: BAD }).marked('b', { upgrade });
+    expect(reasonOf(given, 'TalosUpToDate')).toBe('UpgradeTimedOut');
+    expect(planCluster(given.build()).stuck).toMatchObject([{ name: 'b', cause: 'TalosUpgradeFailed' }]);
+  });
+
+  test('may cure a machine that has the release, so it halts nothing', () => {
+    expect(configRebootOf({ upgrade: TIMED_OUT, facts: running(BAD) }, REBOOT)).toEqual({
+      kind: 'config',
+      ...REBOOT,
+    });
+  });
 });
 
 test('a patch that waits for a running upgrade is not reported as applied', () => {
@@ -130,6 +151,19 @@ describe('the template may return to the release in force', () => {
       'a new machine is bringing the newer release',
       'the new machine d was requested with a newer release',
     ]);
+  });
+
+  test('and advises no abort if Talos has refused to undo an image', () => {
+    const talosRollback = {
+      version: BAD,
+      to: GOOD,
+      bootId: 'boot',
+      sentAt: T0,
+      calls: 1,
+      outcome: 'failed',
+    } as const;
+    const given = wanting(3).marked('b', { installerRun: INSTALLED, talosRollback });
+    expect(releaseInForce(given.build())?.obstacle?.remedy).toContain('Replace that machine');
   });
 
   test('and has none below a release that every machine runs', () => {

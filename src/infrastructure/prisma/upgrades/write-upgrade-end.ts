@@ -16,7 +16,8 @@ export async function writeUpgradeEnd(
   const where = { id: machineId, clusterId };
   const found = await tx.machine.findFirst({ where, select: { upgrade: true, configRejection: true } });
   const sent = found?.upgrade as Prisma.InputJsonObject | null | undefined;
-  const upgrade = failure === null ? Prisma.DbNull : { ...sent, failure: failure ?? null };
+  const earlier = sent?.['failedUpgrade'] ?? Prisma.DbNull;
+  const upgrade = failure === null ? earlier : { ...sent, failure: failure ?? null };
   // After a config reboot, clear the machine's pending-reboot mark even if its response to the config was lost.
   const rejection = found?.configRejection as Pick<ConfigRejection, 'needsReboot'> | null | undefined;
   const isAnswered = failure === null && sent?.['kind'] === 'config' && rejection?.needsReboot === true;

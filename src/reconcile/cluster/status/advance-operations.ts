@@ -112,6 +112,15 @@ function progressOfRotation(plan: ClusterPlan, cluster: ClusterRow): OperationPr
   return { ...plan, progress, conditions, complete, explain: { ...plan.explain, summary }, begun: true };
 }
 
+/** A machine that does not answer may lack the release, although the condition is true of all the others. */
+const isTalosUnknown = ({ progress }: ClusterPlan): boolean =>
+  progress.some(({ name, state }) => name === STEP.talos && state === 'unknown');
+
+const runsRelease = (plan: ClusterPlan): boolean =>
+  plan.conditions.some(({ type, status }) => type === 'Ready' && status === 'True') &&
+  isDone(plan.conditions, 'TalosUpToDate') &&
+  !isTalosUnknown(plan);
+
 /** Selects the part of a plan that belongs to one of several concurrent operations. */
 function progressOfOperation(
   { kind }: OperationRow,
@@ -129,10 +138,7 @@ function progressOfOperation(
   const isPaused = plan.conditions.some(
     ({ reason }) => reason === 'Paused' || (DEFERRALS.includes(reason) && isDeferred),
   );
-  const isReady = plan.conditions.some((c) => c.type === 'Ready' && c.status === 'True');
-  // A machine that does not answer may lack the release, although the condition is true of all the others.
-  const isTalosUnknown = plan.progress.some(({ name, state }) => name === STEP.talos && state === 'unknown');
-  const hasTalos = isReady && isDone(plan.conditions, 'TalosUpToDate') && !isPaused && !isTalosUnknown;
+  const hasTalos = runsRelease(plan) && !isPaused;
   // An upgrade of both Talos and Kubernetes runs as two operations, each with its own steps.
   if (kind === 'upgrade' && kinds.includes('upgrade-kubernetes')) {
     const progress = plan.progress.filter(({ name }) => name !== STEP.kubernetes);
@@ -140,7 +146,8 @@ function progressOfOperation(
     return { ...plan, progress, conditions, complete: hasTalos, begun: true };
   }
   const waits = kind === 'upgrade-kubernetes' && kinds.includes('upgrade') && !hasTalos;
-  const isHeld = (isPaused && TEMPLATE_OPERATIONS.includes(kind)) || (isTalosUnknown && kind === 'upgrade');
+  const isHeld =
+    (isPaused && TEMPLATE_OPERATIONS.includes(kind)) || (isTalosUnknown(plan) && kind === 'upgrade');
   const complete = plan.complete && !isHeld;
   return { ...plan, complete, begun: !waits };
 }

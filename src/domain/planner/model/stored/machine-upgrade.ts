@@ -24,8 +24,7 @@ export const UpgradeReplacement = z.object({
 });
 export type UpgradeReplacement = Stored<typeof UpgradeReplacement>;
 
-/** A Talos upgrade or config reboot in progress. Recorded before the call, and removed when the machine is back. */
-export const SentUpgrade = z.object({
+const SentReboot = z.object({
   kind: z.enum(['upgrade', 'config']),
   target: z.string(),
   /** The release that the upgrade leaves in the other boot slot. Releases up to 0.8.0 did not record it. */
@@ -39,6 +38,12 @@ export const SentUpgrade = z.object({
   failure: z.enum(['RolledBack', 'UpgradeTimedOut']).optional(),
   /** This machine was not touched. The one that was to replace it failed in this way. Only release 0.7.0 stored this. */
   successorFault: z.string().optional(),
+});
+
+/** A Talos upgrade or config reboot in progress. Recorded before the call, and removed when the machine is back. */
+export const SentUpgrade = SentReboot.extend({
+  /** The failed upgrade whose record a config reboot has taken over. It gets it back afterwards. */
+  failedUpgrade: SentReboot.optional(),
 });
 export type SentUpgrade = Stored<typeof SentUpgrade>;
 

@@ -4,6 +4,7 @@ import type { ConditionReason } from '../../../shared/condition-names';
 import { counted } from '../../../shared/counted';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import {
+  latestUpgradeOf,
   observeRollout,
   rollbackOfUpgrade,
   talosVersionState,
@@ -65,11 +66,12 @@ export function judgeTalos(snapshot: ClusterSnapshot): ConditionDraft {
 export function describeHalt(snapshot: ClusterSnapshot): Cause | undefined {
   const { failed } = observeRollout(snapshot);
   const [first] = failed;
-  if (first?.upgrade?.failure === undefined) {
+  const upgrade = first && latestUpgradeOf(first);
+  if (first === undefined || upgrade?.failure === undefined) {
     const halt = haltedRelease(snapshot.cluster);
     return halt && { reason: haltReasonOf(halt), message: halt.message };
   }
-  const { failure: reason, successorFault } = first.upgrade;
+  const { failure: reason, successorFault } = upgrade;
   const rollback = rollbackOfUpgrade(first);
   if (rollback?.outcome === 'returned') {
     const message = `${namesOf(failed)} did not work with Talos ${rollback.version}, and has returned to ${rollback.to}`;

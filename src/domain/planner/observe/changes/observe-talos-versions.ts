@@ -8,7 +8,7 @@ import { haltedRelease, isAttemptedAfter } from './standing-failures';
 import { hasMachineFault, lacksNode } from '../../../machines/evaluate-machine-health';
 import { hasWorkingComponents } from '../health/observe-components';
 import { isOverloaded } from '../health/observe-overload';
-import type { TalosRollback } from '../../model/stored/machine-upgrade';
+import type { SentUpgrade, TalosRollback } from '../../model/stored/machine-upgrade';
 
 /** A machine's Talos version compared with the target. It is `unknown` if not reported since the latest config. */
 export type VersionState = 'current' | 'behind' | 'ahead' | 'unknown';
@@ -21,7 +21,11 @@ export const knownVersionOf = (machine: Pick<MachineView, 'facts' | 'configTalos
   runningVersionOf(machine) ?? machine.configTalos;
 
 /** When the template names an image, a machine with the target version but another image is behind. */
-export function talosVersionState(machine: MachineView, target: string, schematicId?: string): VersionState {
+export function talosVersionState(
+  machine: Pick<MachineView, 'facts'>,
+  target: string,
+  schematicId?: string,
+): VersionState {
   const { facts } = machine;
   const observed = facts?.talosVersion;
   if (facts?.contact !== 'configured' || observed === undefined || readVersion(observed) === undefined) {
@@ -41,14 +45,20 @@ export const isUpgrading = (machine: MachineView): boolean =>
   (machine.upgrade !== undefined && machine.upgrade.failure === undefined && !machine.gone) ||
   isRollingBackTalos(machine);
 
+/** The machine's latest upgrade or reboot. A failed upgrade outlasts the reboots for config changes. */
+export const latestUpgradeOf = ({ upgrade }: Pick<MachineView, 'upgrade'>): SentUpgrade | undefined =>
+  upgrade?.failedUpgrade ?? upgrade;
+
 /** The rollback that followed the machine's latest upgrade. */
-export const rollbackOfUpgrade = ({
-  upgrade,
-  talosRollback,
-}: Pick<MachineView, 'upgrade' | 'talosRollback'>): TalosRollback | undefined =>
-  upgrade !== undefined && talosRollback !== undefined && talosRollback.sentAt >= upgrade.sentAt
+export function rollbackOfUpgrade(
+  machine: Pick<MachineView, 'upgrade' | 'talosRollback'>,
+): TalosRollback | undefined {
+  const upgrade = latestUpgradeOf(machine);
+  const { talosRollback } = machine;
+  return upgrade !== undefined && talosRollback !== undefined && talosRollback.sentAt >= upgrade.sentAt
     ? talosRollback
     : undefined;
+}
 
 /**
  * Whether a member still runs the release with which it did not come back. An overload, a missing Node and a waiting
@@ -110,7 +120,8 @@ export interface Rollout {
  * only once the machine has left the release that broke it.
  */
 function hasFailed({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
-  const { upgrade, wantedSchematic } = machine;
+  const upgrade = latestUpgradeOf(machine);
+  const { wantedSchematic } = machine;
   const { talosVersion } = cluster.spec;
   if (
     upgrade?.failure === undefined ||

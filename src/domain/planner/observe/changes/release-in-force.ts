@@ -56,9 +56,10 @@ function findNewerImage(
   if (run === undefined || compareVersions(run.version, version) <= 0) {
     return undefined;
   }
+  const canBeUndone = run.state === 'finished' && machine.talosRollback?.bootId !== run.bootId;
   return {
     reason: `${hostname} may start Talos ${run.version} at its next reboot`,
-    remedy: run.state === 'finished' ? ABORT : 'Replace that machine, or choose a newer release.',
+    remedy: canBeUndone ? ABORT : 'Replace that machine, or choose a newer release.',
   };
 }
 

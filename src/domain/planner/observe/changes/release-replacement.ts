@@ -32,6 +32,8 @@ export interface ReleaseReplacement {
   /** Undefined until the successor has been requested. */
   readonly request: MachineRequestView | undefined;
   readonly successor: MachineView | undefined;
+  /** A second broken machine from which the same successor takes over. */
+  readonly partner: MachineView | undefined;
   /** The only member does not serve, so its successor starts from a backup instead of joining it. */
   readonly isRebuild: boolean;
 }
@@ -75,35 +77,57 @@ function describeReplacement(
   snapshot: ClusterSnapshot,
   recorded: FailedRelease['replacement'],
 ): ReleaseReplacement | undefined {
-  const { workingRelease: release, wasReady } = snapshot.cluster;
   const old = findOld(snapshot, recorded?.oldRequestId);
-  if (old === undefined || release === undefined || !wasReady || isReleaseProven(snapshot)) {
+  const release = old && releaseToReturnTo(snapshot);
+  if (old === undefined || release === undefined) {
     return undefined;
   }
   const own = recorded?.oldRequestId === old.requestId ? recorded : undefined;
-  const request = findRequest(snapshot, old, own?.requestId);
-  if (own?.hasFailed === true || hasOtherChange(snapshot, old, request)) {
+  const partner = findPartner(snapshot, old);
+  const size = replicasOf(snapshot) + (partner === undefined ? 0 : 1);
+  const request = findRequest(snapshot, old, size, own?.requestId);
+  if (own?.hasFailed === true || hasOtherChange(snapshot, old, partner, request)) {
     return undefined;
   }
   const successor = request && machinesByRequest(snapshot).get(request.id);
-  const isRebuild = needsRebuild(snapshot, old, successor);
+  const isRebuild = size === 1 && needsRebuild(snapshot, old, successor);
   return !isRebuild || mayRebuild(snapshot, old)
-    ? { old, release, request, successor, isRebuild }
+    ? { old, release, request, successor, partner, isRebuild }
     : undefined;
 }
 
+function releaseToReturnTo(snapshot: ClusterSnapshot): ReleaseReplacement['release'] | undefined {
+  const { workingRelease, wasReady } = snapshot.cluster;
+  return wasReady && !isReleaseProven(snapshot) ? workingRelease : undefined;
+}
+
 const replicasOf = (snapshot: ClusterSnapshot): number => controlPlaneSet(snapshot)?.replicas ?? 0;
+
+/**
+ * Finds the only member that `old` failed to replace, if that has lost a component too. Each then has what the other
+ * lacks, and of two voters neither may restart, so only a third machine lets them leave.
+ */
+function findPartner(snapshot: ClusterSnapshot, old: MachineView): MachineView | undefined {
+  const lacksComponent = (machine: MachineView): boolean =>
+    hasOutage(machine, 'pods') && !hasOutage(machine, 'serving');
+  return replicasOf(snapshot) === 1 && lacksComponent(old)
+    ? stayingControlPlane(snapshot).find(
+        (m) => m.firstSeenAt < old.firstSeenAt && isReplaceable(m) && lacksComponent(m),
+      )
+    : undefined;
+}
 
 /** A resize or a move brings machines with the working release too. */
 function hasOtherChange(
   snapshot: ClusterSnapshot,
   { setId }: MachineView,
+  partner: MachineView | undefined,
   request: MachineRequestView | undefined,
 ): boolean {
-  const members = aliveRequests(snapshot, setId).filter((one) => one !== request);
+  const alive = aliveRequests(snapshot, setId).filter(({ id }) => id !== partner?.requestId);
   return (
-    members.length !== replicasOf(snapshot) ||
-    aliveRequests(snapshot, setId).some(({ outdated }) => outdated) ||
+    alive.filter((one) => one !== request).length !== replicasOf(snapshot) ||
+    alive.some(({ outdated }) => outdated) ||
     runningReplacement(snapshot) !== undefined
   );
 }
@@ -129,6 +153,7 @@ function findOld(snapshot: ClusterSnapshot, begunFor: string | undefined): Machi
 function findRequest(
   snapshot: ClusterSnapshot,
   { setId }: MachineView,
+  size: number,
   recordedId: string | undefined,
 ): MachineRequestView | undefined {
   const alive = aliveRequests(snapshot, setId);
@@ -137,8 +162,7 @@ function findRequest(
     return talosVersion !== snapshot.cluster.spec.talosVersion && !(machine && hasConfig(machine));
   };
   return (
-    alive.find(({ id }) => id === recordedId) ??
-    (alive.length > replicasOf(snapshot) ? alive.findLast(isUnused) : undefined)
+    alive.find(({ id }) => id === recordedId) ?? (alive.length > size ? alive.findLast(isUnused) : undefined)
   );
 }
 
@@ -149,12 +173,7 @@ function needsRebuild(
   successor: MachineView | undefined,
 ): boolean {
   const serves = facts !== undefined && servesKubernetes(facts);
-  return (
-    replicasOf(snapshot) === 1 &&
-    !serves &&
-    !(successor && hasConfig(successor)) &&
-    snapshot.cluster.restore?.begunAt === undefined
-  );
+  return !serves && !(successor && hasConfig(successor)) && snapshot.cluster.restore?.begunAt === undefined;
 }
 
 /** A provider without power operations keeps no disk. */
