@@ -199,6 +199,10 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
     ],
   ],
   ["SELECT DISTINCT cluster_id FROM machine_sets WHERE source_kind = 'machines'", () => []],
+  [
+    "? SELECT tenant_id, 'Cluster', id, 'updated', 'cluster:' || id FROM clusters WHERE spec ->> 'talosVersion'",
+    announceRelease,
+  ],
 ];
 
 /** Each place in the code that sends one has its own array of texts. */
@@ -304,6 +308,21 @@ function recordEvent(session: Session, { values }: Sql): number {
   const change = again === undefined ? 'created' : 'updated';
   session.table('outbox').insert({ tenantId, kind: 'Event', objectId, change });
   return 1;
+}
+
+function announceRelease(session: Session, _insert: Sql, version: string): number {
+  const clusters = session
+    .table('cluster')
+    .rows.filter(
+      ({ spec, conditions }) =>
+        (spec as { talosVersion: string }).talosVersion === version &&
+        !(conditions as Row[]).some(({ type, status }) => type === 'TalosUpToDate' && status === 'True'),
+    );
+  for (const { tenantId, id } of clusters) {
+    const hintKey = `cluster:${id as string}`;
+    session.table('outbox').insert({ tenantId, kind: 'Cluster', objectId: id, change: 'updated', hintKey });
+  }
+  return clusters.length;
 }
 
 function appear(
