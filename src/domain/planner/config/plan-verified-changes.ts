@@ -2,7 +2,11 @@
 import { joinContributions, NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { isChangeInFlight, unreadyApiServer } from '../observe/changes/observe-config-change';
+import {
+  isChangeInFlight,
+  isNeededForQuorum,
+  unreadyApiServer,
+} from '../observe/changes/observe-config-change';
 import { controlPlaneMachines } from '../observe/changes/judge-trial';
 import { awaitsLateTrial, dueRollbacks, isRolloutOpen, mayGoBack } from '../observe/changes/verified-changes';
 
@@ -30,6 +34,12 @@ function rollBackNext(snapshot: ClusterSnapshot): Contribution {
   const down = unreadyApiServer(snapshot, machine);
   if (down !== undefined) {
     return waitFor({ on: machine.hostname, cause: 'ConfigAwaitsApiServer', other: down.hostname });
+  }
+  // Undoing a change that needed a reboot takes another one.
+  const mayReboot = machine.facts?.bootId !== machine.verifiedChange?.baseline.bootId;
+  if (mayReboot && isNeededForQuorum(snapshot, machine)) {
+    const work = 'the rollback of its config';
+    return waitFor({ on: machine.hostname, cause: 'InterruptionUnsafe', work, refusal: 'QuorumAtRisk' });
   }
   const fields = { machineId: machine.id, ...(component !== undefined && { component }) };
   return {

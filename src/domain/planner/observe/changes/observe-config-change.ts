@@ -69,7 +69,7 @@ export function observeConfigChange(
 }
 
 /** Never true of an only member, whose downtime was accepted with the change. */
-function isNeededForQuorum(snapshot: ClusterSnapshot, { id }: MachineView): boolean {
+export function isNeededForQuorum(snapshot: ClusterSnapshot, { id }: MachineView): boolean {
   const membership = observeMembership(snapshot);
   if (!membership.known) {
     return false;

@@ -6,6 +6,7 @@ import { testComponents } from '../health/test-components';
 import { activeMachines } from '../supply/member-machines';
 import { configTrial } from './change-trials';
 import { controlPlaneMachines, judgeTrial, type TrialProblem } from './judge-trial';
+import { isUpgrading } from './observe-talos-versions';
 
 export interface DueRollback {
   readonly machine: MachineView;
@@ -16,12 +17,13 @@ export interface DueRollback {
 
 /** No rollback crosses a version or a phase of a CA rotation. Both of those send another config, or reboot. */
 export function mayGoBack({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
-  const { verifiedChange: change, configHash, facts, upgrade, kubernetes } = machine;
+  const { verifiedChange: change, configHash, facts, kubernetes } = machine;
   return (
     change !== undefined &&
     change.hash === configHash &&
     change.talosVersion === (facts?.talosVersion ?? change.talosVersion) &&
-    (upgrade ?? kubernetes.sent ?? cluster.caRotation?.turnsLeft) === undefined
+    !isUpgrading(machine) &&
+    (kubernetes.sent ?? cluster.caRotation?.turnsLeft) === undefined
   );
 }
 

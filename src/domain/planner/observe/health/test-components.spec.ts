@@ -298,6 +298,24 @@ describe('members that have verified a config', () => {
     expect(steps(verifiedOn('a').exit('a').exit('a'))).toEqual(['RollBackConfig a']);
   });
 
+  test('go back with a reboot only while etcd can spare them', () => {
+    const given = failedOnLast().seen('a', { bootId: 'second' });
+    expect(steps(given)).toEqual(['RollBackConfig a']);
+    expect(steps(given.seen('b', { etcd: undefined }))).toEqual([]);
+    expect(steps(given.seen('a', { bootId: 'boot' }))).toContain('RollBackConfig a');
+  });
+
+  test('go back although an earlier Talos upgrade has failed on them', () => {
+    const upgrade = {
+      kind: 'upgrade',
+      target: '1.13.10',
+      bootId: 'first',
+      sentAt: T0,
+      failure: 'RolledBack',
+    } as const;
+    expect(steps(verifiedOn('a').marked('a', { upgrade }).exit('a').exit('a'))).toEqual(['RollBackConfig a']);
+  });
+
   test('stay if the rollback of the last member has cured nothing', () => {
     expect(steps(failedOnLast({ timedOut: true, curedNothing: true }))).toEqual(['ApplyConfig c']);
   });
