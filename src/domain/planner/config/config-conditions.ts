@@ -25,7 +25,7 @@ import { isDeniedSecrets } from '../observe/changes/leaving-in-rotation';
 import { hasConfig } from '../observe/health/machine-health';
 import { requestedRebootHold } from '../observe/changes/requested-hold';
 import { awaitsUpgrade } from '../observe/changes/awaits-upgrade';
-import { isGivenUp } from '../observe/changes/given-up';
+import { holdsOtherChanges, isGivenUp } from '../observe/changes/given-up';
 import { whyTalosWaits } from '../observe/changes/judge-talos';
 
 /** Condition reasons that halt a config rollout until the template is fixed or the user retries. */
@@ -93,8 +93,9 @@ const isOutdated = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
 
 function rebooting(snapshot: ClusterSnapshot): Cause | undefined {
   const inFlight = observeRollout(snapshot).inFlight.filter((m) => m.upgrade?.kind === 'config');
+  const isHalted = (m: MachineView): boolean => holdsOtherChanges(snapshot) && awaitsUpgrade(snapshot, m);
   const waiting = rolloutMachines(snapshot).filter(
-    (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !inFlight.includes(m),
+    (m) => waitsForReboot(m) && mayProceed(snapshot, m) && !inFlight.includes(m) && !isHalted(m),
   );
   const count = inFlight.length + waiting.length;
   if (count === 0) {

@@ -88,6 +88,16 @@ test('a CA rotation does not wait for an upgrade', () => {
   ]);
 });
 
+test('a CA rotation reboots no machine that a halt of release 0.8.0 holds', () => {
+  const configRejection = { hash: 'patched', message: '', at: T0, needsReboot: true } as const;
+  const rotating = (takesBackSince?: Date): SnapshotBuilder =>
+    patched(wanting(3).with({ ...HALT, takesBackSince, caRotation: { ...word, turnsLeft: 2 } }));
+  expect(stepsOf(rotating())).toEqual(['ApplyConfig b']);
+  expect(stepsOf(rotating(T0).marked('b', { configRejection }))).toEqual(['RebootIntoConfig b']);
+  expect(stepsOf(rotating().marked('b', { configRejection }))).toEqual([]);
+  expect(reasonOf(rotating().marked('b', { configRejection }), 'ConfigUpToDate')).toBe('RolledBack');
+});
+
 test('an abort holds the reboot for a config until someone asks for that again', () => {
   const configRejection = { hash: 'patched', message: '', at: T0, needsReboot: true } as const;
   const given = patched(wanting(3)).marked('b', { configRejection });

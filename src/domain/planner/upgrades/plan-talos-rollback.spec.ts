@@ -149,6 +149,12 @@ describe('an image that awaits its reboot', () => {
     expect(stepsOf(installed({ talosVersion: '1.13.11' }))).toEqual(['RollBackTalos b']);
   });
 
+  test('that release 0.8.0 left on an up-to-date machine stays until a person acts', () => {
+    const given = (): SnapshotBuilder => installed({ talosVersion: GOOD });
+    expect(stepsOf(given())).toEqual(['RollBackTalos b']);
+    expect(stepsOf(given().with({ takesBackSince: undefined }))).toEqual([]);
+  });
+
   test('stays after an abort of release 0.8.0, during a pause, and if its installer has not reported its end', () => {
     expect(stepsOf(installed().with({ upgradeHold: ABORT, takesBackSince: undefined }))).toEqual([]);
     expect(

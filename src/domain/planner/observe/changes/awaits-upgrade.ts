@@ -4,7 +4,8 @@ import { oncePer } from '../../../shared/once-per';
 import { talosHas } from '../../../versions/talos-capabilities';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
-import { isGivenUp } from './given-up';
+import { waitsForReboot } from './config-status';
+import { holdsOtherChanges, isGivenUp } from './given-up';
 import { rollbackOfRelease } from './observe-rollback';
 import { isBackButBlocked, isUpgrading, talosVersionState } from './observe-talos-versions';
 import { areConfigsRequested } from './observe-window';
@@ -25,7 +26,7 @@ export function awaitsUpgrade(snapshot: ClusterSnapshot, machine: MachineView): 
     (state === 'behind' &&
       !isDepartureUnderWay(machine.departure) &&
       !takesEarlierConfig(machine) &&
-      !areConfigsFirst(snapshot) &&
+      (!areConfigsFirst(snapshot) || (holdsOtherChanges(snapshot) && waitsForReboot(machine))) &&
       !needsConfigFirst(machine))
   );
 }

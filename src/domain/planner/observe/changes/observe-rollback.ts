@@ -4,7 +4,7 @@ import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot'
 import type { SentUpgrade, TalosRollback } from '../../model/stored/machine-upgrade';
 import { holdsOtherChanges, isGivenUp } from './given-up';
 import { pendingRun } from './observe-installed-image';
-import { isBrokenByRelease, runningVersionOf } from './observe-talos-versions';
+import { isBrokenByRelease, runningVersionOf, talosVersionState } from './observe-talos-versions';
 import { canTakeOver } from '../../../backups/can-take-over';
 
 /** How many boots get a call, if none is known to have reached Talos. */
@@ -64,9 +64,14 @@ export function rollbackOfImage(snapshot: ClusterSnapshot, machine: MachineView)
     return undefined;
   }
   const { version, schematicId } = run;
-  const isReplaced =
-    version !== snapshot.cluster.spec.talosVersion || schematicId !== machine.wantedSchematic;
-  return isGivenUp(snapshot) || (isReplaced && !holdsOtherChanges(snapshot))
+  const { spec, takesBackSince } = snapshot.cluster;
+  const isReplaced = version !== spec.talosVersion || schematicId !== machine.wantedSchematic;
+  // Upgrading Quorate reboots no machine, so an image from release 0.8.0 is undone only before an upgrade that is due.
+  const mayReboot =
+    takesBackSince !== undefined ||
+    (!holdsOtherChanges(snapshot) &&
+      talosVersionState(machine, spec.talosVersion, machine.wantedSchematic) === 'behind');
+  return isGivenUp(snapshot) || (isReplaced && mayReboot)
     ? { version, to, ...(schematicId !== undefined && { schematicId }) }
     : undefined;
 }
