@@ -47,6 +47,13 @@ test.each<[string, SnapshotBuilder, string[]]>([
     }),
     ['new'],
   ],
+  [
+    'a CA rotation does not wait for the upgrade that may accept them',
+    rolledBack({ goodConfigHash: 'other', configRejection: { ...FAILURE, rejectedAtOnce: true } })
+      .seen('a', { talosVersion: '1.12.6' })
+      .with({ caRotation: { by: 'ann', at: LATE, reason: '' } }),
+    ['all'],
+  ],
   ['a failure without a change of patches reverts nothing', rolledBack({ goodConfigHash: 'new' }), []],
   ['new machines get the patches again once a machine has verified them', sparing(living(1)), ['none']],
   [

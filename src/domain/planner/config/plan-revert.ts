@@ -72,7 +72,7 @@ function revertAfterFailure(
 function revertsWholeSet(snapshot: ClusterSnapshot, machine: MachineView, hasSparedNew: boolean): boolean {
   const { goodConfigHash, configHash, desiredConfigHash } = machine;
   const { caRotation, maintenance } = snapshot.cluster;
-  if (isRejectedByOlderTalos(snapshot, machine) && !isGivenUp(snapshot)) {
+  if (isRejectedByOlderTalos(snapshot, machine) && !isGivenUp(snapshot) && caRotation === undefined) {
     return false;
   }
   const mayBePlatforms = hasSparedNew || maintenance?.carried !== undefined;
