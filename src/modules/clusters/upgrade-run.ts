@@ -7,6 +7,7 @@ import { RESIZE_HALTED } from '../../domain/planner/observe/changes/standing-fai
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/requested-hold';
 import { compareVersions } from '../../domain/versions/parse-version';
+import { lowersTalos } from '../../domain/versions/talos-return';
 import { changesImages } from '../../domain/maintenance/maintenance-record';
 import type { ClusterOverview, ClusterRow } from './cluster-rows';
 
@@ -109,8 +110,22 @@ export function kindsOfSync(
   return [first, ...later];
 }
 
+/** A return to the running Talos release changes no machine, so it must not start an aborted Kubernetes upgrade. */
+const keepsKubernetesAborted = (existing: ClusterRow, spec: ClusterSpec): boolean => {
+  const hold = upgradeHoldOf(existing);
+  return (
+    hold?.kind === 'aborted' &&
+    hold.kubernetesVersion === spec.kubernetesVersion &&
+    lowersTalos(existing.spec, spec) &&
+    isOpen(existing, 'KubernetesUpToDate')
+  );
+};
+
 /** An abort ends with another Talos version. Another Kubernetes version leaves an aborted Talos upgrade as it is. */
 export function holdAfterSync(existing: ClusterRow, spec: ClusterSpec): ClusterRow['upgradeHold'] {
+  if (existing.upgradeHold !== null && keepsKubernetesAborted(existing, spec)) {
+    return { ...existing.upgradeHold, talosVersion: spec.talosVersion };
+  }
   const hold = upgradeHoldOf({ ...existing, spec });
   const isOver =
     hold?.kind === 'aborted' &&
