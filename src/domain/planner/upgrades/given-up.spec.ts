@@ -58,6 +58,13 @@ test.each(ENDS.slice(0, 2))('%s of release 0.8.0 keeps holding a patch, and says
   expect(reasonOf(given, 'ConfigUpToDate')).toBe(reason);
 });
 
+test('the halt does not call a member late that came back with a broken component', () => {
+  const { conditions } = planCluster(breakMember(wanting(1), 'a').build());
+  expect(conditions.find(({ type }) => type === 'TalosUpToDate')?.message).toContain(
+    'a did not come back in working order',
+  );
+});
+
 describe('a reboot for a config', () => {
   const REBOOT = { target: GOOD, bootId: 'boot', sentAt: LATE };
   const running = (talosVersion: string) => ({ contact: 'configured', talosVersion }) as const;

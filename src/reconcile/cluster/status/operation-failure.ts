@@ -37,7 +37,8 @@ function findAbort(
   { upgradeHold }: ClusterRow,
 ): ConditionDraft | undefined {
   // Ignore the bootstrap manifests' condition, which says Aborted even while a machine is still upgrading.
-  const aborted = conditions.find((c) => c.reason === 'Aborted' && c.type !== BOOTSTRAP_MANIFESTS);
+  const all = conditions.filter((c) => c.reason === 'Aborted' && c.type !== BOOTSTRAP_MANIFESTS);
+  const aborted = all.find((c) => kind === 'upgrade-kubernetes' && c.type === 'KubernetesUpToDate') ?? all[0];
   const isEarlier = upgradeHold !== undefined && createdAt <= upgradeHold.at;
   return isEarlier && !RECOVERIES.includes(kind) && kind !== 'rotate-ca' ? aborted : undefined;
 }

@@ -120,6 +120,18 @@ describe('the operation of an upgrade that was aborted', () => {
     expect(stateAfter(later(1), true, [aborted], 'update')).toEqual([['Succeeded', undefined]]);
   });
 
+  it('names its own version if the upgrades of Talos and Kubernetes are both aborted', () => {
+    const own: ConditionDraft = {
+      ...aborted,
+      type: 'KubernetesUpToDate',
+      message: 'not on Kubernetes 1.35.4',
+    };
+    const operations = [anOperationRow('upgrade-kubernetes', { createdAt: T0 })];
+    const given = rows([], { cluster: { upgradeHold: hold }, operations });
+    const written = statusWrite(given, plan({ conditions: [aborted, own] }), T0);
+    expect(written?.operations).toMatchObject([{ error: { message: own.message } }]);
+  });
+
   it('shows no step that would have started after the aborted one', () => {
     const steps = [{ name: STEP.talos, state: 'running', message: '', startedAt: T0.toISOString() }] as const;
     const operations = [anOperationRow('upgrade', { createdAt: T0, steps })];

@@ -77,7 +77,7 @@ export function describeHalt(snapshot: ClusterSnapshot): Cause | undefined {
     const message = `${namesOf(failed)} did not work with Talos ${rollback.version}, and has returned to ${rollback.to}`;
     return { reason, message };
   }
-  const what = reason === 'RolledBack' ? 'booted its previous image' : 'did not come back in time';
+  const what = reason === 'RolledBack' ? 'booted its previous image' : 'did not come back in working order';
   return { reason, message: successorFault ?? `${namesOf(failed)} ${what}` };
 }
 
