@@ -42,6 +42,8 @@ import type { Invocation } from '../../../src/platform/http/invocation';
 import { A_SPEC } from '../../support/a-cluster';
 import { CALLERS, Handlers, invocationOf, type Sender } from './handlers';
 import { templateOf } from './spec-templates';
+import { runUpgradeResets } from './upgrade-resets';
+import { ClusterInspector } from '../../../src/modules/clusters/ports/cluster-inspector';
 import type { Tenant, World } from './world';
 import {
   CancelRestore,
@@ -77,6 +79,14 @@ export class Orders {
     this.handlers = new Handlers(world);
     this.work = this.handlers.get(TenantUnitOfWork);
     this.operations = this.handlers.get(ClusterOperations);
+    runUpgradeResets(world, this.handlers.get(ClusterInspector), ({ invocation, cluster, input, terms }) =>
+      this.change(
+        world.tenants.find(({ id }) => id === invocation.tenantId) as Tenant,
+        cluster,
+        (spec) => ({ ...spec, ...input }),
+        terms.platform,
+      ),
+    );
   }
 
   /** Undefined if the latest command for the cluster was accepted. */
