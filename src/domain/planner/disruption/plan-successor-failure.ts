@@ -288,5 +288,7 @@ function haltAgain(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const replacement = failure.replacement?.hasFailed === true ? undefined : failure.replacement;
   const failedChanges = { ...cluster.failedChanges, release: { ...failure, at: now, replacement } };
   const because = `${member.hostname} already runs Talos ${failure.talosVersion}, and does not work`;
-  return [step('RecordFailedChanges', member.hostname, because, { failedChanges, event: 'RolledBack' })];
+  // Only the event lets the member be taken back, which a retry from release 0.8.0 did not ask for.
+  const event = cluster.takesBackSince && { event: 'RolledBack' as const };
+  return [step('RecordFailedChanges', member.hostname, because, { failedChanges, ...event })];
 }

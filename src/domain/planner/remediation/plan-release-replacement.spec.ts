@@ -64,6 +64,13 @@ describe('a member that a release has broken, and that cannot be rolled back', (
     ]);
   });
 
+  test('halts again, and is not taken back, after a retry from release 0.8.0', () => {
+    const retried = serving(1).with({ ...SPENT, upgradeRetriedAt: ago(1_000), takesBackSince: undefined });
+    const { steps } = planCluster(retried.build());
+    expect(steps).toMatchObject([{ type: 'RecordFailedChanges', failedChanges: { release: { at: LATE } } }]);
+    expect(steps[0]).not.toHaveProperty('event');
+  });
+
   test('gets another successor if the first was returned without a failure', () => {
     expect(stepsOf(serving(1).with(RECORDED))).toEqual(REQUEST);
   });
@@ -181,7 +188,7 @@ describe('such an only member that does not serve', () => {
   test('is no reason to advise a restore while its etcd works', () => {
     expect(adviceOf(stranded(1))).toContain(`a machine with Talos ${GOOD} has replaced a`);
     const halted = adviceOf(stranded(1).with({ workingRelease: undefined }));
-    expect(halted).toContain('a newer Talos release');
+    expect(halted).toContain(`a Talos release newer than ${BAD}`);
     expect(halted).not.toContain('backup restore');
   });
 });

@@ -18,12 +18,15 @@ export interface DueRollback {
 /** No rollback crosses a version or a phase of a CA rotation. Both of those send another config, or reboot. */
 export function mayGoBack({ cluster }: ClusterSnapshot, machine: MachineView): boolean {
   const { verifiedChange: change, configHash, facts, kubernetes } = machine;
+  // The config before a change that followed a halted Kubernetes upgrade has that upgrade's versions too.
+  const { sent } = kubernetes;
   return (
     change !== undefined &&
     change.hash === configHash &&
     change.talosVersion === (facts?.talosVersion ?? change.talosVersion) &&
     !isUpgrading(machine) &&
-    (kubernetes.sent ?? cluster.caRotation?.turnsLeft) === undefined
+    (sent === undefined || (sent.failure !== undefined && sent.sentAt < change.sentAt)) &&
+    cluster.caRotation?.turnsLeft === undefined
   );
 }
 

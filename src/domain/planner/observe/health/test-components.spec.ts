@@ -316,6 +316,20 @@ describe('members that have verified a config', () => {
     expect(steps(verifiedOn('a').marked('a', { upgrade }).exit('a').exit('a'))).toEqual(['RollBackConfig a']);
   });
 
+  test.each([
+    ['before', -1_000, 'RollBackConfig a'],
+    ['after', 1_000, 'ForgetPreviousConfig a'],
+  ])(
+    'with a Kubernetes upgrade that was sent %s the config (%d ms) and has halted, take the step %s',
+    (_, ms, expected) => {
+      const given = failedOnLast();
+      const { kubernetes, verifiedChange } = given.member('a');
+      const sentAt = new Date(Number(verifiedChange?.sentAt) + ms);
+      const sent = { component: 'kubelet', target: '1.35.9', sentAt, failure: 'ComponentTimedOut' } as const;
+      expect(steps(given.marked('a', { kubernetes: { ...kubernetes, sent } }))).toContain(expected);
+    },
+  );
+
   test('stay if the rollback of the last member has cured nothing', () => {
     expect(steps(failedOnLast({ timedOut: true, curedNothing: true }))).toEqual(['ApplyConfig c']);
   });
