@@ -76,6 +76,10 @@ export class OperationProgress {
     } else {
       this.logChanges(operation);
     }
+    // The result names the machines that were left out, so it is never cut.
+    if (operation.state === 'Succeeded' && operation.message !== '') {
+      this.note(`  ${plain(operation.message)}`);
+    }
   }
 
   /** Prints a notice, such as a lost connection. The next `show` draws below it. */
@@ -91,7 +95,9 @@ export class OperationProgress {
     this.screen.draw([
       this.colors.bold(this.cut(headline(operation))),
       ...operation.steps.map((step) => this.stepLine(step, width, now)),
-      ...(operation.message === '' ? [] : [this.colors.dim(this.cut(`  ${plain(operation.message)}`))]),
+      ...(operation.message === '' || operation.state === 'Succeeded'
+        ? []
+        : [this.colors.dim(this.cut(`  ${plain(operation.message)}`))]),
     ]);
   }
 

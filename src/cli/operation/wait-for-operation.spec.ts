@@ -63,6 +63,17 @@ test('without a terminal, each change is one line on stderr and the result is on
   expect(terminal.stdout).toBe('create shop: Succeeded (operation op-1)\n');
 });
 
+test.each([false, true])(
+  'the whole result of a success is printed once (terminal: %s)',
+  async (stderrIsTty) => {
+    const message = `the control plane is ready; locked machines were left out: ${'shop-worker-1, '.repeat(9)}last`;
+    replies(running, { body: { ...succeeded.body, message } });
+    Object.assign(terminal, { stderrIsTty });
+    expect(await terminal.run('operation', 'watch', 'op-1')).toBe(0);
+    expect(terminal.stderr.match(/the control plane is ready.*/g)).toEqual([message]);
+  },
+);
+
 test('redraws progress on a terminal, without color under NO_COLOR', async () => {
   replies(running, succeeded);
   Object.assign(terminal, { stderrIsTty: true });

@@ -134,6 +134,16 @@ test('a pause or lock is shown with who set it, when and why', async () => {
   ]);
 });
 
+test('a halt is not ascribed to the person who aborted the rollout afterwards', async () => {
+  const hold = { by: 'token:ann', at: '2026-06-01T11:55:00.000Z', reason: 'sale' };
+  const versions = { talosVersion: '1.13.9', kubernetesVersion: '1.36.0' };
+  server.on('GET tenants/acme/clusters/shop/upgrade', {
+    body: { cluster: 'shop', state: 'Halted', ...versions, hold, clusterPause: null, conditions: [] },
+  });
+  await terminal.run('cluster', 'rollout', 'status', 'shop');
+  expect(terminal.stdout).toContain('shop: Halted, and also stopped by token:ann 5m ago: sale\n');
+});
+
 test('a rollout that is resumed in a paused cluster names that pause', async () => {
   const clusterPause = { by: 'token:ann', at: '2026-06-01T11:55:00.000Z', reason: 'sale' };
   const versions = { talosVersion: '1.13.9', kubernetesVersion: '1.36.0' };

@@ -67,8 +67,10 @@ export function upgradeRunText(run: UpgradeRun, now: number): string {
   const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
   // A server of an older release does not send it.
   const { clusterPause = null } = run as Partial<UpgradeRun>;
+  // Nobody orders a halt.
+  const also = state === 'Halted' ? ', and also stopped' : '';
   const lines = [
-    `${cluster}: ${state}${hold === null ? '' : ` ${holdText(hold, now)}`}`,
+    `${cluster}: ${state}${hold === null ? '' : `${also} ${holdText(hold, now)}`}`,
     ...(clusterPause === null ? [] : [`The whole cluster is paused ${holdText(clusterPause, now)}`]),
     `Target: Talos ${talosVersion}, Kubernetes ${kubernetesVersion}`,
     ...conditionLines(conditions),

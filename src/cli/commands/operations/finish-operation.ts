@@ -22,9 +22,6 @@ export async function finishOperation(session: Session, started: Operation, flag
       ? { ...started, ...(await waitForOperation(api, terminal, started, { timeoutMs })) }
       : started;
   await printOperation(session, operation, { wasFollowed: flags.wait === true });
-  if (operation.kind === 'rotate-ca' && operation.state === 'Succeeded') {
-    terminal.err(`${operation.message}\n`);
-  }
   const hint = nextCommand(operation);
   if (hint !== undefined) {
     terminal.err(`Next: ${hint}\n`);

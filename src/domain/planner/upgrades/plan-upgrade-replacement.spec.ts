@@ -244,7 +244,7 @@ describe('a replacement', () => {
     ]);
     expect(plan.conditions.find(({ type }) => type === 'TalosUpToDate')).toMatchObject({
       reason: 'RolledBack',
-      message: `${successorFault}; the upgrade to ${TARGET} is halted until it is retried`,
+      message: `${successorFault}; the upgrade to ${TARGET} has halted`,
     });
   });
 });

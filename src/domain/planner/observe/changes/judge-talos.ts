@@ -42,11 +42,7 @@ export function judgeTalos(snapshot: ClusterSnapshot): ConditionDraft {
     // No retry can end the halt of a withdrawn release.
     return isWithdrawn
       ? draft('False', 'Withdrawn', `${halt.message}; Talos ${target} has been withdrawn`)
-      : draft(
-          'False',
-          halt.reason,
-          `${halt.message}; the upgrade to ${target} is halted until it is retried`,
-        );
+      : draft('False', halt.reason, `${halt.message}; the upgrade to ${target} has halted`);
   }
   const inFlight = disrupted.filter((m) => m.upgrade?.kind === 'upgrade' || isRollingBackTalos(m));
   // An attempt that is over must not look finished while a machine reboots for another reason.
