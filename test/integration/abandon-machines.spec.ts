@@ -247,12 +247,12 @@ test.each<[string, () => Promise<unknown>, object]>([
     'another restore was requested',
     () =>
       world.sql('UPDATE clusters SET restore = restore || $2 WHERE id = $1', [shop.clusterId, { at: T0 }]),
-    { kind: 'stale', message: 'another restore was requested meanwhile' },
+    { kind: 'stale', message: 'the restore was cancelled or superseded meanwhile' },
   ],
   [
     'the restore was withdrawn',
     () => world.sql('UPDATE clusters SET restore = NULL WHERE id = $1', [shop.clusterId]),
-    { kind: 'stale', message: 'another restore was requested meanwhile' },
+    { kind: 'stale', message: 'the restore was cancelled or superseded meanwhile' },
   ],
   [
     'another worker took the lease',
@@ -338,20 +338,23 @@ describe('the placement of the next machine', () => {
 });
 
 test.each([
-  ['without a wipe is refused by the discovery service', 'ResetSkipped', false, { nodeIds: ['node-cp-1'] }],
-  ['after a wipe is only forgotten', 'ResetConfirmed', false, null],
-  ['during a restore can still be found, because it may have the only etcd', 'MachineGone', true, null],
-])('a former member that was removed %s', async (_, gateReason, isRestoring, abandoned) => {
+  ['without a wipe is refused by the discovery service', 'ResetSkipped', null, { nodeIds: ['node-cp-1'] }],
+  ['after a wipe is only forgotten', 'ResetConfirmed', null, null],
+  [
+    'during a restore can still be found, because it may have the only etcd',
+    'MachineGone',
+    { begunAt: T0 },
+    null,
+  ],
+  ['by a repair while a restore still waits is refused', 'MachineGone', {}, { nodeIds: ['node-cp-1'] }],
+])('a former member that was removed %s', async (_, gateReason, restore, abandoned) => {
   const requestId = shop.ids['cp-1'];
   await prisma.machineRequest.update({
     where: { id: requestId },
     data: { phase: 'Deprovisioned', gateReason },
   });
   await prisma.machine.updateMany({ where: { requestId }, data: { removal: { leftAt: T0.toISOString() } } });
-  await world.sql('UPDATE clusters SET restore = CASE WHEN $2 THEN restore END WHERE id = $1', [
-    shop.clusterId,
-    isRestoring,
-  ]);
+  await world.sql('UPDATE clusters SET restore = restore || $2 WHERE id = $1', [shop.clusterId, restore]);
   await shop.execute(step('ForgetRequest', 'cp-1', '', { requestId, forced: false }));
   expect((await shop.stored()).cluster.abandoned).toEqual(abandoned);
 });

@@ -1,5 +1,6 @@
 /** Power operations and conditional deprovisioning, on the real gateway and PostgreSQL. */
 import { POWER_REQUEST_TTL_MS } from '../../src/domain/providers/power';
+import { REBUILD_ACTOR } from '../../src/domain/planner/observe/etcd/observe-restore';
 import { PowerAction, PowerState } from '../../src/generated/proto/quorate/provider/v1/provider';
 import { clientOf } from '../../src/database/prisma/prisma-tenant-unit-of-work';
 import {
@@ -137,7 +138,7 @@ it('tracks power support through mixed agents, a downgrade and a retirement', as
 describe('a control-plane machine that is fenced for a rebuild', () => {
   beforeEach(async () => {
     const { clusterId, tenantId } = provider;
-    const restore = { at: new Date(), takenAt: new Date(), formerNodes: [] };
+    const restore = { by: REBUILD_ACTOR, at: new Date(), takenAt: new Date(), formerNodes: [] };
     await world.sql(`UPDATE machine_sets SET role = 'control-plane', replicas = 1 WHERE cluster_id = $1`, [
       clusterId,
     ]);

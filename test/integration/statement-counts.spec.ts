@@ -3,6 +3,7 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { PrismaClusterStateRepository } from '../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { FencedOut, type Lease } from '../../src/reconcile/runtime/lease';
 import { newId } from '../../src/platform/ids';
+import { A_SPEC } from '../support/a-cluster';
 import { createTestApi, type TestApi } from '../support/api';
 import { createProviderFixture, machine, type ProviderFixture } from '../support/provider-fixture';
 import { createReconcileFixture, type ReconcileFixture } from '../support/reconcile-fixture';
@@ -50,7 +51,8 @@ describe('statements of a reconcile pass', () => {
     prisma = new SystemPrisma({ url: world.database.systemUrl, poolSize: 1 });
     world.onClose(() => prisma.$disconnect());
     store = new PrismaClusterStateRepository(prisma, world.writes);
-    const { key } = await world.cluster(await world.tenant());
+    const { id, key } = await world.cluster(await world.tenant());
+    await world.sql('UPDATE clusters SET spec = $2 WHERE id = $1', [id, A_SPEC]);
     const acquired = await world.leases.acquire(key, 'me', 60_000);
     if (acquired.is !== 'acquired') {
       throw new Error(acquired.is);

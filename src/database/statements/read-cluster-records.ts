@@ -30,6 +30,8 @@ export interface ClusterRecords {
   readonly sizes: readonly Prisma.SizeTierGetPayload<object>[];
   readonly freezes: readonly Prisma.PlatformFreezeGetPayload<object>[];
   readonly breakers: readonly { readonly id: string }[];
+  /** The Talos releases that an operator has withdrawn. */
+  readonly withdrawals: readonly { readonly version: string }[];
   /** The backup that a worker is taking now, if any. */
   readonly runningBackups: readonly Pick<Prisma.BackupScheduleGetPayload<object>, 'startedAt'>[];
   /** The revision of the cluster's secrets; null until it has any. */
@@ -120,6 +122,7 @@ export async function readClusterRecords(
       'sizes', (SELECT json_agg(s) FROM size_tiers s),
       'freezes', (SELECT json_agg(f) FROM platform_freezes f),
       'breakers', (SELECT json_agg(json_build_object('id', id)) FROM remediation_breakers WHERE released_at IS NULL),
+      'withdrawals', (SELECT json_agg(json_build_object('version', version)) FROM talos_releases WHERE withdrawal IS NOT NULL),
       'runningBackups', (
         SELECT json_agg(json_build_object('started_at', started_at)) FROM backup_schedules
         WHERE cluster_id = c.id AND claimed_until > now()

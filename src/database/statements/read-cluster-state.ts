@@ -73,6 +73,7 @@ function decode(records: ClusterRecords): ClusterRows {
     requests: requestsOf(records, supplies, marks, kept !== undefined),
     machines: machines.map((m) => machineOf(m, records)),
     sizes: sizesOf(records.sizes),
+    withdrawnTalos: records.withdrawals.map(({ version }) => version),
     named: namedOf(records),
     remediations: records.remediations.map(remediationOf),
     marks,

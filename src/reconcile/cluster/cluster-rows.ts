@@ -183,6 +183,8 @@ export interface ClusterRows {
   readonly setAside?: readonly SetAsideMachine[];
   readonly quotas?: readonly MachineQuota[];
   readonly sizes?: readonly SizeTier[];
+  /** The Talos releases that an operator has withdrawn. */
+  readonly withdrawnTalos?: readonly string[];
   readonly named: readonly NamedMachineRow[];
   readonly remediations: readonly RemediationView[];
   readonly marks: readonly MarkRow[];

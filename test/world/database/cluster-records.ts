@@ -52,6 +52,7 @@ export async function readClusterRecords(
     sizes: [],
     freezes: await prisma.platformFreeze.findMany({}),
     breakers: await prisma.remediationBreaker.findMany({ where: { releasedAt: null } }),
+    withdrawals: (await prisma.talosRelease.findMany({})).filter(({ withdrawal }) => withdrawal !== null),
     runningBackups: await prisma.backupSchedule.findMany({
       where: { ...where, claimedUntil: { gt: new Date() } },
     }),

@@ -16,14 +16,14 @@ import { canTakeOver, type ClusterData } from '../../../domain/backups/can-take-
 type Tx = Prisma.TransactionClient;
 
 export async function withWorkingRelease(tx: Tx, stored: ClusterRows): Promise<ClusterRows> {
-  const rows = await withWithdrawal(tx, await withLostKubernetes(tx, stored));
+  const rows = withWithdrawal(await withLostKubernetes(tx, stored));
   const { cluster, sets, machines, requests } = rows;
   const set = sets.find(({ role }) => role === 'control-plane');
   const members = machines.filter(({ setId }) => setId === set?.id);
   const remediations = rows.remediations.filter(({ setId }) => setId === set?.id);
   const records = { cluster, members, requests, remediations };
   const version = lastWorkingRelease(records);
-  if (version === undefined || (await isWithdrawn(tx, version))) {
+  if (version === undefined || isWithdrawn(rows, version)) {
     return rows;
   }
   if (prefersTarget(records, version) && cluster.isTalosWithdrawn !== true) {
@@ -35,11 +35,11 @@ export async function withWorkingRelease(tx: Tx, stored: ClusterRows): Promise<C
     : rows;
 }
 
-async function withWithdrawal(tx: Tx, rows: ClusterRows): Promise<ClusterRows> {
+function withWithdrawal(rows: ClusterRows): ClusterRows {
   const { cluster, machines } = rows;
   const wanted = cluster.spec.talosVersion;
   const hasReached = machines.length > 0 && machines.every((machine) => runningVersionOf(machine) === wanted);
-  return hasReached || !(await isWithdrawn(tx, wanted))
+  return hasReached || !isWithdrawn(rows, wanted)
     ? rows
     : { ...rows, cluster: { ...cluster, isTalosWithdrawn: true } };
 }
@@ -70,13 +70,8 @@ async function readClusterData(tx: Tx, rows: ClusterRows): Promise<ClusterData> 
   };
 }
 
-async function isWithdrawn(tx: Tx, version: string): Promise<boolean> {
-  const stored = await tx.talosRelease.findMany({ where: { version }, select: { withdrawal: true } });
-  return (
-    findRelease(SHIPPED_RELEASES, version)?.withdrawn !== undefined ||
-    stored.some(({ withdrawal }) => withdrawal !== null)
-  );
-}
+const isWithdrawn = ({ withdrawnTalos = [] }: ClusterRows, version: string): boolean =>
+  findRelease(SHIPPED_RELEASES, version)?.withdrawn !== undefined || withdrawnTalos.includes(version);
 
 /** A live etcd keeps the format of its oldest member. If none answers, a rebuild from the newest backup may be next. */
 async function releaseThatWroteEtcd(tx: Tx, { cluster, machines }: ClusterRows): Promise<string | undefined> {
