@@ -90,12 +90,17 @@ export function overridePowerCycle(simulation: IncidentTarget, cluster: LivingCl
 /**
  * Talos upgrades roll back for a while, and an operator retries whatever the cluster's state, sometimes twice in a row.
  * The upgrade is the tenant's, or the platform's in a window that has closed by the time of the retries.
+ * The platform sets its own back, unless that job is away.
  */
 export function staffRetry(simulation: IncidentTarget, cluster: LivingCluster, luck: number): Promise<void> {
   const { world, orders } = simulation;
   const { tenant, name } = cluster;
   const retry = (): void => void orders.retryUpgrade(tenant, name, 'operator');
   lasting(simulation, 25 * MINUTE);
+  const maySetBack = luck < 0.25;
+  if (!maySetBack) {
+    world.resetsAwayUntil = world.clock.now + 25 * MINUTE;
+  }
   world.faultRates.rollbacks = 1;
   world.clock.after(11 * MINUTE, () => (world.faultRates.rollbacks = 0));
   for (const minutes of [1, 9, 14, 18, 24]) {
@@ -103,7 +108,9 @@ export function staffRetry(simulation: IncidentTarget, cluster: LivingCluster, l
     world.clock.after(minutes * MINUTE + again(luck) * 20 * SECOND, retry);
   }
   simulation.atDeletion.push(() => {
-    const outdated = world.center.machines.find((m) => m.exists && m.talosVersion !== '1.13.9');
+    const spec = world.clusterNamed(name)?.['spec'] as { talosVersion: string } | undefined;
+    const wanted = maySetBack ? spec?.talosVersion : '1.13.9';
+    const outdated = world.center.machines.find((m) => m.exists && m.talosVersion !== wanted);
     if (simulation.isUndisturbed && simulation.clusters.length === 1 && outdated !== undefined) {
       world.break(`operatorRetryUpgrades: ${outdated.ref} still runs Talos ${outdated.talosVersion}`);
     }

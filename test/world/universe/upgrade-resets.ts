@@ -21,14 +21,15 @@ const hasStopped = ({ maintenance, generation, observedGeneration, conditions }:
   (conditions as Condition[]).some(({ type, reason }) => type === 'TalosUpToDate' && STOPS.includes(reason));
 
 export function runUpgradeResets(
-  { clock, database }: World,
+  world: World,
   inspector: ClusterInspector,
   execute: (command: StartUpgrade) => Promise<void>,
 ): void {
+  const { clock, database } = world;
   const withStoppedUpgrade = async (): Promise<StoppedCluster[]> =>
     database
       .table('cluster')
-      .rows.filter(hasStopped)
+      .rows.filter((row) => clock.now >= world.resetsAwayUntil && hasStopped(row))
       .map(({ id, tenantId, name }) => ({ clusterId: id, tenantId, cluster: name }) as StoppedCluster);
   const job = new UpgradeResets(
     { execute } as CommandBus,

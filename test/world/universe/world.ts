@@ -62,6 +62,8 @@ export class World implements Surroundings {
   readonly agentFaults = new Map<string, AgentFaults>();
   readonly tenants: readonly Tenant[];
   readonly platformId = newId();
+  /** Until then, the job that sets the platform's upgrades back does not run. */
+  resetsAwayUntil = 0;
   /** How late a wake-up may come. */
   lagMs = 5_000;
   /** Until then, other tenants' work takes every bulk slot. */
