@@ -1,10 +1,14 @@
 /** The commands that people send to a cluster whose bad release or patch nobody corrects. */
 import type { ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
+import { isWithin, kubernetesRange } from '../../../src/domain/versions/kubernetes-range';
+import { compareVersions } from '../../../src/domain/versions/parse-version';
+import { SHIPPED_RELEASES } from '../../../src/domain/versions/shipped-releases';
 import type { IncidentTarget, LivingCluster } from '../incident-target';
 import { retryIfAdvised } from '../interventions';
 import { nextPatch } from '../replacements/ways';
 import { patched, sized } from '../universe/orders';
 import type { SeededRandom } from '../universe/seeded-random';
+import type { World } from '../universe/world';
 import { abortUpgrade, findOpenUpgrade, returnToRelease, withdrawRelease } from './giving-up';
 import {
   configuredMachines,
@@ -49,10 +53,24 @@ function withOtherSize(spec: ClusterSpec): ClusterSpec {
   return sized(spec, { xs: 's', s: 'xs', m: 'l' }[size] ?? 'm');
 }
 
+/** A version that only the bad release supports is out of reach, so the person asks for one that the machines can run. */
+function withNextKubernetes(world: World, spec: ClusterSpec): ClusterSpec {
+  const machines = configuredMachines(world, world.clusterNamed(spec.name)?.['id']);
+  const isSupported = machines
+    .flatMap(({ talosVersion }) => kubernetesRange(talosVersion, { catalogue: SHIPPED_RELEASES }) ?? [])
+    .every((range) => isWithin(range, spec.kubernetesVersion));
+  const running = machines
+    .flatMap(({ kubernetes }) => Object.values(kubernetes.versions))
+    .sort(compareVersions);
+  const base = isSupported ? undefined : running.at(-1);
+  return { ...spec, kubernetesVersion: nextPatch(base ?? spec.kubernetesVersion) };
+}
+
 export const LATER_COMMANDS = {
   patch: syncing((spec) => patched(spec, 100, false)),
   rebootPatch: syncing((spec) => patched(spec, 101, true)),
-  upgradeKubernetes: syncing((spec) => ({ ...spec, kubernetesVersion: nextPatch(spec.kubernetesVersion) })),
+  upgradeKubernetes: (simulation, cluster) =>
+    syncing((spec) => withNextKubernetes(simulation.world, spec))(simulation, cluster),
   resize: syncing(withOtherSize),
   rotateCa: ({ world, orders }, { tenant, name }) => ({
     send: () => orders.rotateCa(tenant, name),
