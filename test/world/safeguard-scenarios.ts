@@ -23,6 +23,18 @@ export const SAFEGUARD_SCENARIOS: readonly NamedScenario[] = [
   scenario("An operator retries the tenant's upgrade after a rollback", 'staffRetry', 0.0009),
   scenario('Every ordinary probe times out for 18 minutes, because the servers lag', 'slowServers', 0.9007),
   {
+    name: 'A replacement succeeded although a restore had reused its machine',
+    scenario: {
+      seed: 8_100_496,
+      lagMs: 30_000,
+      clusters: [{ size: 'xl', workers: 0 }],
+      incidents: [
+        { at: 676_985, kind: 'moveToEmptyProvider', luck: 0.3454417765606195 },
+        { at: 859_420, kind: 'replaceWithoutProvider', luck: 0.831587148597464 },
+      ],
+    },
+  },
+  {
     name: 'A member hangs while every ordinary probe times out, because the servers lag',
     scenario: {
       seed: 1,

@@ -251,6 +251,18 @@ export const failOperations = (
   error: OperationError,
 ): Promise<void> => endOperations(tx, cluster, { kind }, { state: 'Failed', message: error.message, error });
 
+/** Fails a person's request to replace a machine that stays after all. */
+export async function failReplacement(
+  tx: Tx,
+  cluster: Pick<ClusterRow, 'tenantId' | 'id'>,
+  machineId: string,
+  message: string,
+): Promise<void> {
+  const which = { kind: 'remediate', ...(await replacementOf(tx, cluster, machineId)) };
+  const error = { code: 'REPLACEMENT_REFUSED', message };
+  await endOperations(tx, cluster, which, { state: 'Failed', message, error });
+}
+
 async function endOperations(
   tx: Tx,
   { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,

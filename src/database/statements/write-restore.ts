@@ -11,7 +11,7 @@ import type {
   RestoreRefusal,
 } from '../../reconcile/cluster/cluster-state.repository';
 import { abandonHistory, mergeBackupStatus, recountNewest } from './backup-status';
-import { failOperations, recordEvent } from './write-cluster-state';
+import { failOperations, failReplacement, recordEvent } from './write-cluster-state';
 import { json, readNullable } from './json-columns';
 import { syncDeprovisionTerms } from './write-deprovision';
 import { nodeNameOf } from '../../domain/machines/reported-names';
@@ -78,7 +78,7 @@ export async function replaceRestore(
 /** Clears the recorded state of the etcd that a restore replaces. Its hostnames are kept: the backup has their Nodes. */
 export async function beginRestore(
   tx: Tx,
-  { cluster, machines, sets }: ClusterRows,
+  { cluster, machines, sets, remediations }: ClusterRows,
   begunAt: Date,
   keptRequestIds: readonly string[],
 ): Promise<void> {
@@ -98,6 +98,12 @@ export async function beginRestore(
   await abandonHistory(tx, id, restore.backupId);
   for (const requestId of keptRequestIds) {
     await cancelRemoval(tx, id, requestId);
+  }
+  for (const { requestId, hostname } of remediations.filter((one) =>
+    keptRequestIds.includes(one.requestId),
+  )) {
+    const message = `a restore reuses ${hostname}, so it was not replaced; ask again once the restore has ended`;
+    await failReplacement(tx, cluster, requestId, message);
   }
   const set = sets.find(({ role }) => role === 'control-plane');
   const names = machines.filter((m) => m.setId === set?.id).map(nodeNameOf);
