@@ -43,7 +43,7 @@ import * as repair from '../../src/domain/planner/remediation/plan-repair';
 import * as requestedRepair from '../../src/domain/planner/remediation/plan-requested-repair';
 import * as recheck from '../../src/domain/planner/remediation/recheck-power-cycle';
 import type { RepairAction, RequestedRepair } from '../../src/domain/machines/repair';
-import * as undoBackup from '../../src/domain/planner/backups/await-undo-backup';
+import * as obstacles from '../../src/domain/planner/backups/restore-obstacles';
 import * as backupStatus from '../../src/database/statements/backup-status';
 import * as protection from '../../src/domain/planner/autoscaling/protect-machine';
 import * as scaling from '../../src/domain/planner/autoscaling/scale-pool';
@@ -69,6 +69,7 @@ const { planMachineTeardown } = machineEnd;
 const { withDrain } = removalDrain;
 const { removeMember } = departure;
 const { refuseRequest } = requestedRepair;
+const { findRestoreObstacle } = obstacles;
 
 const takenFor = (known: Membership, health: EtcdMember['health']): Membership =>
   known.known
@@ -329,7 +330,17 @@ export const MUTANTS = {
   ],
   /** Two etcds with one name, for as long as the old machines run. */
   restoreWithoutWipe: [{ module: restore, by: { unwipedMachines: () => [] } }],
-  restoreWithoutBackup: [{ module: undoBackup, by: { awaitUndoBackup: () => undefined } }],
+  restoreWithoutBackup: [
+    {
+      module: obstacles,
+      by: {
+        findRestoreObstacle: (...given: Parameters<typeof findRestoreObstacle>) => {
+          const obstacle = findRestoreObstacle(...given);
+          return obstacle?.waiting.some(({ cause }) => cause === 'Backup') === true ? undefined : obstacle;
+        },
+      },
+    },
+  ],
   restoreKeepsHistory: [{ module: backupStatus, by: { abandonHistory: async () => undefined } }],
   staffRestoreNeverWithdrawn: [{ module: operatorRestore, by: { withdrawOperatorRestore: () => undefined } }],
   rollAwaitsNothing: [{ module: turnover, by: { countReady: () => 1000 } }, NO_SERVICE_GUARD],

@@ -1,4 +1,5 @@
 /** One simulation run: create clusters, inject incidents, stop the faults, wait for convergence, and delete everything. */
+import { setImmediate } from 'node:timers/promises';
 import { isUnfinished, type StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Condition } from '../../src/domain/shared/condition';
 import { unsettledPools } from './workers/autoscaling';
@@ -155,6 +156,8 @@ export class Simulation {
     const giveBack = simulation.world.clock.rule();
     try {
       await simulation.run();
+      // A broken run ends with commands under way, which would draw the next run's IDs.
+      await setImmediate();
     } finally {
       giveBack();
     }
