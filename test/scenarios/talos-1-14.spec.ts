@@ -98,7 +98,13 @@ test(
       const { rows } = await world.sql.query<{ type: string }>(
         `SELECT type FROM step_journal WHERE type IN ('ApplyConfig', 'UpgradeTalos') ORDER BY started_at`,
       );
-      expect(rows.map(({ type }) => type)).toEqual(['ApplyConfig', 'ApplyConfig', 'UpgradeTalos']);
+      // The machine gets the form that 1.14 needs before its upgrade, and the config of 1.14 after it.
+      expect(rows.map(({ type }) => type)).toEqual([
+        'ApplyConfig',
+        'ApplyConfig',
+        'UpgradeTalos',
+        'ApplyConfig',
+      ]);
     } finally {
       await world.stop();
     }
