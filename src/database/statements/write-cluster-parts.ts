@@ -1,7 +1,7 @@
 import { firstTargetOf, turnoverAfterSync, type StoredPool, Turnover } from '../../domain/clusters/turnover';
 import { DEFERRALS, STOPS } from '../../domain/planner/status/condition-queries';
 import { hasCrashingComponent } from '../../domain/machines/component-runs';
-import { MachineHistory } from '../../domain/machines/machine-history';
+import { hasFailedSinceConfig, MachineHistory } from '../../domain/machines/machine-history';
 import type { SetTargets } from '../../domain/clusters/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
@@ -148,16 +148,26 @@ async function readUnlistedWorkersPatches(
   return dropped.filter(({ machineId }) => unlisted.some(({ id }) => id === machineId)).map(({ id }) => id);
 }
 
-async function hasCrashingMember(client: Prisma.TransactionClient, clusterId: string): Promise<boolean> {
-  const machines = await client.machine.findMany({
+/** Whether a component crashes, or no etcd member has been healthy with its config. */
+async function hasFailingMembers(client: Prisma.TransactionClient, clusterId: string): Promise<boolean> {
+  const rows = await client.machine.findMany({
     where: { clusterId, goneAt: null },
-    select: { history: true },
+    select: { history: true, configAppliedAt: true },
   });
-  return hasCrashingComponent(...machines.map((row) => readNullable(row, 'history', MachineHistory) ?? {}));
+  const machines = rows.map((row) => ({
+    history: readNullable(row, 'history', MachineHistory) ?? {},
+    appliedAt: row.configAppliedAt ?? undefined,
+  }));
+  const members = machines.filter(({ history }) => history.memberId !== undefined);
+  return (
+    hasCrashingComponent(...machines.map(({ history }) => history)) ||
+    (members.length > 0 &&
+      members.every(({ history, appliedAt }) => hasFailedSinceConfig(history, appliedAt)))
+  );
 }
 
 /**
- * Saves a cluster's current patches and features for rollbacks, if every machine has applied them and none crashes. Call it once new
+ * Saves a cluster's current patches and features for rollbacks, if every machine has applied them and they work. Call it once new
  * patches work, and before the template or the platform's config changes.
  */
 export async function keepGoodPatches(client: Prisma.TransactionClient, id: string): Promise<void> {
@@ -204,7 +214,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
     isApplied &&
     !isUpgrading &&
     observedGeneration === generation &&
-    !(await hasCrashingMember(client, id))
+    !(await hasFailingMembers(client, id))
   ) {
     const patches = await client.configPatch.findMany({
       where: { clusterId: id, origin: 'tenant' },

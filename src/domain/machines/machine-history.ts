@@ -117,6 +117,13 @@ export const KILL_RECOVERY_MS = 10 * 60_000;
 export const hasKilledServer = ({ konnectivityKilledAt }: MachineHistory, now: Date): boolean =>
   konnectivityKilledAt !== undefined && now.getTime() - konnectivityKilledAt.getTime() < KILL_RECOVERY_MS;
 
+/** Whether the machine was already unhealthy when it got its config, and has been ever since. */
+export const hasFailedSinceConfig = (
+  { unhealthySince }: MachineHistory,
+  configAppliedAt: Date | undefined,
+): boolean =>
+  unhealthySince !== undefined && configAppliedAt !== undefined && unhealthySince <= configAppliedAt;
+
 export interface Known {
   readonly history: MachineHistory;
   readonly facts?: MachineFacts;

@@ -284,4 +284,55 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a CA rotation waits while one restore supersedes another',
+    scenarios: [
+      {
+        seed: 8_200_843,
+        lagMs: 60_000,
+        clusters: [{ size: 'xs', workers: 0, konnectivity: true }],
+        incidents: [
+          { at: 725_922, kind: 'fillProvider', luck: 0.8200405114330351 },
+          { at: 1_033_839, kind: 'rotateCa', luck: 0.7051187115721405 },
+          { at: 1_748_548, kind: 'restoreOldThenLose', luck: 0.5612283642403781 },
+        ],
+      },
+    ],
+  },
+  {
+    name: 'a patch that a member got without quorum is not proven for the machines of a restore',
+    scenarios: [
+      {
+        seed: 8_200_698,
+        lagMs: 60_000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 430_576, kind: 'staffRetry', luck: 0.8264209732878953 },
+          { at: 555_962, kind: 'badPatch', luck: 0.6639196176547557 },
+          { at: 555_963, kind: 'resize', luck: 0.016476110089570284 },
+          { at: 788_402, kind: 'repairAfterFault', luck: 0.22041678265668452 },
+          { at: 960_471, kind: 'loseControlPlane', luck: 0.7304666466079652 },
+        ],
+        neverFixed: [],
+      },
+    ],
+  },
+  {
+    name: 'a patch with which no member was healthy does not become the last good one',
+    scenarios: [
+      {
+        seed: 8_200_955,
+        lagMs: 30_000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 300_970, kind: 'changeConfig', luck: 0.06275306921452284 },
+          { at: 455_730, kind: 'badPatch', luck: 0.683292678790167 },
+          { at: 497_160, kind: 'changeConfig', luck: 0.2229043038096279 },
+          { at: 894_890, kind: 'changeConfig', luck: 0.20174453384242952 },
+        ],
+        dataDisks: true,
+        neverFixed: [],
+      },
+    ],
+  },
 ];

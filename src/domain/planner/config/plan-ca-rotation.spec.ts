@@ -1,6 +1,7 @@
 /** Tests CA rotation: each phase waits until every machine is healthy on the previous one. */
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { planCluster } from '../plan-cluster';
+import { planCaRotation } from './plan-ca-rotation';
 
 const MINUTE = 60_000;
 const asked = {
@@ -53,6 +54,15 @@ it.each([
   ['is not done to a cluster that is being deleted', rotating(2).with({ deleteRequestedAt: T0 }), []],
 ])('CA rotation %s', (_what, given, steps) => {
   expect(turnsOf(given)).toEqual(steps);
+});
+
+it('CA rotation waits for a restore that has yet to begin in a cluster without etcd', () => {
+  const restore = { ...asked, backupId: 'backup', clusterId: 'cluster', takenAt: T0, formerNodes: [] };
+  const given = aCluster(1).with({ wasReady: true, restore, caRotation: { ...asked, turnsLeft: 2 } });
+  expect(planCaRotation(given.build())).toMatchObject({
+    steps: [],
+    waiting: [{ cause: 'RotationAwaitsRestore' }],
+  });
 });
 
 describe('kube-system', () => {

@@ -104,7 +104,9 @@ function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): Wait | un
   if (kept.length > 0) {
     return { on, cause: 'RotationAwaitsKept', hostnames: kept };
   }
-  if (snapshot.cluster.restore?.begunAt !== undefined) {
+  // A restore that supersedes another has not begun, but has no etcd either.
+  const { restore, bootstrappedAt } = snapshot.cluster;
+  if (restore !== undefined && (restore.begunAt !== undefined || bootstrappedAt === undefined)) {
     return { on, cause: 'RotationAwaitsRestore' };
   }
   // A member whose config is up to date has the old identity only if a repair has spread the control plane.

@@ -50,3 +50,16 @@ test.each([
     .leaving('a');
   expect(planCluster(given.build()).steps.some(({ type }) => type === 'ResetMachine')).toBe(isWiped);
 });
+
+test('a leaving machine gets no second Bootstrap call', () => {
+  const given = aCluster(1)
+    .at(later(5 * BOOTSTRAP_SETTLE_MS))
+    .with({ bootstrapMachineId: 'a', bootstrapSentAt: T0 })
+    .machine('a', 'waiting')
+    .machine('b', 'waiting');
+  expect(planBootstrap(given.build()).steps).toMatchObject([{ type: 'Bootstrap', target: 'a' }]);
+  expect(planBootstrap(given.leaving('a').build())).toMatchObject({
+    steps: [],
+    waiting: [{ on: 'a', cause: 'BootstrapAwaitsRemoval' }],
+  });
+});

@@ -54,6 +54,10 @@ export function planBootstrap(snapshot: ClusterSnapshot): Contribution {
   if (cluster.bootstrapMachineId === undefined || pinned === undefined || pinned.gone || isGivenUp) {
     return pin(machines, cluster.bootstrapMachineId ?? null);
   }
+  // A leaving machine is not called again: a failing call would block its removal.
+  if (!machines.includes(pinned)) {
+    return waitFor({ on: pinned.hostname, cause: 'BootstrapAwaitsRemoval' });
+  }
   const leaving = cluster.bootstrapSentAt === undefined ? findUnwipedLeavingMachine(snapshot) : undefined;
   if (leaving !== undefined) {
     return waitFor({ on: leaving.hostname, cause: 'BootstrapAwaitsRemoval' });

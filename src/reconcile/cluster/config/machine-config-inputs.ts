@@ -31,7 +31,13 @@ import {
   isAutoscalerPatch,
   type AutoscalerPlacement,
 } from '../../../domain/autoscaling/autoscaler-patch';
-import { hasNewPatches, needsNewPatches, predecessorsOf, talosVersionFor } from './successor-inputs';
+import {
+  hasNewPatches,
+  hasWorkedWithConfig,
+  needsNewPatches,
+  predecessorsOf,
+  talosVersionFor,
+} from './successor-inputs';
 import { failedRelease } from '../../../domain/planner/observe/changes/standing-failures';
 
 export interface ConfigSettings {
@@ -114,8 +120,8 @@ interface ChosenInput extends Partial<Pick<MachineView, 'newPatches'>> {
 }
 
 /**
- * Collects a machine's config inputs. A reverted set uses its last good patches, except on machines that already run
- * the template's.
+ * Collects a machine's config inputs. A reverted set uses its last good patches, except on machines that have worked
+ * with the template's.
  */
 export function chooseConfigInput(
   rows: ClusterRows,
@@ -131,7 +137,7 @@ export function chooseConfigInput(
   if (revertOf(rows, set.id) === undefined) {
     return hasNewPatches(rows, set) ? chooseForNewPatches(rows, set, machine, settings, input) : { input };
   }
-  const usesTemplate = machine.facts?.contact !== 'maintenance' && machine.configHash === inputHash(input);
+  const usesTemplate = hasWorkedWithConfig(machine) && machine.configHash === inputHash(input);
   return { input: usesTemplate ? input : goodInput(rows, set, machine, settings) };
 }
 
@@ -145,7 +151,7 @@ function chooseForNewPatches(
 ): ChosenInput {
   const olds = predecessorsOf(rows, set);
   const hasVerified = (other: MachineRow): boolean =>
-    other.history.healthyAt !== undefined &&
+    hasWorkedWithConfig(other) &&
     other.configChange === undefined &&
     other.configHash === inputHash(inputFrom(rows, set, other, settings));
   const members = rows.machines.filter((other) => other.setId === set.id && other !== machine);

@@ -1,4 +1,4 @@
-import { A_SPEC, T0 } from '../../../../test/support/a-cluster';
+import { A_SPEC, later, T0 } from '../../../../test/support/a-cluster';
 import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
@@ -114,5 +114,36 @@ describe("a set with a tenant's patch", () => {
   ])('%s counts as proven: %s', (_, isProven, cluster) => {
     const rows = { ...clusterRows({ cluster }), sets: [set], patches: [patch] };
     expect(buildSnapshot(rows, SETTINGS, T0).sets[0]?.hasProvenPatches === true).toBe(isProven);
+  });
+});
+
+describe.each<[string, boolean, Partial<MachineRow>]>([
+  ['is healthy', true, { history: { healthyAt: T0 } }],
+  ['failed later', true, { history: { healthyAt: T0, unhealthySince: later(2_000) } }],
+  ['has failed since before', false, { history: { healthyAt: T0, unhealthySince: T0 } }],
+  ['has never been healthy', false, { history: {} }],
+  ['has not started since a wipe', false, { history: { healthyAt: T0, milestones: [] } }],
+  ['is being wiped', false, { history: { healthyAt: T0 }, resetSentAt: later(2_000) }],
+])('a member with new features that %s', (_, hasWorked, values) => {
+  const rows = withFeatures({ konnectivity: true }, { goodPatches: [] });
+  const hashOf = (given: ClusterRows, machine: MachineRow): string =>
+    inputHash(machineConfigInput(given, set, machine, SETTINGS));
+  const isGood = (given: ClusterRows, machine: MachineRow): boolean =>
+    hashOf(given, machine) === inputHash(goodInput(given, set, machine, SETTINGS));
+  const old = aMachineRow('old', {
+    facts: { contact: 'configured' },
+    configAppliedAt: later(1_000),
+    ...values,
+  });
+  const member = { ...old, configHash: hashOf(withFeatures({ konnectivity: true }), old) };
+  const peer = aMachineRow('peer', { history: { healthyAt: T0 } });
+
+  it(`proves them for a new machine: ${hasWorked}`, () => {
+    expect(isGood({ ...rows, machines: [member, peer, fresh] }, fresh)).toBe(!hasWorked);
+  });
+
+  it(`keeps them after a revert: ${hasWorked}`, () => {
+    const reverted = withFeatures({ konnectivity: true }, { goodPatches: [], ...revertIn(rows) });
+    expect(isGood(reverted, member)).toBe(!hasWorked);
   });
 });

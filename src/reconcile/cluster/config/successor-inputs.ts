@@ -1,4 +1,5 @@
 /** The release and the patches with which a new machine starts, while those of the template are in doubt. */
+import { hasFailedSinceConfig } from '../../../domain/machines/machine-history';
 import { hasOutage } from '../../../domain/machines/machine-outages';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
 import {
@@ -50,6 +51,13 @@ export function hasWorkingRelease(cluster: ClusterRow, role: Role, machine: Mach
 /** Whether a running control plane's patches or features differ from the last good ones. */
 export const hasNewPatches = (rows: ClusterRows, { id, role }: MachineSetView): boolean =>
   role === 'control-plane' && rows.cluster.goodPatches !== undefined && !hasProvenPatches(rows, id);
+
+/** Whether the machine has been healthy since it got its config, and has not been wiped. */
+export function hasWorkedWithConfig({ history, facts, configAppliedAt, resetSentAt }: MachineRow): boolean {
+  const isWiped = resetSentAt !== undefined || facts?.contact === 'maintenance';
+  const hasStarted = history.healthyAt !== undefined && history.milestones === undefined;
+  return hasStarted && !isWiped && !hasFailedSinceConfig(history, configAppliedAt);
+}
 
 /** Lists the machines that new ones replace, until they have left etcd. */
 export function predecessorsOf(
