@@ -77,10 +77,17 @@ export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): H
 /** The checks that the cluster's users can make fail through Kubernetes: with a webhook, RBAC or a deleted Node or CNI. */
 const TENANT_CONTROLLED: readonly ConditionType[] = ['StaticPodsReady', 'NodeReady', 'TalosReady'];
 
-/** A boot that waits only for an extension service does not count: the same image would wait on any machine. */
+/** Whether the etcd member is a voter with a leader and intact data. It may be out of space. */
+export const isSoundVoter = ({ etcd }: MachineFacts): boolean =>
+  etcd?.leaderId !== undefined && !etcd.isLearner && etcd.alarms.every((alarm) => alarm === 'NOSPACE');
+
+/** A boot that waits only for an extension service, or a full etcd, would fail the check on any machine. */
+const failsAnywhere = (type: ConditionType, facts: MachineFacts): boolean =>
+  (type === 'Running' && waitsForExtension(facts)) || (type === 'EtcdMemberHealthy' && isSoundVoter(facts));
+
 const failedChecks = (facts: MachineFacts, role: MachineRole): readonly ConditionType[] =>
   evaluateMachineConditions(facts, role)
-    .filter(({ type, status }) => status === 'False' && !(type === 'Running' && waitsForExtension(facts)))
+    .filter(({ type, status }) => status === 'False' && !failsAnywhere(type, facts))
     .map(({ type }) => type);
 
 /** Whether the machine does its work in Kubernetes, although its boot waits for an extension service. */

@@ -1,6 +1,6 @@
 import type { MachineFacts } from './machine-facts';
 import { remember, type Known } from './machine-history';
-import { hasOutage } from './machine-outages';
+import { failingKinds, hasOutage } from './machine-outages';
 import { isGone } from './machine-presence';
 
 const DOWN: MachineFacts = { contact: 'unreachable' };
@@ -69,3 +69,20 @@ test.each([
     expect([isGone(machine), isGone({ ...machine, power })]).toEqual([gone, gone]);
   },
 );
+
+test.each([
+  [['NOSPACE'], {}, []],
+  [['NOSPACE'], { isLearner: true }, ['etcd', 'machine']],
+  [['NOSPACE'], { leaderId: undefined }, ['etcd', 'machine']],
+  [['NOSPACE', 'CORRUPT'], {}, ['etcd', 'machine']],
+])('a member with the alarms %j and %j has the outages %j', (alarms, member, kinds) => {
+  const etcd = { memberId: 'a', members: [], leaderId: 'a', isLearner: false, alarms, ...member };
+  const facts = {
+    contact: 'configured',
+    stage: 'running',
+    ready: true,
+    kubernetesReady: true,
+    etcd,
+  } as const;
+  expect(failingKinds(facts, 'control-plane')).toEqual(kinds);
+});

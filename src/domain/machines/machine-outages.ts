@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { waitsForExtension } from './boot-waits';
-import { hasMachineFault, lacksNode, type MachineRole } from './evaluate-machine-health';
+import { hasMachineFault, isSoundVoter, lacksNode, type MachineRole } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 import { findUnreadyPod } from './component-instances';
 import type { Stored } from '../shared/stored';
@@ -52,9 +52,7 @@ const CHECKS = {
   /** A static pod that Talos has specified is not known to be ready. */
   pods: (facts, role) => role === 'control-plane' && findUnreadyPod(facts) !== undefined,
   /** The etcd member is not a voter with a leader and intact data. */
-  etcd: ({ etcd }, role) =>
-    role === 'control-plane' &&
-    (etcd?.leaderId === undefined || etcd.isLearner || etcd.alarms.some((alarm) => alarm !== 'NOSPACE')),
+  etcd: (facts, role) => role === 'control-plane' && !isSoundVoter(facts),
   /** The etcd member has no leader, and its machine knows no other machine. */
   discovery: ({ seesOnlyItself }) => seesOnlyItself === true,
   /** Kubernetes says that the Node is not Ready, or the machine has none. A silent Talos API says nothing about it. */
