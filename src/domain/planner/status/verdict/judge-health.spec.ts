@@ -95,6 +95,7 @@ const CASES: [string, SnapshotBuilder, string][] = [
   ['its only machine rebooting for an upgrade', cluster([UNREACHABLE, 240]).marked('a', upgrade(5)), 'unavailable PlannedDowntime, nobody, planned'],
   ['its only machine not back from an upgrade', cluster([UNREACHABLE, 840]).marked('a', upgrade(15)), 'unavailable ApiDown, platform, alarm'],
   ['its only API server restarting for a config', cluster([NOT_READY, 150]).marked('a', { configChange: { ...A_CONFIG_CHANGE, sentAt: ago(3) } }), 'unavailable PlannedDowntime, nobody, planned'],
+  ['one lost probe of a machine that hung after a config change', probed(cluster(OK), 'a', [HUNG, 150], [UNREACHABLE, 0]).marked('a', { configChange: { ...A_CONFIG_CHANGE, sentAt: ago(3) } }), 'unknown Unconfirmed, platform'],
   ['a bad config that is being rolled back', rollingBack(3), 'available PlannedWork, nobody, planned'],
   ['a bad config that is rolled back after ten minutes', rollingBack(11), 'at-risk MachinesUnhealthy, platform, alarm'],
   ['a joining machine', joining(), 'available Serving, nobody'],

@@ -220,11 +220,17 @@ const isOutageConfirmed = ({ cluster }: ClusterSnapshot, servers: readonly Machi
       hasOutage(machine, 'serving') || (cluster.alarm === 'unavailable' && machine.facts?.link !== 'Unknown'),
   );
 
+/** The API server served behind a hung Talos API until just now, so this is no reboot and may be a lost probe. */
+function hasJustServed({ now }: ClusterSnapshot, machine: MachineView): boolean {
+  const { serving } = machine.history.outages ?? {};
+  return hasOutage(machine, 'talos') && serving !== undefined && !isLasting(serving, now);
+}
+
 /** When the planned work must end, if it explains the outage of every machine that is not still starting. */
 function plannedDowntimeEnd(snapshot: ClusterSnapshot, servers: readonly MachineView[]): Date | undefined {
   const ends: number[] = [];
   for (const machine of servers) {
-    const end = plannedUntil(snapshot, machine);
+    const end = hasJustServed(snapshot, machine) ? undefined : plannedUntil(snapshot, machine);
     if (end !== undefined) {
       ends.push(end.getTime());
     } else if (!isStarting(snapshot, machine)) {

@@ -91,6 +91,16 @@ test.each<[string, Plans, string[]]>([
     ['0 ActionRequired halt', '15 ActionRequired slow', '31 ActionResolved'],
   ],
   [
+    'an incident lasts while a second cause awaits its notification',
+    { 0: needs(halt), 1: needs(slow), 7: needs(slow), 16: needs(slow), 17: COMPLETE },
+    ['0 ActionRequired halt', '16 ActionRequired slow', '17 ActionResolved'],
+  ],
+  [
+    'an incident ends with a second cause that was never announced',
+    { 0: needs(halt), 1: needs(slow), 7: needs(slow), 8: needs() },
+    ['0 ActionRequired halt', '8 ActionResolved'],
+  ],
+  [
     'two causes that are due together each notify',
     { 0: needs(slow), 15: needs(halt, slow, store), 16: needs(halt, slow, store) },
     ['15 ActionRequired slow', '15 ActionRequired halt', '15 OperatorActionRequired store'],

@@ -35,11 +35,12 @@ export function recordActions(previous: StoredActions, plan: Planned, now: Date)
     );
   const needed = new Map(needs.toReversed().map((one) => [keyOf(one), one]));
   const known = new Map(before.map((one) => [keyOf(one), one]));
-  const open = [...new Set([...known.keys(), ...needed.keys()])].flatMap((key) => {
+  const current = [...new Set([...known.keys(), ...needed.keys()])].flatMap((key) => {
     const earlier = known.get(key);
     const need = needed.get(key);
     return (need ? whileNeeded(earlier, need, needs, now) : earlier && whileAbsent(earlier, plan, now)) ?? [];
   });
+  const open = [...current, ...outlivedActions(before, current, needs)];
   const announced = open
     .filter((one) => one.isNotified && !known.get(keyOf(one))?.isNotified)
     .flatMap((one) => needed.get(keyOf(one)) ?? []);
@@ -51,8 +52,7 @@ export function recordActions(previous: StoredActions, plan: Planned, now: Date)
     if (messages.size > 0) {
       return [...messages].map((message) => ({ type: 'Warning', reason: required, message }));
     }
-    const isIncident = (one: OpenAction): boolean => one.actor === actor && one.isNotified === true;
-    const hasEnded = before.some(isIncident) && !open.some(isIncident);
+    const hasEnded = hasIncident(before, actor) && !hasIncident(open, actor);
     return hasEnded ? [{ type: 'Normal', reason: resolved, message: RESOLVED[actor] }] : [];
   });
   const stored = {
@@ -64,6 +64,20 @@ export function recordActions(previous: StoredActions, plan: Planned, now: Date)
 
 /** Machines that wait for the same cause share one notification. */
 const keyOf = ({ actor, cause, refusal }: ActionKey): string => `${actor} ${cause} ${refusal ?? ''}`;
+
+const hasIncident = (actions: readonly OpenAction[], actor: OpenAction['actor']): boolean =>
+  actions.some((one) => one.actor === actor && one.isNotified === true);
+
+/** An incident stays open while the cluster waits for the same person for a cause that is not announced yet. */
+const outlivedActions = (
+  before: readonly OpenAction[],
+  current: readonly OpenAction[],
+  needs: readonly NeededAction[],
+): readonly OpenAction[] =>
+  before.filter(
+    ({ actor, isNotified }) =>
+      isNotified === true && !hasIncident(current, actor) && needs.some((need) => need.actor === actor),
+  );
 
 function whileNeeded(
   earlier: OpenAction | undefined,
