@@ -1,21 +1,13 @@
 /** Every incident that a cluster opened has ended once it has recovered. */
-import { NOTIFICATION_TABLE } from '../../src/domain/notifications/notification-table';
 import { openIncidents } from '../../src/domain/notifications/open-incidents';
 import type { Explain } from '../../src/domain/planner/model/plan';
 import type { StoredVerdict } from '../../src/domain/planner/model/verdict';
 import type { Row } from './database/match-row';
 import type { World } from './universe/world';
 
-const isEnd = (event: Row): boolean =>
-  NOTIFICATION_TABLE.some(({ reason, ends }) => reason === event['reason'] && ends !== undefined);
-
-/** Work takes no time on the virtual clock, so an incident can open and end at the same instant. */
-const byTime = (a: Row, b: Row): number =>
-  Number(a['lastAt']) - Number(b['lastAt']) || Number(isEnd(a)) - Number(isEnd(b));
-
 export function incidentsOf({ database }: World, cluster: Row): string[] {
   const events = database.table('event').find({ where: { clusterId: cluster['id'] } });
-  return openIncidents(events.toSorted(byTime).map((event) => event['reason'] as string));
+  return openIncidents(events.map((event) => event['reason'] as string));
 }
 
 /** A Ready cluster can still wait for a person, as when its template asks for a downgrade. `explain` then says so. */

@@ -85,7 +85,9 @@ export class Table {
       return next;
     });
     if (changed.length > 0) {
-      this.put(rows);
+      // Work takes no time on the virtual clock, so only their order tells which event was written last.
+      const isLog = this.model.name === 'event';
+      this.put(isLog ? [...rows.filter((row) => !changed.includes(row)), ...changed] : rows);
     }
     return changed;
   }

@@ -284,4 +284,37 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'A full etcd counted as a fault of its machines, so a move removed members before their successors came',
+    scenarios: [
+      {
+        seed: 8200583,
+        lagMs: 60000,
+        clusters: [{ size: 'm', workers: 0 }],
+        incidents: [
+          { at: 233395, kind: 'raiseAlarm', luck: 0.4983483620453626 },
+          { at: 253144, kind: 'move', luck: 0.7340178969316185 },
+          { at: 282590, kind: 'raiseAlarm', luck: 0.05301497224718332 },
+        ],
+        dataDisks: true,
+      },
+    ],
+  },
+  {
+    name: 'One lost probe of a serving machine with a hung Talos API was reported as planned downtime',
+    scenarios: [
+      {
+        seed: 8200586,
+        lagMs: 60000,
+        clusters: [{ size: 'm', workers: 2, konnectivity: true }],
+        incidents: [
+          { at: 75416, kind: 'resize', luck: 0.4470938940066844 },
+          { at: 192309, kind: 'resize', luck: 0.1836803941987455 },
+          { at: 286934, kind: 'providerFails', luck: 0.32162435888312757 },
+          { at: 451213, kind: 'rotateCa', luck: 0.805491004139185 },
+          { at: 636012, kind: 'slowMachine', luck: 0.14574339473620057 },
+        ],
+      },
+    ],
+  },
 ];
