@@ -449,4 +449,19 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'A pool shrinks while a wiped worker with a local volume awaits its destruction',
+    scenarios: [
+      {
+        seed: 8200830,
+        lagMs: 60_000,
+        clusters: [{ size: 'm', workers: 2 }],
+        incidents: [
+          { at: 15_406, kind: 'deaths', luck: 0.16872122674249113 },
+          { at: 246_654, kind: 'rollPool', luck: 0.9819485431071371 },
+          { at: 746_860, kind: 'scaleDown', luck: 0.793777281884104 },
+        ],
+      },
+    ],
+  },
 ];

@@ -7,7 +7,7 @@ import { ClusterNodes } from '../../../src/reconcile/ports/cluster-nodes';
 import type { JobState, Renewal, StartedRestart } from '../../../src/reconcile/ports/kubernetes-objects';
 import type { ConfiguredTarget } from '../../../src/reconcile/ports/talos-machines';
 import type { LocalVolume } from '../../../src/domain/storage/local-volumes';
-import { volumesOn } from './local-volumes';
+import { listedVolumesOf } from './local-volumes';
 import type { Machine } from './machine';
 import type { Surroundings } from './talos-api';
 
@@ -53,7 +53,7 @@ export class FakeKubernetesApi extends ClusterNodes {
 
   /** The call that follows this one bears the latency. */
   async listLocalVolumes(via: ConfiguredTarget): Promise<readonly LocalVolume[]> {
-    return this.answer(via).flatMap(volumesOn);
+    return this.answer(via).flatMap(listedVolumesOf);
   }
 
   async uncordon(via: ConfiguredTarget, name: string): Promise<void> {
@@ -76,8 +76,10 @@ export class FakeKubernetesApi extends ClusterNodes {
     await this.serve(via);
   }
 
-  async delete(via: ConfiguredTarget): Promise<void> {
-    await this.serve(via);
+  async delete(via: ConfiguredTarget, name: string): Promise<void> {
+    for (const machine of (await this.serve(via)).filter((m) => m.wipedConfig?.hostname === name)) {
+      machine.wipedConfig = undefined;
+    }
   }
 
   /** Sometimes rejects the object. */

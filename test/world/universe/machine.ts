@@ -108,6 +108,8 @@ export class Machine {
   changedAt = 0;
   wipedAt: number | undefined;
   config: Config | undefined;
+  /** The config that it had before its wipe, until the Node that it registered with it is deleted. */
+  wipedConfig: Config | undefined;
   kubernetes = this.newKubernetes();
   readonly service = new Service();
   /** When its API server, which was serving, is down for the latest config or reboot that the server asked for. */
@@ -262,6 +264,7 @@ export class Machine {
 
   wipe(): void {
     this.wipedAt = this.clock.now;
+    this.wipedConfig = this.config ?? this.wipedConfig;
     this.config = undefined;
     this.apiRestart = undefined;
     this.hasRegistered = false;
