@@ -299,7 +299,6 @@ export class Simulation {
     const start = clock.now;
     while (!isOver() && clock.now - start < CONVERGENCE_LIMIT_MS) {
       await this.until(clock.now + ADVICE_EVERY_MS, isOver);
-      this.advice.check(false);
       if (!isOver() && this.scenario.isUnattended !== true) {
         const requests = [
           ...followAdvice(this, clock.now - start),
@@ -310,6 +309,8 @@ export class Simulation {
         ];
         requests.forEach((request) => void this.order(request));
       }
+      // The way back from a failed attempt can end with a person's step, so people act before advice is judged.
+      this.advice.check(false);
     }
   }
 

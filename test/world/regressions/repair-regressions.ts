@@ -464,4 +464,21 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'After an advised move, a pending upgrade fails on a successor that an operator must remove',
+    scenarios: [
+      {
+        seed: 665,
+        lagMs: 60_000,
+        clusters: [{ size: 'xs', workers: 0, isHidden: false }],
+        incidents: [],
+        replacement: {
+          way: 'a resize to s',
+          phase: 'installing',
+          fault: { of: 'release', kind: 'boot' },
+          command: { kind: 'loseSite', luck: 0.4119252220261842 },
+        },
+      },
+    ],
+  },
 ];
