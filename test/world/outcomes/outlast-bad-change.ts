@@ -24,7 +24,7 @@ const withoutBadPatches = (spec: ClusterSpec): ClusterSpec => ({
 
 /** What a person does who reads these words. Nobody can supply a newer release. */
 const REMEDIES: readonly (readonly [RegExp, Remedy])[] = [
-  [/\bwait\b/i, () => Promise.resolve()],
+  [/\b(wait|again once)\b/i, () => Promise.resolve()],
   [
     /\b(correct|fix|remove)\b[^.]*\b(template|patch)/i,
     ({ orders }, { tenant, name }) => orders.change(tenant, name, withoutBadPatches),
