@@ -179,7 +179,7 @@ describe('a control-plane machine that is fenced for a rebuild', () => {
     ['the cluster is deleted', 'clusters SET delete_requested_at = now() WHERE id', false],
     [
       'the rebuild is cancelled',
-      'machine_requests SET gate_reason = NULL, gate_opened_at = NULL WHERE cluster_id',
+      'machine_requests SET gate_reason = NULL, gate_opened_at = NULL, keep_disk = false WHERE cluster_id',
       false,
     ],
   ])('is deprovisioned without onlyIfStopped when %s', async (_when, change, keepDisk) => {

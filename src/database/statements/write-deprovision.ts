@@ -61,7 +61,7 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
       clusterId,
       phase: { not: 'Deprovisioned' },
       abandonedAt: null,
-      OR: [{ gateReason: { in: NOT_WIPED } }, { keepDisk: true }],
+      OR: [{ gateReason: { in: NOT_WIPED } }, { keepDisk: true }, { onlyIfStopped: true }],
     },
     orderBy: { id: 'asc' },
   });

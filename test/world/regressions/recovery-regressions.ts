@@ -335,4 +335,34 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a machine that stayed after a cancelled rebuild is destroyed with its cluster',
+    scenarios: [
+      {
+        seed: 8_200_665,
+        lagMs: 60_000,
+        clusters: [
+          { size: 'm', workers: 0 },
+          { size: 'xs', workers: 1, isHidden: true },
+        ],
+        incidents: [
+          { at: 7354, kind: 'rollbacks', luck: 0.6946515704039484 },
+          { at: 63_207, kind: 'rollbacks', luck: 0.5962032170500606 },
+          { at: 111_121, kind: 'rollbacks', luck: 0.4699225870426744 },
+          { at: 111_799, kind: 'scaleWorkers', luck: 0.9813862671144307 },
+          { at: 355_255, kind: 'emptyInventory', luck: 0.8637283199932426 },
+          { at: 517_368, kind: 'drainProvider', luck: 0.8664597091265023 },
+          { at: 519_367, kind: 'defragment', luck: 0.10676804324612021 },
+          { at: 540_422, kind: 'repair', luck: 0.6582882511429489 },
+          { at: 575_256, kind: 'slowServers', luck: 0.7998874951153994 },
+          { at: 603_531, kind: 'cutFromPeers', luck: 0.19890682818368077 },
+          { at: 626_252, kind: 'hostOutage', luck: 0.979355642804876 },
+          { at: 656_579, kind: 'rotateCa', luck: 0.4260245584882796 },
+          { at: 948_904, kind: 'patchByReplacement', luck: 0.7211669979151338 },
+          { at: 1_005_313, kind: 'repair', luck: 0.779043928720057 },
+          { at: 1_036_410, kind: 'repair', luck: 0.995492965914309 },
+        ],
+      },
+    ],
+  },
 ];
