@@ -365,4 +365,18 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a member whose API server crashes by itself during a CA rotation is repaired, and the rotation ends',
+    scenarios: [
+      {
+        seed: 8_200_875,
+        lagMs: 30_000,
+        clusters: [{ size: 'm', workers: 0 }],
+        incidents: [
+          { at: 300_000, kind: 'rotateCa', luck: 0 },
+          { at: 330_000, kind: 'crashApiServer', luck: 0 },
+        ],
+      },
+    ],
+  },
 ];

@@ -353,6 +353,13 @@ describe('a config that is not verified in time', () => {
     expect(typesOf(given)).toContain('RepairMachine');
   });
 
+  test('does not keep a machine from being repaired if it fails after a rollback that cured it', () => {
+    const given = outdated()
+      .marked('a', { ...timedOut(), history: { ...history, unhealthySince: ago(LIMIT_MS) } })
+      .seen('a', DOWN);
+    expect(typesOf(given)).toContain('RepairMachine');
+  });
+
   test.each([
     ['its API server is still down', DOWN],
     ['it reboots', { contact: 'unreachable' }],

@@ -170,6 +170,14 @@ test('a machine whose API server stays down after konnectivity was turned on reb
   expect(rollout.machine.configChange).toMatchObject({ sentAt: rollout.now, undoesSentAt: T0.toISOString() });
 });
 
+test('a config is cleared of a crash if the machine stays unhealthy with its previous config', async () => {
+  const rollout = new Rollout('new', () => 'applied');
+  await rollout.run(step('ApplyConfig', 'a', '', { machineId: 'a', mode: 'live', verify: true }));
+  await rollout.run(step('RollBackConfig', 'a', 'kube-apiserver keeps crashing', { machineId: 'a' }));
+  await rollout.run(step('EndConfigChange', 'a', '', { machineId: 'a', curedNothing: true }));
+  expect(rollout.machine.configRejection).toMatchObject({ rolledBack: true, curedNothing: true });
+});
+
 test.each([
   ['leases', 9, true],
   ['leases', 10, undefined],

@@ -109,7 +109,7 @@ export function revertPatches(
   });
 }
 
-/** Ends the verification of a config. After a timeout, a rollback that cured nothing clears the config of blame. */
+/** Ends the verification of a config. A rollback that cured nothing clears the config of blame. */
 export function endConfigChange(
   { store }: StepTools,
   { machineId, curedNothing, keepsPrevious, because }: StepOf<'EndConfigChange'>,
@@ -131,7 +131,7 @@ export function endConfigChange(
     const verifiedChange = { ...configChange, talosVersion: facts?.talosVersion };
     return store.changeMachine(lease, machineId, { configChange: null, verifiedChange });
   }
-  if (curedNothing !== true || configRejection?.timedOut !== true) {
+  if (curedNothing !== true || configRejection?.rolledBack !== true) {
     return store.changeMachine(lease, machineId, { configChange: null });
   }
   const message = `${hostname} is unhealthy with its previous config too: ${because}`;

@@ -22,7 +22,7 @@ export const ConfigRejection = z.object({
   timedOut: z.literal(true).optional(),
   /** At the rollback, kills of a konnectivity server were cutting off a webhook on leases, which crashes controllers. */
   duringKills: z.literal(true).optional(),
-  /** After such a timeout, the machine stayed unhealthy with its previous config too. */
+  /** After the rollback, the machine stayed unhealthy with its previous config too. */
   curedNothing: z.literal(true).optional(),
   /** In the record of a set that reverted: it did so only for new and restored machines. */
   onlyNewMachines: z.literal(true).optional(),

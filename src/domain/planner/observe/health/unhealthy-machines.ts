@@ -220,7 +220,10 @@ function isBootBlocked({ facts, role, history }: MachineView): boolean {
   );
 }
 
-/** Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. */
+/**
+ * Whether the machine is waiting for its config, or that config is the cause. Replacing it would not help. A machine that
+ * was rolled back no longer runs that config.
+ */
 function isWaiting(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const isFresh = machine.facts?.contact === 'maintenance' && machine.installation !== 'ConfigApplied';
   const rejection = currentRejection(machine);
@@ -228,7 +231,7 @@ function isWaiting(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const hasHung = rejection?.failedInstalls !== undefined && hasOutage(machine, 'silence');
   return (
     isFresh ||
-    (rejection !== undefined && rejection.curedNothing !== true && !hasHung) ||
+    (rejection !== undefined && rejection.rolledBack !== true && !hasHung) ||
     awaitsInstallRetry(snapshot, machine, startupLimitOf(snapshot))
   );
 }
