@@ -70,9 +70,14 @@ export class ClusterOperations {
     return this.create(tx, cluster, kinds, requestedBy);
   }
 
-  /** Starts an update that leaves all other operations running. */
-  startBeside(tx: TenantTx, cluster: ClusterRow, requestedBy: string): Promise<OperationRow> {
-    return this.create(tx, cluster, ['update'], requestedBy);
+  /** Starts operations that leave all others running. */
+  startBeside(
+    tx: TenantTx,
+    cluster: ClusterRow,
+    requestedBy: string,
+    kinds: readonly [OperationKind, ...OperationKind[]] = ['update'],
+  ): Promise<OperationRow> {
+    return this.create(tx, cluster, kinds, requestedBy);
   }
 
   /** Starts the operations of an upgrade in place of its earlier ones, and leaves all others running. */

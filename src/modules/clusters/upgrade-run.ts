@@ -97,6 +97,11 @@ type TemplateKind = UpgradeKind | 'update';
 const isOpen = (cluster: ClusterOverview, type: string): boolean =>
   runConditions(cluster).some((c) => c.type === type && c.status !== 'True');
 
+/** A return to a release that some machines have yet to get continues their upgrade. */
+const resumesUpgrade = ({ spec: before, runningVersions }: ClusterRow, spec: ClusterSpec): boolean =>
+  lowersTalos(before, spec) &&
+  (runningVersions?.talos ?? []).some((talosVersion) => lowersTalos(spec, { ...spec, talosVersion }));
+
 /** Lists the operations of a sync. Other images need a Talos upgrade, so they share the fate of one that is unfinished. */
 export function kindsOfSync(
   existing: ClusterRow,
@@ -104,7 +109,7 @@ export function kindsOfSync(
 ): readonly [TemplateKind, ...TemplateKind[]] {
   const joinsUpgrade = changesImages(existing.spec, spec) && isOpen(existing, 'TalosUpToDate');
   const [first = 'update', ...later] = new Set<TemplateKind>([
-    ...(joinsUpgrade ? (['upgrade'] as const) : []),
+    ...(joinsUpgrade || resumesUpgrade(existing, spec) ? (['upgrade'] as const) : []),
     ...upgradeKinds(existing.spec, spec),
   ]);
   return [first, ...later];

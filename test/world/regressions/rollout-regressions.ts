@@ -317,4 +317,20 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'The reset of a platform upgrade succeeded while a worker still awaited the release that it returned to',
+    scenarios: [
+      {
+        seed: 8300101,
+        lagMs: 5000,
+        clusters: [{ size: 'xs', workers: 1, isHidden: true }],
+        incidents: [
+          { at: 241540, kind: 'failInstalls', luck: 0.4067721478641033 },
+          { at: 558689, kind: 'platformMaintenance', luck: 0.8242107478436083 },
+          { at: 575155, kind: 'changeKubernetes', luck: 0.7620179117657244 },
+          { at: 636146, kind: 'patchByReplacement', luck: 0.5055367439053953 },
+        ],
+      },
+    ],
+  },
 ];

@@ -203,7 +203,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
             upgradeHold: holdAfterSync(existing, spec),
           });
     await this.requestChanges(tx, plan, terms);
-    const kinds = kindsOf(plan, terms);
+    const kinds = kindsOf(plan);
     const operation = await this.startOperations(tx, invocation, plan, { cluster, kinds, terms });
     await this.planner.admit(tx, compiled, plan, cluster.id);
     await this.audit.allowed(tx, invocation, `cluster.${kinds[0]}`, `cluster/${cluster.name}`, {
@@ -229,7 +229,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     { cluster, kinds, terms }: { cluster: ClusterRow; kinds: Kinds; terms: SyncTerms },
   ): Promise<OperationRow> {
     return terms.platform?.isReset === true
-      ? this.operations.startBeside(tx, cluster, actor)
+      ? this.operations.startBeside(tx, cluster, actor, kinds)
       : this.waivers.start(tx, plan, terms, () => this.operations.startInOrder(tx, cluster, kinds, actor));
   }
 
@@ -271,12 +271,8 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
 
 type Kinds = readonly [OperationKind, ...OperationKind[]];
 
-function kindsOf({ existing, spec }: SyncPlan, { platform }: SyncTerms): Kinds {
-  if (existing === undefined) {
-    return ['create'];
-  }
-  return platform?.isReset === true ? ['update'] : kindsOfSync(existing, spec);
-}
+const kindsOf = ({ existing, spec }: SyncPlan): Kinds =>
+  existing === undefined ? ['create'] : kindsOfSync(existing, spec);
 
 function writerOf({ writer: kind, actor }: Invocation, { fileName }: TemplateSource): Writer | undefined {
   const isNamed = kind === 'file' && fileName !== '<stdin>';
