@@ -1,7 +1,6 @@
 import { firstTargetOf, turnoverAfterSync, type StoredPool, Turnover } from '../../domain/clusters/turnover';
 import { DEFERRALS, STOPS } from '../../domain/planner/status/condition-queries';
-import { hasCrashingComponent } from '../../domain/machines/component-runs';
-import { hasFailedSinceConfig, MachineHistory } from '../../domain/machines/machine-history';
+import { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { SetTargets } from '../../domain/clusters/autoscale-range';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { replicasAfterSync, type MachineSetDraft } from '../../domain/clusters/list-machine-sets';
@@ -148,24 +147,6 @@ async function readUnlistedWorkersPatches(
   return dropped.filter(({ machineId }) => unlisted.some(({ id }) => id === machineId)).map(({ id }) => id);
 }
 
-/** Whether a component crashes, or no etcd member has been healthy with its config. */
-async function hasFailingMembers(client: Prisma.TransactionClient, clusterId: string): Promise<boolean> {
-  const rows = await client.machine.findMany({
-    where: { clusterId, goneAt: null },
-    select: { history: true, configAppliedAt: true },
-  });
-  const machines = rows.map((row) => ({
-    history: readNullable(row, 'history', MachineHistory) ?? {},
-    appliedAt: row.configAppliedAt ?? undefined,
-  }));
-  const members = machines.filter(({ history }) => history.memberId !== undefined);
-  return (
-    hasCrashingComponent(...machines.map(({ history }) => history)) ||
-    (members.length > 0 &&
-      members.every(({ history, appliedAt }) => hasFailedSinceConfig(history, appliedAt)))
-  );
-}
-
 /**
  * Saves a cluster's current patches and features for rollbacks, if every machine has applied them and they work. Call it once new
  * patches work, and before the template or the platform's config changes.
@@ -181,6 +162,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
       blockedDrain: true,
       goodPatches: true,
       takesBackSince: true,
+      verdict: true,
       spec: true,
       konnectivityDefault: true,
     },
@@ -196,6 +178,7 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
     blockedDrain,
     goodPatches,
     takesBackSince,
+    verdict,
     ...cluster
   } = found;
   const isTenantWaiting = (blockedDrain as Pick<BlockedDrain, 'holdsTenantChange'> | null)?.holdsTenantChange;
@@ -210,12 +193,8 @@ export async function keepGoodPatches(client: Prisma.TransactionClient, id: stri
   const isUpgrading = readColumn({ conditions }, 'conditions', Conditions).some(
     (c) => c.type === 'TalosUpToDate' && c.status === 'False' && !settled.includes(c.reason),
   );
-  if (
-    isApplied &&
-    !isUpgrading &&
-    observedGeneration === generation &&
-    !(await hasFailingMembers(client, id))
-  ) {
+  const isFailing = readNullable({ verdict }, 'verdict', StoredVerdict)?.failsWithConfig === true;
+  if (isApplied && !isUpgrading && observedGeneration === generation && !isFailing) {
     const patches = await client.configPatch.findMany({
       where: { clusterId: id, origin: 'tenant' },
       orderBy: [{ weight: 'asc' }, { id: 'asc' }],

@@ -100,6 +100,8 @@ export const StoredVerdict = Verdict.extend({
   heldPeriods: z.array(HeldPeriod).optional(),
   /** From when the cluster named its current platform config, until any of that was sent to it. */
   configWait: HeldPeriod.optional(),
+  /** The members' config must not become the last good one. A tenant's request cannot read managed machines' rows. */
+  failsWithConfig: z.literal(true).optional(),
 });
 export type StoredVerdict = Stored<typeof StoredVerdict>;
 

@@ -1,5 +1,6 @@
 /** Computes the status, operation and event updates that follow from a plan, or nothing if none changed. */
 import { isDeepStrictEqual } from 'node:util';
+import { failsWithConfig } from '../../../domain/machines/fails-with-config';
 import type { ClusterPlan, MachineProjection } from '../../../domain/planner/model/cluster-plan';
 import { FAILING } from '../../../domain/planner/status/failing-condition';
 import { isSettled, TALOS_STOPS } from '../../../domain/planner/status/condition-queries';
@@ -71,8 +72,14 @@ function recordAlerts(
   const { stored, event } = recordVerdict(before, plan.verdict, now);
   const actions = recordActions(before ?? {}, plan, now);
   const configWait = configWaitOf(rows, plan, now);
+  const isFailing = failsWithConfig(rows.machines.filter(({ gone }) => !gone));
   return {
-    verdict: { ...stored, ...actions.stored, ...(configWait && { configWait }) },
+    verdict: {
+      ...stored,
+      ...actions.stored,
+      ...(configWait && { configWait }),
+      ...(isFailing && { failsWithConfig: true }),
+    },
     alerts: [...(event ? [event] : []), ...workerEvents(before, plan.verdict), ...actions.events],
   };
 }
