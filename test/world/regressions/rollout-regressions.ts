@@ -333,4 +333,19 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'A patch that crashes the leader went to every member with a phase of a CA rotation',
+    scenarios: [
+      {
+        seed: 8300244,
+        lagMs: 30000,
+        clusters: [{ size: 'xl', workers: 0 }],
+        incidents: [
+          { at: 201214, kind: 'rotateCa', luck: 0.18190240673720837 },
+          { at: 1111185, kind: 'leaderPatch', luck: 0.9591467862483114 },
+        ],
+        neverFixed: [],
+      },
+    ],
+  },
 ];

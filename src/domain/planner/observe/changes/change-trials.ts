@@ -14,7 +14,10 @@ export const changedComponents = ({ baseline }: ConfigChange, { facts }: Machine
     .filter(([name, spec]) => (baseline.podSpecs?.[name] ?? baseline.components[name]?.spec ?? spec) !== spec)
     .map(([name]) => name);
 
-/** A rotation restarts every component. It waits for no lease, and for no component that was down before. */
+/**
+ * A rotation restarts every component. It waits for no component that was down before, and for no lease unless new patches
+ * go out with it: once every member had them, no rollback could cross its next phase.
+ */
 export function configTrial(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigChange): Trial {
   const { cluster } = snapshot;
   const { baseline } = change;
@@ -32,7 +35,7 @@ export function configTrial(snapshot: ClusterSnapshot, machine: MachineView, cha
       other.configHash === other.desiredConfigHash &&
       other.newPatches !== 'deferred' &&
       ![machine, other].some(hasOwnPatches),
-    ignoresLeases: isRotating || baseline.testsLeases !== true,
+    ignoresLeases: (isRotating && machine.newPatches !== 'due') || baseline.testsLeases !== true,
   };
 }
 

@@ -239,6 +239,13 @@ describe('a changed standby among three members', () => {
     expect(steps(standby().marked('a', { locked: true }).pass(70))).toEqual(['EndConfigChange b']);
   });
 
+  test('must lead in a CA rotation if new patches go out with it', () => {
+    const given = standby().with({ caRotation: { at: T0, by: 'ann', reason: '', turnsLeft: 2 } });
+    given.marked('b', { newPatches: 'due' });
+    expect(steps(given.pass(70))).toEqual(steps(standby().pass(70)));
+    expect(steps(given)).not.toContain('EndConfigChange b');
+  });
+
   test('waits for no lease in a CA rotation, and keeps no previous config', () => {
     const given = standby().with({ caRotation: { at: T0, by: 'ann', reason: '', turnsLeft: 2 } });
     expect(steps(given.pass(70))).toEqual(['EndConfigChange b']);
