@@ -18,6 +18,11 @@ import type { Stored } from '../shared/stored';
 
 /** Time for Talos to derive the component specs from a new config. */
 export const SPEC_DELAY_MS = 5_000;
+/**
+ * How long the pod statuses can still describe the pods of the previous config. A rollback has no baseline that tells
+ * them from the restored ones, and a failed pod is ready between two crashes.
+ */
+export const POD_STATUS_DELAY_MS = SPEC_DELAY_MS + 35_000;
 /** How long to wait when a change cannot be verified, for example because Talos cannot read pod statuses. */
 export const NO_EVIDENCE_WAIT_MS = 90_000;
 
@@ -119,7 +124,8 @@ export function findChangeProblem(
       baseline.passing.includes(API_CHECK) &&
       baseline.components[API_SERVER]?.ready !== true &&
       !hasSamePods(baseline, facts));
-  const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : SPEC_DELAY_MS);
+  const delayMs = isRollback === true && role === 'control-plane' ? POD_STATUS_DELAY_MS : SPEC_DELAY_MS;
+  const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : delayMs);
   return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
 }
 

@@ -481,4 +481,21 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a rollback counted as ended while the failed controller manager was ready between two crashes',
+    scenarios: [
+      {
+        seed: 8400062,
+        lagMs: 60000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 698242, kind: 'leaderPatch', luck: 0.2138721279334277 },
+          { at: 860346, kind: 'slowCalls', luck: 0.7308754131663591 },
+          { at: 886282, kind: 'hangTalosApi', luck: 0.014996907440945506 },
+          { at: 898102, kind: 'slowCalls', luck: 0.49421976297162473 },
+        ],
+        neverFixed: ['patch'],
+      },
+    ],
+  },
 ];

@@ -3,6 +3,7 @@ import { also } from '../../../../test/support/a-running-control-plane';
 import {
   baselineOf,
   NO_EVIDENCE_WAIT_MS,
+  POD_STATUS_DELAY_MS,
   SPEC_DELAY_MS,
   type ConfigChange,
 } from '../../machines/config-change';
@@ -327,6 +328,18 @@ describe('a config that is not verified in time', () => {
     const worker = (bootId: string) => cluster(sent(LIMIT_MS, {})).seen('w1', { ...NO_NODE, bootId });
     expect(typesOf(worker('next'))).toContain('RollBackConfig');
     expect(typesOf(worker('boot'))).not.toContain('RollBackConfig');
+  });
+
+  test('is being rolled back for as long as the pod statuses may be those of the failed pods', () => {
+    const ready = (ms: number, acceptedMs = ms): SnapshotBuilder => {
+      const given = rollingBack(ms, pod('1', 'y'));
+      const change = given.build().machines[0]!.configChange!;
+      const configChange = { ...change, baseline: { ...change.baseline, components: {} } };
+      return given.marked('a', { configChange, configAppliedAt: ago(acceptedMs) });
+    };
+    expect(typesOf(ready(POD_STATUS_DELAY_MS - 1))).not.toContain('EndConfigChange');
+    expect(typesOf(ready(2 * POD_STATUS_DELAY_MS, SPEC_DELAY_MS))).not.toContain('EndConfigChange');
+    expect(typesOf(ready(POD_STATUS_DELAY_MS))).toContain('EndConfigChange');
   });
 
   test('is not blamed if the machine stays unhealthy after the rollback', () => {

@@ -85,7 +85,9 @@ function verify(snapshot: ClusterSnapshot, machine: MachineView, change: ConfigC
   if (change.isRollback === true && !isAcknowledged) {
     return { outcome: 'roll-back', message: 'the rollback was not acknowledged' };
   }
-  const ageMs = factsAt.getTime() - change.sentAt.getTime();
+  // A rollback is sent until the machine accepts it, and keeps the time of its first attempt.
+  const acceptedMs = change.isRollback === true ? (machine.configAppliedAt?.getTime() ?? 0) : 0;
+  const ageMs = factsAt.getTime() - Math.max(change.sentAt.getTime(), acceptedMs);
   const found = findChangeProblem(change, facts, role, ageMs);
   if (found === undefined && isUnverifiable(snapshot, machine)) {
     return awaitPodStatuses(snapshot, machine, change);
