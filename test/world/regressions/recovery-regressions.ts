@@ -379,4 +379,34 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: "a bad patch that arrives during the trial of a member's Kubernetes upgrade is rolled back",
+    scenarios: [
+      {
+        seed: 8400051,
+        lagMs: 60000,
+        clusters: [{ size: 'm', workers: 0 }],
+        incidents: [
+          { at: 138127, kind: 'changeKubernetes', luck: 0.7435959621798247 },
+          { at: 357820, kind: 'badPatch', luck: 0.9294862523674965 },
+        ],
+        neverFixed: ['withdraw', 'returnToRelease'],
+      },
+    ],
+  },
+  {
+    name: 'a bad patch that arrives while a Kubernetes upgrade restarts an API server is rolled back',
+    scenarios: [
+      {
+        seed: 8400148,
+        lagMs: 5000,
+        clusters: [{ size: 'm', workers: 0 }],
+        incidents: [
+          { at: 495079, kind: 'platformMaintenance', luck: 0.36005844036117196 },
+          { at: 911838, kind: 'badPatch', luck: 0.2169057393912226 },
+        ],
+        neverFixed: ['advisedRetry', 'restore'],
+      },
+    ],
+  },
 ];

@@ -252,6 +252,28 @@ test.each<[string, SnapshotBuilder, string[]]>([
   expect(planCluster(given.build()).steps.map((s) => `${s.type} ${s.target}`)).toEqual(steps);
 });
 
+describe("a config during a member's Kubernetes upgrade", () => {
+  const upgrading = (ms: number, configAppliedAt = ago(ms)): SnapshotBuilder => {
+    const {
+      cluster: { spec },
+      machines,
+    } = cluster().build();
+    const upgrade = { component: 'apiServer', target: spec.kubernetesVersion, sentAt: ago(ms) } as const;
+    const kubernetes = { versions: machines[0]?.kubernetes.versions ?? {}, sent: upgrade };
+    return outdated().marked('a', { configAppliedAt, kubernetes });
+  };
+
+  test.each<[string, SnapshotBuilder, string[]]>([
+    ['waits for the outcome', upgrading(SUPERSEDE_AFTER_MS), []],
+    ['waits while the API server restarts', upgrading(SUPERSEDE_AFTER_MS - 1).seen('a', DOWN), []],
+    ['goes to a machine that stays unhealthy', upgrading(SUPERSEDE_AFTER_MS).seen('a', DOWN), ['a']],
+    ['goes out if the upgrade was not acknowledged', upgrading(1, T0), ['a']],
+  ])('%s', (_, given, targets) => {
+    const applied = planCluster(given.build()).steps.filter(({ type }) => type === 'ApplyConfig');
+    expect(applied.map(({ target }) => target)).toEqual(targets);
+  });
+});
+
 test('a machine that hangs after its failed installations counts as unhealthy, so that it can be repaired', () => {
   const failed = () => returned(rejected(1, { failedInstalls: INSTALL_ATTEMPTS }));
   const unhealthyIn = (snapshot: ClusterSnapshot) =>

@@ -32,6 +32,7 @@ import {
   unreadyApiServer,
 } from '../observe/changes/observe-config-change';
 import { dueRollbacks } from '../observe/changes/verified-changes';
+import { awaitsUpgradeConfig } from '../observe/changes/upgrade-config';
 import { planRevert } from './plan-revert';
 import { planVerifiedChanges } from './plan-verified-changes';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
@@ -207,13 +208,28 @@ const candidates = (snapshot: ClusterSnapshot, outdated: readonly MachineView[])
 function maySend(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { configChange: change, desiredConfigHash } = machine;
   if (change === undefined) {
-    return true;
+    return !awaitsUpgradedComponents(snapshot, machine);
   }
   const outcome = observeConfigChange(snapshot, machine)?.outcome;
   const isFailing =
     (!isMachineReady(machine) || isUnverifiable(snapshot, machine)) &&
     snapshot.now.getTime() - change.sentAt.getTime() >= SUPERSEDE_AFTER_MS;
   return (outcome === 'pending' || outcome === 'stalled') && (change.hash === desiredConfigHash || isFailing);
+}
+
+/**
+ * A config can be judged only against components that work, so it waits for the outcome of the machine's Kubernetes
+ * upgrade. A machine that stays unhealthy may need it as a cure, and a CA rotation never waits for a trial.
+ */
+function awaitsUpgradedComponents({ now, cluster }: ClusterSnapshot, machine: MachineView): boolean {
+  const { sent } = machine.kubernetes;
+  return (
+    sent !== undefined &&
+    sent.failure === undefined &&
+    !awaitsUpgradeConfig(sent, machine.configAppliedAt) &&
+    cluster.caRotation?.turnsLeft === undefined &&
+    (isMachineReady(machine) || now.getTime() - sent.sentAt.getTime() < SUPERSEDE_AFTER_MS)
+  );
 }
 
 const applyStep = ({ id: machineId, hostname }: MachineView): ClusterStep =>

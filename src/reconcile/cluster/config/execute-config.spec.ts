@@ -3,6 +3,7 @@ import { A_SPEC, T0 } from '../../../../test/support/a-cluster';
 import { aDisk } from '../../../../test/support/a-disk';
 import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { SETTINGS, stepTools } from '../../../../test/support/step-tools';
+import { allAt } from '../../../domain/kubernetes/components';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { configAccepted } from '../../../domain/planner/config/config-conditions';
 import { planConfigRollout } from '../../../domain/planner/config/plan-config-rollout';
@@ -44,6 +45,7 @@ class Rollout {
   machine = aMachineRow('a', { facts: RUNNING, configAppliedAt: T0 });
   cluster: ClusterRow;
   now = T0;
+  live = LIVE_CONFIG;
   readonly sent: { readonly text: string; readonly mode: ConfigMode }[] = [];
 
   constructor(
@@ -76,7 +78,7 @@ class Rollout {
       talos: {
         readRunningImage: async () => ({ platform: 'metal', secureBoot: false, schematicId: '' }),
         listDisks: async () => [aDisk('vda')],
-        readConfig: async () => LIVE_CONFIG,
+        readConfig: async () => this.live,
         applyConfig: async (_target, text, mode) => {
           this.sent.push({ text, mode });
           return { outcome: this.answer(mode), message: 'no' };
@@ -168,6 +170,40 @@ test('a machine whose API server stays down after konnectivity was turned on reb
   expect(await rollout.followUp()).toEqual(['RollBackConfig']);
   expect(rollout.sent.at(-1)).toEqual({ text: LIVE_CONFIG, mode: 'reboot' });
   expect(rollout.machine.configChange).toMatchObject({ sentAt: rollout.now, undoesSentAt: T0.toISOString() });
+});
+
+const VERSION = A_SPEC.kubernetesVersion;
+const UNACKNOWLEDGED = { sentAt: new Date(T0.getTime() + 1) };
+
+test.each([
+  ['can be rolled back during a Kubernetes upgrade', {}, VERSION, true],
+  [
+    'can be rolled back after a Kubernetes upgrade has halted',
+    { failure: 'ComponentTimedOut' },
+    VERSION,
+    true,
+  ],
+  [
+    'can be rolled back after a refused Kubernetes upgrade',
+    { ...UNACKNOWLEDGED, failure: 'ComponentRefused' },
+    VERSION,
+    true,
+  ],
+  ['is not rolled back if it repeats an unacknowledged Kubernetes upgrade', UNACKNOWLEDGED, VERSION, false],
+  ['is not rolled back to an older Kubernetes', {}, '1.30.0', false],
+] as const)('a config %s', async (_, more, liveVersion, expected) => {
+  const apply = step('ApplyConfig', 'a', '', { machineId: 'a', mode: 'live', verify: true });
+  const good = new Rollout('good', () => 'applied');
+  await good.run(apply);
+  const rollout = new Rollout('new', () => 'applied');
+  rollout.live = (good.sent[0]?.text ?? '').replace(
+    `kube-apiserver:v${VERSION}`,
+    `kube-apiserver:v${liveVersion}`,
+  );
+  const sent = { component: 'apiServer', target: VERSION, sentAt: T0, ...more } as const;
+  rollout.change({ kubernetes: { versions: allAt('control-plane', VERSION), sent } });
+  await rollout.run(apply);
+  expect(rollout.machine.configChange?.previous !== undefined).toBe(expected);
 });
 
 test('a config is cleared of a crash if the machine stays unhealthy with its previous config', async () => {

@@ -4,6 +4,7 @@ import { baselineOf, type ConfigChange } from '../../../domain/machines/config-c
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isRetried } from '../../../domain/planner/observe/changes/config-status';
 import { configRebootOf } from '../../../domain/planner/observe/changes/config-reboot';
+import { awaitsUpgradeConfig } from '../../../domain/planner/observe/changes/upgrade-config';
 import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -17,7 +18,7 @@ import { sendConfig } from './send-config';
 import { hasWorkingRelease } from './successor-inputs';
 import { findMachine, findSet } from '../step-target';
 import { normal, oneLine } from '../step-events';
-import { upgradesKubeProxy } from '../../../domain/machine-config/render/kubernetes-images';
+import { kubernetesImages, upgradesKubeProxy } from '../../../domain/machine-config/render/kubernetes-images';
 import type { MachineChange } from '../cluster-state.repository';
 
 export async function applyConfig(
@@ -96,23 +97,25 @@ export async function rebootIntoConfig(
 async function beginChange(
   { store, talos, now }: StepTools,
   lease: Lease,
-  { id, facts, kubernetes, configHash = 'unknown', configChange: earlier, configRejection }: MachineRow,
+  machine: MachineRow,
   { target, hash, text }: RenderedConfig,
 ): Promise<void> {
+  const { id, facts, kubernetes, configHash = 'unknown', configChange: earlier, configRejection } = machine;
   const current = baselineOf(facts, target.role);
   const baseline =
     earlier?.hash === hash
       ? earlier.baseline
       : { ...current, passing: earlier?.baseline.passing ?? current.passing };
   const previous =
-    earlier !== undefined || kubernetes?.sent !== undefined
+    earlier !== undefined || awaitsUpgradeConfig(kubernetes?.sent, machine.configAppliedAt)
       ? earlier?.previous
       : { hash: configHash, sealed: sealConfig(await talos.readConfig(target), target.secrets, id) };
-  // A Kubernetes upgrade sends kube-proxy's new version as a config change, which a rollback must not undo.
+  const before = previous && openConfig(previous.sealed, target.secrets, id);
+  // A rollback must not undo a Kubernetes upgrade, which also sends kube-proxy's new version as a config change.
   const isUpgrade =
-    previous !== undefined &&
-    target.role === 'control-plane' &&
-    upgradesKubeProxy(openConfig(previous.sealed, target.secrets, id), text);
+    before !== undefined &&
+    ((kubernetes?.sent !== undefined && !isDeepStrictEqual(versionsIn(before), versionsIn(text))) ||
+      (target.role === 'control-plane' && upgradesKubeProxy(before, text)));
   const change = {
     hash,
     sentAt: now(),
@@ -122,6 +125,9 @@ async function beginChange(
   };
   await store.changeMachine(lease, id, { configHash: null, configChange: change });
 }
+
+const versionsIn = (config: string): object =>
+  Object.fromEntries(kubernetesImages(config).map(({ component, version }) => [component, version]));
 
 type Counted = Pick<ConfigChange, 'hash' | 'rollbacks'>;
 
