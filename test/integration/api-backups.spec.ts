@@ -70,6 +70,10 @@ test('a template creates a new cluster from the backup of a deleted one', async 
   expect(refused.body.errors).toMatchObject([
     { path: 'ControlPlane.bootstrapSpec', code: 'BACKUP_NOT_FOUND' },
   ]);
+  // This backup cannot be read, so the preview cannot name its tokens.
+  const preview = await post('templates:preview', { template: template('again', from(GONE)) });
+  expect(preview.text).toContain(`Restores backup ${snapshot}`);
+  expect(preview.text).toContain('Leaves out every service-account token Secret');
   expect((await post('templates:sync', { template: template('again', from(GONE)) })).status).toBe(202);
   const { rows } = await api.sql.query(`SELECT restore FROM clusters WHERE name = 'again'`);
   expect(rows).toMatchObject([{ restore: { backupId: snapshot, clusterId: GONE } }]);

@@ -15,7 +15,6 @@ import { stepTools } from '../support/step-tools';
 
 const MANAGED = A_SPEC.controlPlane.source;
 const OWN: MachineSource = { kind: 'machines', machineIds: [newId()] };
-const SOURCE_KEY = fixtureSecrets.certs.k8sServiceAccountKey;
 
 const unexpected = (): never => {
   throw new Error('creating secrets reads no backup');
@@ -33,12 +32,11 @@ beforeAll(async () => {
 afterAll(() => api.close());
 
 test.each([
-  ['own', 'a managed', 'a new', OWN, {}, 'new key'],
-  ['own', 'a self-hosted', "its source's", OWN, { sharesSigningKey: true } as const, SOURCE_KEY],
-  ['managed', 'any', "its source's", MANAGED, {}, SOURCE_KEY],
+  ['own', OWN],
+  ['managed', MANAGED],
 ])(
-  'a copy on %s machines of %s cluster gets the Secrets key and %s signing key',
-  async (_where, _of, _which, source, terms, signingKey) => {
+  'a copy on %s machines gets the Secrets key, and not the signing key that 0.8.0 stored with the backups',
+  async (_where, source) => {
     const name = `copy-${newId().slice(-8)}`;
     const token = await api.token('acme', 'admin');
     await api.send('POST', 'tenants/acme/templates:sync', {
@@ -57,9 +55,14 @@ test.each([
       by: 'ann',
       reason: '',
       formerNodes: [],
-      ...terms,
     };
-    await keys.ensure(restore.clusterId, fixtureSecrets);
+    const { secretboxEncryptionSecret, certs } = fixtureSecrets;
+    const stored = {
+      dataKey: '',
+      secretboxEncryptionSecret,
+      k8sServiceAccountKey: certs.k8sServiceAccountKey,
+    };
+    await store.putIfAbsent(`backup:${restore.clusterId}`, Buffer.from(JSON.stringify(stored)));
     const serviceAccountKeys = { take: () => Promise.resolve('new key') };
     const secrets = new StoredClusterSecrets({ store, serviceAccountKeys, now: () => new Date() });
     const spec = { ...A_SPEC, controlPlane: { ...A_SPEC.controlPlane, source } };
@@ -70,8 +73,8 @@ test.each([
     );
 
     expect(await secrets.load(id)).toMatchObject({
-      secretboxEncryptionSecret: fixtureSecrets.secretboxEncryptionSecret,
-      certs: { k8sServiceAccountKey: signingKey },
+      secretboxEncryptionSecret,
+      certs: { k8sServiceAccountKey: 'new key' },
     });
   },
 );

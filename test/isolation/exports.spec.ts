@@ -304,25 +304,28 @@ describe('a new cluster from a backup', () => {
       { action: 'cluster.export', detail: { backup: shop.id, restoredInto: 'copy' } },
     ]);
     expect(await notifications()).toMatchObject([{ type: 'cluster.exported', data: { cluster: 'shop' } }]);
-    expect(await column(`SELECT restore ? 'sharesSigningKey' FROM clusters WHERE name = 'copy'`)).toEqual([
-      false,
-    ]);
   });
 
-  test("on the tenant's machines is refused while a worker of 0.4.0 would hand over the signing key", async () => {
-    const worker = new Client({
-      connectionString: api.database.systemUrl,
-      application_name: 'quorate-leader-4',
-    });
-    await worker.connect();
-    try {
-      expect(outcomeOf(await post('/templates:sync', admin, from(ownMachines('early'))))).toBe(
-        'RESTORE_REFUSED',
-      );
-    } finally {
-      await worker.end();
-    }
-  });
+  test.each([
+    ["the tenant's", ownMachines],
+    ['managed', managedTemplate],
+  ])(
+    "on %s machines is refused while a worker of 0.8.0 would hand over the source's tokens",
+    async (_, template) => {
+      const worker = new Client({
+        connectionString: api.database.systemUrl,
+        application_name: 'quorate-leader-8',
+      });
+      await worker.connect();
+      try {
+        expect(outcomeOf(await post('/templates:sync', admin, from(template('early'))))).toBe(
+          'RESTORE_REFUSED',
+        );
+      } finally {
+        await worker.end();
+      }
+    },
+  );
 
   test.each([
     ['managed', true, managedTemplate],
@@ -337,8 +340,5 @@ describe('a new cluster from a backup', () => {
       { action: 'cluster.create', detail: { backup: source.id, source: `${name}-source` } },
     ]);
     expect(await notifications()).toEqual([]);
-    expect(await column(`SELECT restore -> 'sharesSigningKey' FROM clusters WHERE name = '${name}'`)).toEqual(
-      [true],
-    );
   });
 });

@@ -375,6 +375,7 @@ const SUITES = [
       'pool-changes',
       'pool-successors',
       'real-control-plane',
+      'real-copy',
       'real-leader-crash',
       'real-moves',
       'real-overload',

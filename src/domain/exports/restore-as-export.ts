@@ -16,5 +16,5 @@ export const warnOfExport = ({ clusterName }: Source): Violation => ({
   reason:
     `Restoring a backup of the managed cluster ${clusterName} onto your own machines exports it, with the key of its ` +
     'Secrets. Only an admin can do so, and only if the operator allows exports.',
-  remedy: 'The new cluster gets a new signing key, so recreate its service-account token Secrets.',
+  remedy: 'To keep that key on the platform, restore into a managed control plane.',
 });

@@ -199,7 +199,6 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     superseded: {},
     mayHaveEnded: VALUE,
     onlyIfDown: VALUE,
-    sharesSigningKey: VALUE,
     by: ACTOR,
     at: VALUE,
     reason: MESSAGE,

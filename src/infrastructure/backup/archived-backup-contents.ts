@@ -4,6 +4,12 @@ import { BackupContents } from '../../modules/backups/backup-contents';
 import type { BackupRow } from '../../modules/backups/backup.repository';
 import type { BackupArchive } from '../../reconcile/backup/backup-archive';
 import type { BackupKeys } from '../../reconcile/backup/backup-keys';
+import { listAccountTokens } from '../../reconcile/backup/list-account-tokens';
+import { within } from '../../platform/within';
+
+/** A person waits for the listing, which reads the whole backup. */
+const MAX_LISTED_BYTES = 256 * 1024 * 1024;
+const LISTING_LIMIT_MS = 10_000;
 
 export class ArchivedBackupContents extends BackupContents {
   constructor(
@@ -24,6 +30,18 @@ export class ArchivedBackupContents extends BackupContents {
     } catch (error) {
       throw asRefusal(id, error);
     }
+  }
+
+  async accountTokens(backup: BackupRow): Promise<readonly string[] | undefined> {
+    if (backup.snapshotBytes > MAX_LISTED_BYTES) {
+      return undefined;
+    }
+    const list = async (): Promise<string[]> => {
+      const secretsKey = await this.secretsKey(backup);
+      return listAccountTokens(await this.open(backup), secretsKey);
+    };
+    // The restore reports a backup that it cannot read.
+    return within(LISTING_LIMIT_MS, list()).catch(() => undefined);
   }
 
   async open({ id, clusterId }: BackupRow): Promise<AsyncIterable<Uint8Array>> {

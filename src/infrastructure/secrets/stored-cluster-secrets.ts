@@ -23,15 +23,6 @@ export interface StoredClusterSecretsOptions {
   readonly now: () => Date;
 }
 
-const inherit = (
-  bundle: SecretsBundle,
-  { secretboxEncryptionSecret, k8sServiceAccountKey = bundle.certs.k8sServiceAccountKey }: InheritedSecrets,
-): SecretsBundle => ({
-  ...bundle,
-  secretboxEncryptionSecret,
-  certs: { ...bundle.certs, k8sServiceAccountKey },
-});
-
 const revisionOf = ({ revision }: SecretsBundle): number => revision ?? 0;
 const bytesOf = (bundle: SecretsBundle): Buffer => Buffer.from(JSON.stringify(bundle));
 const nameOf = (clusterId: string): string => `cluster:${clusterId}`;
@@ -126,7 +117,6 @@ export class StoredClusterSecrets extends ClusterSecrets {
       return;
     }
     const made = await generateSecretsBundle(talosVersion, serviceAccountKeys, now());
-    const bundle = heritage === undefined ? made : inherit(made, heritage);
-    await store.putIfAbsent(nameOf(clusterId), bytesOf(bundle), { clusterId });
+    await store.putIfAbsent(nameOf(clusterId), bytesOf({ ...made, ...heritage }), { clusterId });
   }
 }

@@ -7,4 +7,6 @@ export abstract class BackupContents {
   abstract open(backup: BackupRow): Promise<AsyncIterable<Uint8Array>>;
   /** The key with which the API server encrypted the snapshot's Secrets. */
   abstract secretsKey(backup: BackupRow): Promise<string>;
+  /** The backup's service-account token Secrets, as `namespace/name`. Undefined if they cannot be listed quickly. */
+  abstract accountTokens(backup: BackupRow): Promise<readonly string[] | undefined>;
 }

@@ -84,8 +84,6 @@ export interface StoredRestore extends StoredHold {
   readonly superseded?: object;
   /** A platform operator requested it. */
   readonly onlyIfDown?: true;
-  /** The restore creates a cluster and is no export. */
-  readonly sharesSigningKey?: true;
 }
 
 /** A pause or lock as it is stored in JSON, with `at` in ISO 8601. */

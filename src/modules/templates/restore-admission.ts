@@ -4,13 +4,14 @@ import type { AccessRole } from '../../domain/access/roles';
 import { isExport } from '../../domain/exports/restore-as-export';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterRepository } from '../clusters/cluster.repository';
+import type { BackupRow } from '../backups/backup.repository';
 import { ExportGate } from '../backups/export-gate';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { SyncPlan } from './sync-plan';
 
 const EXPORT = { resource: 'cluster', verb: 'export' } as const;
 
-/** Applies the role and policy of an export to a sync that restores a managed backup onto the tenant's own machines. */
+/** Admits a sync that creates a cluster from a backup. Onto the tenant's own machines, that can be an export. */
 @Injectable()
 export class RestoreAdmission {
   constructor(
@@ -19,9 +20,21 @@ export class RestoreAdmission {
   ) {}
 
   async admit(tx: TenantTx, { source, spec }: SyncPlan, role: AccessRole | undefined): Promise<void> {
-    if (source === undefined || !isExport(source, spec)) {
+    if (source === undefined) {
       return;
     }
+    if (isExport(source, spec)) {
+      await this.admitExport(tx, source, role);
+    }
+    // A worker of an older release would give the new cluster the source's tokens and signing key.
+    if (await this.clusters.hasOlderWorkers(tx)) {
+      throw new DomainError('refused', 'RESTORE_REFUSED', 'a worker of an older release is still running', {
+        help: 'Try again when the operator has finished upgrading Quorate.',
+      });
+    }
+  }
+
+  private async admitExport(tx: TenantTx, source: BackupRow, role: AccessRole | undefined): Promise<void> {
     if (role === undefined || decideAccess({ role, ownTenant: true, access: EXPORT }) !== 'allowed') {
       const message = `restoring a backup of the managed cluster ${source.clusterName} onto your own machines is an export, which needs the role admin`;
       throw new DomainError('forbidden', 'FORBIDDEN', message, {
@@ -29,11 +42,5 @@ export class RestoreAdmission {
       });
     }
     await this.gate.admit(tx);
-    // A worker of an older release would give the new cluster the source's signing key.
-    if (await this.clusters.hasOlderWorkers(tx)) {
-      throw new DomainError('refused', 'RESTORE_REFUSED', 'a worker of an older release is still running', {
-        help: 'Try again when the operator has finished upgrading Quorate.',
-      });
-    }
   }
 }

@@ -1,14 +1,11 @@
-/**
- * A cluster's backup key, plus the encryption and service-account keys that a restore needs. Stored separately, because they
- * outlive the cluster.
- */
+/** A cluster's backup key, and the key of the Secrets in its backups. Stored separately, because they outlive the cluster. */
 import { randomBytes } from 'node:crypto';
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
 import type { InheritedSecrets } from '../ports/cluster-secrets';
 import type { SecretRepository } from '../ports/secret.repository';
 
-interface Stored extends Required<InheritedSecrets> {
+interface Stored extends InheritedSecrets {
   /** The backup encryption key: 32 bytes in base64. */
   readonly dataKey: string;
 }
@@ -28,9 +25,9 @@ export class BackupKeys {
     return keyOf(await this.read(clusterId));
   }
 
-  async heritage(clusterId: string): Promise<Required<InheritedSecrets>> {
-    const { secretboxEncryptionSecret, k8sServiceAccountKey } = parse(await this.read(clusterId));
-    return { secretboxEncryptionSecret, k8sServiceAccountKey };
+  async heritage(clusterId: string): Promise<InheritedSecrets> {
+    const { secretboxEncryptionSecret } = parse(await this.read(clusterId));
+    return { secretboxEncryptionSecret };
   }
 
   /** Deletes the key, which makes the cluster's backups unreadable. */
@@ -38,12 +35,8 @@ export class BackupKeys {
     return this.secrets.delete(nameOf(clusterId));
   }
 
-  private make(clusterId: string, { secretboxEncryptionSecret, certs }: SecretsBundle): Promise<Uint8Array> {
-    const stored: Stored = {
-      dataKey: randomBytes(32).toString('base64'),
-      secretboxEncryptionSecret,
-      k8sServiceAccountKey: certs.k8sServiceAccountKey,
-    };
+  private make(clusterId: string, { secretboxEncryptionSecret }: SecretsBundle): Promise<Uint8Array> {
+    const stored: Stored = { dataKey: randomBytes(32).toString('base64'), secretboxEncryptionSecret };
     return this.secrets.putIfAbsent(nameOf(clusterId), Buffer.from(JSON.stringify(stored)));
   }
 

@@ -1,4 +1,4 @@
-/** The parts of bbolt's file format (version 2, little-endian) needed to change a value in etcd's database. */
+/** The parts of bbolt's file format (version 2, little-endian) needed to read and change etcd's database. */
 
 export class BoltFormatError extends Error {}
 
@@ -6,6 +6,7 @@ const PAGE_HEADER_BYTES = 16;
 const ELEMENT_BYTES = 16;
 const BRANCH_PAGE = 1;
 const LEAF_PAGE = 2;
+const BUCKET_ENTRY = 1;
 const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
@@ -98,6 +99,21 @@ export function childOffset(node: Buffer, key: Buffer): number {
     (elementOffsets(node).findLast((at) => firstKey(at).compare(key) <= 0) ?? PAGE_HEADER_BYTES) +
     BRANCH.child
   );
+}
+
+/** The children of a branch node, or the roots of the buckets in a leaf. Any bytes give a bounded result. */
+export function linkedPages(page: Buffer): Uint32Array {
+  const end = Math.min(page.length, PAGE_HEADER_BYTES + page.readUInt16LE(PAGE.count) * ELEMENT_BYTES);
+  const links: number[] = [];
+  for (let at = PAGE_HEADER_BYTES; at + ELEMENT_BYTES <= end; at += ELEMENT_BYTES) {
+    const valueAt = at + page.readUInt32LE(at + LEAF.position) + page.readUInt32LE(at + LEAF.keySize);
+    if (isBranch(page)) {
+      links.push(page.readUInt32LE(at + BRANCH.child));
+    } else if (page.readUInt32LE(at + LEAF.flags) === BUCKET_ENTRY && valueAt + 4 <= page.length) {
+      links.push(page.readUInt32LE(valueAt));
+    }
+  }
+  return Uint32Array.from(links.filter((id) => id !== 0));
 }
 
 export function decodeLeaf(node: Buffer): LeafEntry[] {

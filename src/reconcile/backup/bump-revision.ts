@@ -49,10 +49,11 @@ export async function bumpRevision(
   try {
     return { snapshot: editor.write(await planEdit(editor, head, BigInt(now.getTime()) * 1000n), rewrite) };
   } catch (error) {
-    if (isFormatError(error)) {
-      return { snapshot: open(), skipped: error.message };
+    if (!isFormatError(error)) {
+      throw error;
     }
-    throw error;
+    const snapshot = rewrite === undefined ? open() : editor.write(await editor.planNoEdit(), rewrite);
+    return { snapshot, skipped: error.message };
   }
 }
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { DomainError } from '../../domain/shared/errors';
 
-const HASH_BYTES = 32;
+export const HASH_BYTES = 32;
 /** etcd's file consists of whole blocks, followed by the hash. */
 const BLOCK = 512;
 

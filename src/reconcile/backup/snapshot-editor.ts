@@ -1,5 +1,6 @@
 /** Edits a snapshot that can only be streamed from its start, in bounded memory and without a temporary file. */
 import { createHash } from 'node:crypto';
+import { HASH_BYTES } from './check-snapshot';
 import { changed } from './seal-stream';
 
 /** Every call streams the snapshot again. The stream throws, at the latest at its end, if the backup was changed. */
@@ -41,6 +42,15 @@ export class SnapshotEditor {
     const bytes = range.bytes.subarray(0, Math.max(0, position - offset));
     this.reads.push({ offset, bytes });
     return Buffer.from(bytes);
+  }
+
+  /** An edit that needs no knowledge of the database's layout. */
+  async planNoEdit(): Promise<SnapshotEdit> {
+    let length = -HASH_BYTES;
+    for await (const chunk of this.open()) {
+      length += chunk.length;
+    }
+    return { length, overwrite: [], append: [] };
   }
 
   /** The new hash follows only after all of the original was verified, so etcd rejects an interrupted upload. */

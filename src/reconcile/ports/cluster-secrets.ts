@@ -1,10 +1,8 @@
 import type { RotationScope, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 
-/** The secrets that a cluster inherits from another cluster's backup. */
+/** What a cluster inherits from another cluster's backup. It opens the copied data, and gives no access to the source. */
 export interface InheritedSecrets {
   readonly secretboxEncryptionSecret: string;
-  /** Without it, the cluster keeps a new signing key. */
-  readonly k8sServiceAccountKey?: string;
 }
 
 /** Each cluster's secrets bundle: created once and stored encrypted. Only a CA rotation changes it. */

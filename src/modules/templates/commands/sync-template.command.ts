@@ -188,7 +188,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
             ...fixes,
             endpointHost: newEndpointHost(this.config.values.CLUSTER_DOMAIN),
             ...(await this.defaults.read(isManaged(spec))),
-            ...(source && { restore: beginFrom(source, spec, invocation) }),
+            ...(source && { restore: beginFrom(source, invocation) }),
           })))
         : await this.clusters.update(tx, existing.id, {
             ...write,
@@ -283,11 +283,10 @@ const writersAfter = (plan: SyncPlan, { platform }: SyncTerms, writer: Writer | 
   recordWrite(plan.existing?.writers ?? {}, changeOf(plan), platform === undefined ? writer : 'platform');
 
 /** Builds the restore record of a cluster created from a backup. It has nothing to wipe, so the restore begins at once. */
-function beginFrom(source: BackupRow, spec: ClusterSpec, invocation: Invocation): StoredRestore {
+function beginFrom(source: BackupRow, invocation: Invocation): StoredRestore {
   const at = new Date();
   return {
     ...restoreOf(source, invocation, 'requested by bootstrapSpec in the template', at),
     begunAt: at.toISOString(),
-    ...(!isExport(source, spec) && { sharesSigningKey: true }),
   };
 }

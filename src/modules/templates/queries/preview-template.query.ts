@@ -1,10 +1,12 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { refuseReverts } from '../../../domain/consent/require-consent';
 import { warnOfLockout } from '../../../domain/network/authorized-networks';
+import { describeCopy } from '../../../domain/preview/describe-copy';
 import { listLeavingMachines } from '../../../domain/preview/leaving-machines';
 import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { DomainError } from '../../../domain/shared/errors';
 import { Config } from '../../../platform/config/config';
+import { BackupContents } from '../../backups/backup-contents';
 import { StandbyClaims } from '../../standbys/standby-claims';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ChangeFacts, effectsOf, type MachineFacts } from '../change-facts';
@@ -38,6 +40,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     private readonly standbys: StandbyClaims,
     private readonly gateway: GatewayPortRepository,
     private readonly restores: RestoreAdmission,
+    private readonly backups: BackupContents,
     private readonly config: Config,
   ) {}
 
@@ -64,8 +67,16 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     if (terms.noRevert === true) {
       refuseReverts(effects);
     }
-    const consequences = [...preview.consequences, ...dataLosses(compiled, facts, pending)];
+    const consequences = [
+      ...preview.consequences,
+      ...(await this.copyConsequences(preview)),
+      ...dataLosses(compiled, facts, pending),
+    ];
     return { ...preview, consequences, effects };
+  }
+
+  private async copyConsequences({ plan }: SyncPreview): Promise<Consequence[]> {
+    return plan?.source ? describeCopy(plan.source, await this.backups.accountTokens(plan.source)) : [];
   }
 
   /** Warns if the template's authorized networks would shut out the caller. */

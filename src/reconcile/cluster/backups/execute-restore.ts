@@ -1,14 +1,12 @@
 /** Executes the steps of an etcd restore. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { isMachineHostname } from '../../../domain/clusters/machine-hostname';
 import { damageOf } from '../../../domain/backups/evaluate-damage';
 import { firstFew } from '../../../domain/shared/first-few';
 import { formatTime } from '../../../domain/shared/format-time';
 import { bumpRevision } from '../../backup/bump-revision';
-import { hideBootstrapTokens } from '../../backup/hide-bootstrap-tokens';
+import { hideTokens } from '../../backup/hide-tokens';
 import type { Rewrite } from '../../backup/snapshot-editor';
-import { tokenIdOf } from '../../../domain/rotation/node-credentials';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
@@ -27,13 +25,7 @@ export async function createSecrets(
 ): Promise<void> {
   const { id, spec, restore } = cluster;
   const heritage = restore && (await requireBackups(backups).keys.heritage(restore.clusterId));
-  // With a managed cluster's signing key, the owner of a machine could sign tokens for that cluster forever.
-  const withholdsSigningKey = heritage !== undefined && !isManaged(spec) && !restore?.sharesSigningKey;
-  await secrets.ensure(
-    id,
-    spec.talosVersion,
-    withholdsSigningKey ? { secretboxEncryptionSecret: heritage.secretboxEncryptionSecret } : heritage,
-  );
+  await secrets.ensure(id, spec.talosVersion, heritage);
 }
 
 /** Uploads and verifies a backup's snapshot, then bootstraps etcd from it. The call is recorded before it is sent. */
@@ -86,9 +78,8 @@ export async function recover(
 
 /** A cluster's own backups have no other token than its current one, until a rotation has deleted one. */
 function withoutOldTokens({ cluster }: ClusterRows, { secrets }: ConfiguredTarget): Rewrite | undefined {
-  return cluster.restore?.clusterId === cluster.id && cluster.credentials?.nodes === undefined
-    ? undefined
-    : (database) => hideBootstrapTokens(database, tokenIdOf(secrets.bootstrapToken));
+  const isCopy = cluster.restore?.clusterId !== cluster.id;
+  return isCopy || cluster.credentials?.nodes !== undefined ? hideTokens(secrets, { isCopy }) : undefined;
 }
 
 const notBumped = (why: string): ClusterEvent => ({
@@ -141,7 +132,7 @@ async function departedNodes(
 /** How long a restore waits for the deletion of stale Nodes. A restored webhook without its pods may reject every Node change. */
 const NODES_LIMIT_MS = 60 * 60_000;
 
-/** Ends a restore, with an event that reports the period whose writes were lost. */
+/** Ends a restore, with an event that reports the period whose writes were lost. A copy has lost none. */
 export async function endRestore(
   tools: StepTools,
   { viaMachineId, staleNodes, lacksCa }: StepOf<'EndRestore'>,
@@ -170,9 +161,16 @@ export async function endRestore(
   if (isInPlace || cluster.spec.features.backupIntervalSeconds > 0) {
     await store.askForBackup(lease, cluster, 'schedule', now());
   }
-  const message = `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost${others}${oldCa}`;
+  const outcome = isInPlace
+    ? `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost`
+    : `the cluster was created from the backup from ${formatTime(takenAt)}, without its service-account token Secrets`;
+  const event: ClusterEvent = {
+    type: isInPlace ? 'Warning' : 'Normal',
+    reason: 'Restored',
+    message: `${outcome}${others}${oldCa}`,
+  };
   const ended = { from: takenAt, until: lostUntil, endedAt: now() };
-  await store.withEvent({ type: 'Warning', reason: 'Restored', message }).endRestore(lease, cluster, ended);
+  await store.withEvent(event).endRestore(lease, cluster, ended);
 }
 
 /** Ends a restore that did not happen, and backs up the data that the cluster has kept. */

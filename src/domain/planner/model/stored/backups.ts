@@ -71,8 +71,6 @@ export const RestoreView = Hold.extend({
   mayHaveEnded: z.literal(true).optional(),
   /** A platform operator requested it, so it is withdrawn if the cluster recovers before the wipe. */
   onlyIfDown: z.literal(true).optional(),
-  /** The restore creates a cluster and is no export, so the cluster may have its source's signing key. */
-  sharesSigningKey: z.literal(true).optional(),
 });
 export type RestoreView = Stored<typeof RestoreView>;
 
