@@ -75,7 +75,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     return { ...preview, consequences, effects };
   }
 
-  private async copyConsequences({ plan }: SyncPreview): Promise<Consequence[]> {
+  private async copyConsequences({ plan }: Pick<SyncPreview, 'plan'>): Promise<Consequence[]> {
     return plan?.source ? describeCopy(plan.source, await this.backups.accountTokens(plan.source)) : [];
   }
 
