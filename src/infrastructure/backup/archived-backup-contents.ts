@@ -36,12 +36,15 @@ export class ArchivedBackupContents extends BackupContents {
     if (backup.snapshotBytes > MAX_LISTED_BYTES) {
       return undefined;
     }
+    const ended = new AbortController();
     const list = async (): Promise<string[]> => {
       const secretsKey = await this.secretsKey(backup);
-      return listAccountTokens(await this.open(backup), secretsKey);
+      return listAccountTokens(untilAborted(await this.open(backup), ended.signal), secretsKey);
     };
     // The restore reports a backup that it cannot read.
-    return within(LISTING_LIMIT_MS, list()).catch(() => undefined);
+    return within(LISTING_LIMIT_MS, list())
+      .catch(() => undefined)
+      .finally(() => ended.abort());
   }
 
   async open({ id, clusterId }: BackupRow): Promise<AsyncIterable<Uint8Array>> {
@@ -65,6 +68,16 @@ function asRefusal(backupId: string, error: unknown): unknown {
   return damage === undefined
     ? error
     : new DomainError('refused', 'BACKUP_UNREADABLE', `backup ${backupId}: ${damage}`, { cause: error });
+}
+
+async function* untilAborted(
+  source: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  for await (const part of source) {
+    signal.throwIfAborted();
+    yield part;
+  }
 }
 
 /** Holds back the last chunk until the archive has verified the backup. */

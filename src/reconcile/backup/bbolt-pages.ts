@@ -2,6 +2,7 @@
 import { BoltFormatError, decodeMeta, linkedPages, META_BYTES, pagesOf, type BoltMeta } from './bbolt-format';
 
 const MIN_PAGE_BYTES = 1024;
+const MAX_PAGE_BYTES = 64 * 1024;
 
 /** @returns whether the byte at an offset belongs to a B+tree node that the root leads to. */
 export async function findUsedPages(database: AsyncIterable<Buffer>): Promise<(offset: number) => boolean> {
@@ -13,14 +14,14 @@ export async function findUsedPages(database: AsyncIterable<Buffer>): Promise<(o
     rest = Buffer.concat([rest, chunk]);
     meta ??= rest.length < META_BYTES ? undefined : decodeMeta(rest);
     const pageSize = meta?.pageSize ?? Infinity;
-    for (; pageSize >= MIN_PAGE_BYTES && rest.length >= pageSize; rest = rest.subarray(pageSize)) {
+    if (meta !== undefined && (pageSize < MIN_PAGE_BYTES || pageSize > MAX_PAGE_BYTES)) {
+      throw new BoltFormatError(`a page size of ${pageSize}`);
+    }
+    for (; rest.length >= pageSize; rest = rest.subarray(pageSize)) {
       // Free and overflow pages are read as nodes too, but nothing leads to them.
       const page = rest.subarray(0, pageSize);
       links.push(linkedPages(page));
       lengths.push(pagesOf(page));
-    }
-    if (pageSize < MIN_PAGE_BYTES) {
-      break;
     }
   }
   if (meta === undefined || links.length === 0) {

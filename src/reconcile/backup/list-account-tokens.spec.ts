@@ -52,3 +52,16 @@ test.each([
 ])('a branch that %s is refused', async (_, children) => {
   await expect(listAccountTokens(streamOf(database(children)), SECRETS_KEY)).rejects.toThrow(BoltFormatError);
 });
+
+test.each([0, 2 ** 31])('a page size of %d is refused before the snapshot is read', async (pageSize) => {
+  const meta = database([]).subarray(0, PAGE);
+  meta.writeUInt32LE(pageSize, 24);
+  let chunks = 0;
+  async function* snapshot(): AsyncGenerator<Buffer> {
+    for (; chunks < 16; chunks += 1) {
+      yield Buffer.concat([withRoot(meta, 2, 8)], 1024 * PAGE);
+    }
+  }
+  await expect(listAccountTokens(snapshot(), SECRETS_KEY)).rejects.toThrow(BoltFormatError);
+  expect(chunks).toBeLessThan(8);
+});
