@@ -10,7 +10,10 @@ const field = (number: number, bytes: Uint8Array | string): Uint8Array =>
 
 export function encryptedSecret(type: string, data: Uint8Array | string = 'data', key = SECRETS_KEY): Buffer {
   const secret = Buffer.concat([field(1, 'metadata'), field(2, data), field(2, 'more'), field(3, type)]);
-  const stored = Buffer.concat([Buffer.from('k8s\0'), field(1, 'v1'), field(2, secret)]);
+  return encrypt(Buffer.concat([Buffer.from('k8s\0'), field(1, 'v1'), field(2, secret)]), key);
+}
+
+export function encrypt(stored: Buffer, key = SECRETS_KEY): Buffer {
   const nonce = Buffer.alloc(24, 1);
   const box = secretbox(Buffer.from(key, 'base64'), nonce).seal(stored);
   return Buffer.concat([Buffer.from('k8s:enc:secretbox:v1:key2:'), nonce, box]);

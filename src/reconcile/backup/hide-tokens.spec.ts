@@ -1,6 +1,12 @@
 import fc from 'fast-check';
 import { buffer } from 'node:stream/consumers';
-import { ACCOUNT_TOKEN, encryptedSecret, revisionOf, SECRETS_KEY } from '../../../test/support/etcd-records';
+import {
+  ACCOUNT_TOKEN,
+  encrypt,
+  encryptedSecret,
+  revisionOf,
+  SECRETS_KEY,
+} from '../../../test/support/etcd-records';
 import { corrupt, edits, FUZZ, streamOf } from '../../../test/support/fuzz';
 import { hideTokens } from './hide-tokens';
 
@@ -62,3 +68,28 @@ test('a damaged database keeps its length', () =>
     }),
     FUZZ,
   ));
+
+test('a deletion at the end of a page leaves the next page as it is', async () => {
+  // Page 0x102a, whose number also reads as the tag and the length of a value.
+  const nextPage = Buffer.from(`2a100000000000000200010000000000${'ff'.repeat(16)}`, 'hex');
+  const database = (isHidden: boolean): Buffer =>
+    Buffer.concat([
+      Buffer.alloc(8),
+      entry('kube-system/bootstrap-token-abcdef', undefined, isHidden),
+      nextPage,
+    ]);
+  expect(await hide(database(false), false)).toEqual(database(true));
+});
+
+test('a token that an API server has stored as JSON is hidden', async () => {
+  const asJson = (type: string): Buffer =>
+    encrypt(Buffer.from(`${JSON.stringify({ kind: 'Secret', type })}\n`));
+  const database = (isHidden: boolean): Buffer =>
+    Buffer.concat([
+      Buffer.alloc(8),
+      entry('shop/gitops', asJson(ACCOUNT_TOKEN), isHidden),
+      entry('shop/password', asJson('Opaque')),
+      entry('shop/damaged', encrypt(Buffer.from('{'))),
+    ]);
+  expect(await hide(database(false), true)).toEqual(database(true));
+});

@@ -13,6 +13,8 @@ const KEY_TAG = 0x0a;
 const VALUE_FIELD = 5;
 /** bbolt stores the revision's number directly before the message. That of a deletion has one more byte. */
 const NUMBER_BYTES = 17;
+const SEPARATOR = '_'.charCodeAt(0);
+const SEPARATOR_AT = 8;
 const LEAD_BYTES = NUMBER_BYTES + 1 + 3;
 
 const ENCRYPTED = Buffer.from('k8s:enc:secretbox:v1:key2:');
@@ -21,6 +23,8 @@ const NONCE_BYTES = 24;
 const MAGIC_BYTES = 4;
 const OBJECT_FIELD = 2;
 const SECRET_TYPE_FIELD = 3;
+/** An API server with `--storage-media-type=application/json` stores JSON instead. */
+const JSON_START = '{'.charCodeAt(0);
 
 export interface SecretRevision {
   /** As `namespace/name`. */
@@ -83,10 +87,12 @@ function readRevision(bytes: Buffer, keyAt: number, offset: number): SecretRevis
   if (start === undefined || key?.byteOffset !== bytes.byteOffset + keyAt) {
     return undefined;
   }
-  const value = readField(bytes.subarray(start), VALUE_FIELD);
+  // A deletion ends after its key, and the next page's header could pass for a value.
+  const isDeletion = bytes[start - NUMBER_BYTES + SEPARATOR_AT] !== SEPARATOR;
+  const value = isDeletion ? undefined : readField(bytes.subarray(start), VALUE_FIELD);
   return {
     name: key.toString('utf8', KEY_PREFIX.length),
-    number: bytes.readBigInt64BE(start - NUMBER_BYTES - (value === undefined ? 1 : 0)),
+    number: bytes.readBigInt64BE(start - NUMBER_BYTES - (isDeletion ? 1 : 0)),
     offset: offset + keyAt,
     value,
     hide: () => {
@@ -124,12 +130,17 @@ export function readSecretType({ value }: SecretRevision, secretsKey: string): s
     return undefined;
   }
   const boxAt = ENCRYPTED.length + NONCE_BYTES;
-  let stored: Uint8Array;
   try {
     const box = secretbox(Buffer.from(secretsKey, 'base64'), value.subarray(ENCRYPTED.length, boxAt));
-    stored = box.open(value.subarray(boxAt));
+    return typeOf(box.open(value.subarray(boxAt)));
   } catch {
     return undefined;
+  }
+}
+
+function typeOf(stored: Uint8Array): string | undefined {
+  if (stored[0] === JSON_START) {
+    return (JSON.parse(Buffer.from(stored).toString()) as { type?: string }).type;
   }
   const secret = readField(stored.subarray(MAGIC_BYTES), OBJECT_FIELD);
   return secret && readField(secret, SECRET_TYPE_FIELD)?.toString();
