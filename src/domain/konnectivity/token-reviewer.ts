@@ -39,7 +39,7 @@ export const earlierReviewerConfig = (publicKeyFile: string, port: number = PORT
 const READ_TIMES = `http-request set-var(txn.now) date()
   http-request set-var(txn.issued) ${time('iat')}`;
 
-/** The issuer counts, because a cluster that was restored from this one's backup has the same signing key. */
+/** The issuer counts, because a copy that an earlier release restored from this cluster's backup has the same signing key. */
 const CLAIM_CHECKS = 'current short agent audience issuer';
 
 const configWith = (port: number, firstRules: string, checks: string): string => `global

@@ -1,7 +1,7 @@
 /**
  * The issuer of a new cluster's service-account tokens: the name of a Service that is an alias of `kubernetes`. Pods can
- * follow it to the signing key without any outside DNS. It has the cluster's ID, because a cluster that is restored from
- * another's backup has the same signing key, and only the issuer tells their tokens apart.
+ * follow it to the signing key without any outside DNS. It has the cluster's ID, because a copy that an earlier release
+ * restored has its source's signing key, and only the issuer tells their tokens apart.
  */
 import type { ManifestSpec } from '../manifest/manifest-spec';
 
