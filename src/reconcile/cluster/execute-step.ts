@@ -1,4 +1,5 @@
 /** Executes one planned step. All decisions belong in the planner. */
+import { backupRequestTime } from '../../domain/backups/request-time';
 import { wantsGatewayPort } from '../../domain/clusters/gateway-ports';
 import type { ClusterStep, StepOf } from '../../domain/planner/model/cluster-step';
 import { assertNever } from '../../domain/shared/assert-never';
@@ -153,7 +154,13 @@ export async function executeStep(
     case 'Recover':
       return recover(tools, step, rows, lease);
     case 'AskForBackup':
-      return store.askForBackup(lease, cluster, step.occasion, now(), step);
+      return store.askForBackup(
+        lease,
+        cluster,
+        step.occasion,
+        backupRequestTime(now(), cluster.backup?.newest?.takenAt),
+        step,
+      );
     case 'CheckRestoreBackup':
       return checkRestoreBackup(tools, rows, lease);
     case 'PostponeRestore':

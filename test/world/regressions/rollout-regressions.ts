@@ -348,4 +348,22 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: "A backup from before a restore's request passed for its safety backup, because the worker's clock was behind",
+    scenarios: [
+      {
+        seed: 2671,
+        lagMs: 60000,
+        clusters: [{ size: 'm', workers: 0, isHidden: false }],
+        incidents: [],
+        replacement: {
+          way: "a member's requested replacement",
+          phase: 'requested',
+          fault: { of: 'patch', kind: 'scheduler' },
+          command: { kind: 'changeKubernetes', luck: 0.1898275667335838 },
+        },
+        neverFixed: ['retry', 'restore'],
+      },
+    ],
+  },
 ];
