@@ -15,6 +15,7 @@ import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { A_SPEC, T0 } from '../support/a-cluster';
 import { clusterRows } from '../support/cluster-rows';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
+import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { keepGoodPatches } from '../../src/database/statements/write-cluster-parts';
 
 const MINUTE = 60_000;
@@ -532,27 +533,18 @@ test.each([
 });
 
 test.each([
-  [1, 1],
-  [2, 0],
-])(
-  'after %i crashes of a controller manager, %i clusters save their patches as good',
-  async (crashes, saved) => {
-    await report([a]);
-    await addMachine(a);
-    await api.sql.query('UPDATE machines SET history = $1', [
-      { runs: { 'kube-controller-manager': { changedAt: now, crashes } } },
-    ]);
-    const { rows } = await api.sql.query(
-      `UPDATE clusters SET good_patches = NULL WHERE name = $1 RETURNING id`,
-      [a],
-    );
-    await keepGoodPatches(api.app.get(SystemPrisma), rows[0].id);
-    const kept = await api.sql.query('SELECT FROM clusters WHERE name = $1 AND good_patches IS NOT NULL', [
-      a,
-    ]);
-    expect(kept.rowCount).toBe(saved);
-  },
-);
+  [{}, 1],
+  [{ failsWithConfig: true }, 0],
+])('with a verdict of %j, %i clusters save their patches as good', async (marks, saved) => {
+  await report([a]);
+  const { rows } = await api.sql.query(
+    `UPDATE clusters SET good_patches = NULL, verdict = $2 WHERE name = $1 RETURNING id`,
+    [a, JSON.stringify({ ...NOT_PROBED, ...marks })],
+  );
+  await keepGoodPatches(api.app.get(SystemPrisma), rows[0].id);
+  const kept = await api.sql.query('SELECT FROM clusters WHERE name = $1 AND good_patches IS NOT NULL', [a]);
+  expect(kept.rowCount).toBe(saved);
+});
 
 async function addMachine(name: string): Promise<void> {
   await api.sql.query(

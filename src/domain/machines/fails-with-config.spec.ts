@@ -6,7 +6,13 @@ const member = (unhealthySince?: Date) => ({
   configAppliedAt: later(1_000),
 });
 
+const crashed = (crashes: number) => ({
+  history: { runs: { 'kube-controller-manager': { changedAt: T0, crashes } } },
+});
+
 test.each([
+  ['one crash of a controller manager', [crashed(1)], false],
+  ['two crashes of a controller manager', [crashed(2)], true],
   ['no members', [], false],
   ['a member that has been unhealthy since before its config', [member(T0)], true],
   ['such a member beside a healthy one', [member(T0), member()], false],

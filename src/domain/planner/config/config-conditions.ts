@@ -13,8 +13,8 @@ import {
   haltedRollouts,
   isHeldByLock,
   isUndoing,
-  waitsForReboot,
 } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { observeRollout } from '../observe/changes/observe-talos-versions';
 import { awaitedWindow, describeWindow } from '../observe/changes/observe-window';
 import type { ConditionReason } from '../../shared/condition-names';

@@ -19,9 +19,9 @@ import {
   isSettling,
   mayTryConfig,
   needsLiveConfig,
-  waitsForReboot,
   workersAwaitIssuers,
 } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { installStep, whyNotInstall } from '../disruption/plan-install';
 import { planImageReplacement } from './plan-image-replacement';
 import { describeInstallTrouble } from '../observe/health/describe-installation';

@@ -10,7 +10,8 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../mode
 import { step, type ClusterStep, type StepOf } from '../model/cluster-step';
 import { findApiServer } from '../observe/health/find-api-server';
 import { hasReturned, isUpgrading, observeRollout } from '../observe/changes/observe-talos-versions';
-import { haltedRollouts, waitsForReboot } from '../observe/changes/config-status';
+import { haltedRollouts } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import {
   areBudgetsOverridden,
   currentBlock,

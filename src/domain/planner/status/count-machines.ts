@@ -2,7 +2,7 @@
 import type { MachinesLeft } from '../../operations/operation-step';
 import { awaitedWorkers } from '../autoscaling/autoscaling-condition';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
-import { waitsForReboot } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
 import { isUpgrading, talosVersionState } from '../observe/changes/observe-talos-versions';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';

@@ -1,12 +1,8 @@
 /** Finds the workers that hold up a CA rotation until they are gone. */
 import { isDepartureUnderWay } from '../../machines/departure';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
-import {
-  describeRejection,
-  finalRejection,
-  isHeldByLock,
-  waitsForReboot,
-} from '../observe/changes/config-status';
+import { describeRejection, finalRejection, isHeldByLock } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { mayLackPatches } from '../observe/changes/leaving-configs';
 import { mustLeaveFirst } from '../observe/changes/leaving-in-rotation';
 import { behind } from '../observe/changes/observe-rotation';

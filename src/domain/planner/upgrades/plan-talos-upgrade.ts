@@ -36,7 +36,7 @@ import { isRemediable } from '../observe/health/unhealthy-machines';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { memberMachines, rolloutMachines } from '../observe/supply/member-machines';
 import { awaitSuccessor, beginReplacement } from './plan-upgrade-replacement';
-import { waitsForReboot } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { withWaits } from '../observe/health/describe-waits';
 import type { Wait } from '../model/wait';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';

@@ -5,7 +5,8 @@ import { NOTHING, waitFor, type Contribution } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
 import type { OpenComponent } from '../observe/changes/observe-kubernetes';
-import { currentRejection, waitsForReboot } from '../observe/changes/config-status';
+import { currentRejection } from '../observe/changes/config-status';
+import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { activeMachines } from '../observe/supply/member-machines';
 
 export const PULL_RETRY_MS = 60_000;

@@ -1,5 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { isManaged, type ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { isManaged } from '../../../domain/clusters/cluster-spec';
 import { protectionAfterSync } from '../../../domain/clusters/deletion-protection';
 import { listMachineSets } from '../../../domain/clusters/list-machine-sets';
 import { listTenantPatches } from '../../../domain/clusters/list-tenant-patches';

@@ -132,7 +132,7 @@ async function departedNodes(
 /** How long a restore waits for the deletion of stale Nodes. A restored webhook without its pods may reject every Node change. */
 const NODES_LIMIT_MS = 60 * 60_000;
 
-/** Ends a restore, with an event that reports the period whose writes were lost. A copy has lost none. */
+/** Ends a restore, with an event that reports the period whose writes were lost. */
 export async function endRestore(
   tools: StepTools,
   { viaMachineId, staleNodes, lacksCa }: StepOf<'EndRestore'>,
@@ -161,16 +161,23 @@ export async function endRestore(
   if (isInPlace || cluster.spec.features.backupIntervalSeconds > 0) {
     await store.askForBackup(lease, cluster, 'schedule', now());
   }
-  const outcome = isInPlace
-    ? `etcd was restored to the backup from ${formatTime(takenAt)}; writes from then until ${formatTime(lostUntil)} are lost`
-    : `the cluster was created from the backup from ${formatTime(takenAt)}, without its service-account token Secrets`;
-  const event: ClusterEvent = {
-    type: isInPlace ? 'Warning' : 'Normal',
-    reason: 'Restored',
-    message: `${outcome}${others}${oldCa}`,
-  };
+  const event = restoredEvent(takenAt, isInPlace ? lostUntil : undefined, `${others}${oldCa}`);
   const ended = { from: takenAt, until: lostUntil, endedAt: now() };
   await store.withEvent(event).endRestore(lease, cluster, ended);
+}
+
+/** A copy has lost no writes, so it has no `lostUntil`. */
+function restoredEvent(takenAt: Date, lostUntil: Date | undefined, remarks: string): ClusterEvent {
+  const backup = `the backup from ${formatTime(takenAt)}`;
+  const outcome =
+    lostUntil === undefined
+      ? `the cluster was created from ${backup}, without its service-account token Secrets`
+      : `etcd was restored to ${backup}; writes from then until ${formatTime(lostUntil)} are lost`;
+  return {
+    type: lostUntil === undefined ? 'Normal' : 'Warning',
+    reason: 'Restored',
+    message: `${outcome}${remarks}`,
+  };
 }
 
 /** Ends a restore that did not happen, and backs up the data that the cluster has kept. */

@@ -110,12 +110,9 @@ async function beginChange(
     earlier !== undefined || awaitsUpgradeConfig(kubernetes?.sent, machine.configAppliedAt)
       ? earlier?.previous
       : { hash: configHash, sealed: sealConfig(await talos.readConfig(target), target.secrets, id) };
-  const before = previous && openConfig(previous.sealed, target.secrets, id);
-  // A rollback must not undo a Kubernetes upgrade, which also sends kube-proxy's new version as a config change.
   const isUpgrade =
-    before !== undefined &&
-    ((kubernetes?.sent !== undefined && !isDeepStrictEqual(versionsIn(before), versionsIn(text))) ||
-      (target.role === 'control-plane' && upgradesKubeProxy(before, text)));
+    previous !== undefined &&
+    upgradesKubernetes(machine, target.role, openConfig(previous.sealed, target.secrets, id), text);
   const change = {
     hash,
     sentAt: now(),
@@ -125,6 +122,16 @@ async function beginChange(
   };
   await store.changeMachine(lease, id, { configHash: null, configChange: change });
 }
+
+/** A rollback must not undo a Kubernetes upgrade, which also sends kube-proxy's new version as a config change. */
+const upgradesKubernetes = (
+  { kubernetes }: MachineRow,
+  role: RenderedConfig['target']['role'],
+  before: string,
+  after: string,
+): boolean =>
+  (kubernetes?.sent !== undefined && !isDeepStrictEqual(versionsIn(before), versionsIn(after))) ||
+  (role === 'control-plane' && upgradesKubeProxy(before, after));
 
 const versionsIn = (config: string): object =>
   Object.fromEntries(kubernetesImages(config).map(({ component, version }) => [component, version]));

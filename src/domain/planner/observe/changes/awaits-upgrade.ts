@@ -4,7 +4,7 @@ import { oncePer } from '../../../shared/once-per';
 import { talosHas } from '../../../versions/talos-capabilities';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
-import { waitsForReboot } from './config-status';
+import { waitsForReboot } from './waits-for-reboot';
 import { holdsOtherChanges, isGivenUp } from './given-up';
 import { rollbackOfRelease } from './observe-rollback';
 import { isBackButBlocked, isUpgrading, talosVersionState } from './observe-talos-versions';

@@ -7,6 +7,7 @@ import { dueRollbacks } from './verified-changes';
 import { activeMachines, rolloutMachines } from '../supply/member-machines';
 import type { ConfigRejection } from '../../model/stored/machine-config';
 import { awaitsUpgrade } from './awaits-upgrade';
+import { waitsForReboot } from './waits-for-reboot';
 
 /** A machine that is still in maintenance mode this long after accepting a config has not installed it. */
 export const CONFIG_SETTLE_MS = 30_000;
@@ -120,11 +121,6 @@ export const haltedRollouts = oncePer(
 /** A machine lock blocks config changes, but not the first config. */
 export const isHeldByLock = ({ locked, installation, configHash, desiredConfigHash }: MachineView): boolean =>
   locked && installation === 'ConfigApplied' && configHash !== desiredConfigHash;
-
-export const waitsForReboot = ({ configRejection, configHash, desiredConfigHash }: MachineView): boolean =>
-  configRejection?.needsReboot === true &&
-  configRejection.hash === desiredConfigHash &&
-  configHash !== desiredConfigHash;
 
 /** Whether the machine is installing Talos, or has just accepted a config and has not been wiped since. */
 export const isSettling = (

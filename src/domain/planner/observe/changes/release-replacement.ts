@@ -84,7 +84,7 @@ function describeReplacement(
   }
   const own = recorded?.oldRequestId === old.requestId ? recorded : undefined;
   const partner = findPartner(snapshot, old);
-  const size = replicasOf(snapshot) + (partner === undefined ? 0 : 1);
+  const size = replicasOf(snapshot) + Number(partner !== undefined);
   const request = findRequest(snapshot, old, size, own?.requestId);
   if (own?.hasFailed === true || hasOtherChange(snapshot, old, partner, request)) {
     return undefined;

@@ -10,7 +10,8 @@ import {
   type MachineView,
 } from '../../model/cluster-snapshot';
 import type { Symptom } from '../../model/failed-changes';
-import { currentRejection, waitsForReboot } from '../changes/config-status';
+import { currentRejection } from '../changes/config-status';
+import { waitsForReboot } from '../changes/waits-for-reboot';
 import { isChangeInFlight } from '../changes/observe-config-change';
 import { formerRelease, isReleaseProven, runsTarget } from '../changes/observe-release';
 import { failedRelease, haltedRelease } from '../changes/standing-failures';
