@@ -152,8 +152,6 @@ export async function endRestore(
     }
   }
   await liftRestoredCordons(tools, via, rows, lease);
-  const others = left.length === 0 ? '' : `; not removed yet: ${firstFew(left)}`;
-  const oldCa = lacksCa === undefined ? '' : `; ${lacksCa} may still have an old CA`;
   const isInPlace = cluster.restore?.clusterId === cluster.id;
   // The old etcd served until its last machine was wiped, unless its only machine was destroyed first.
   const isWiped = isInPlace && cluster.restore.replaces === undefined;
@@ -161,9 +159,14 @@ export async function endRestore(
   if (isInPlace || cluster.spec.features.backupIntervalSeconds > 0) {
     await store.askForBackup(lease, cluster, 'schedule', now());
   }
-  const event = restoredEvent(takenAt, isInPlace ? lostUntil : undefined, `${others}${oldCa}`);
+  const event = restoredEvent(takenAt, isInPlace ? lostUntil : undefined, describeLeftovers(left, lacksCa));
   const ended = { from: takenAt, until: lostUntil, endedAt: now() };
   await store.withEvent(event).endRestore(lease, cluster, ended);
+}
+
+function describeLeftovers(left: readonly string[], lacksCa: string | undefined): string {
+  const others = left.length === 0 ? '' : `; not removed yet: ${firstFew(left)}`;
+  return lacksCa === undefined ? others : `${others}; ${lacksCa} may still have an old CA`;
 }
 
 /** A copy has lost no writes, so it has no `lostUntil`. */
