@@ -62,6 +62,16 @@ test('a cluster is backed up on request, and restores only its own valid backups
   expect(taken.rows).toEqual([{ own: null, former: 'lost' }]);
 });
 
+test('a requested backup must be newer than one from a server whose clock is ahead', async () => {
+  await post('templates:sync', { template: template('skewed') });
+  const newest = { id: newId(), takenAt: new Date(Date.now() + 50_000).toISOString() };
+  await api.sql.query(`UPDATE clusters SET bootstrapped_at = now(), backup = $1 WHERE name = 'skewed'`, [
+    { failures: 0, newest },
+  ]);
+  const { body } = await post('clusters/skewed:back-up', {});
+  expect(Date.parse(String(body.askedAt))).toBeGreaterThan(Date.parse(newest.takenAt));
+});
+
 test('a template creates a new cluster from the backup of a deleted one', async () => {
   const snapshot = await stored(GONE);
   const from = (clusterUUID: string): string =>

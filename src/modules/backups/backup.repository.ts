@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { expiriesUnder, type ExpirySchedule } from '../../domain/backups/forecast-expiries';
 import type { ExportedCluster } from '../../domain/exports/export-patches';
 import { WANTED_SECONDS } from '../../database/statements/wanted-seconds';
+import { backupRequestTime } from '../../domain/backups/request-time';
 import { askForBackup } from '../../database/statements/write-restore';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { isUuid } from '../../platform/http/names';
@@ -28,6 +29,12 @@ export interface BackupRow {
   readonly drilledRevision: bigint | null;
   readonly broken: string | null;
   readonly abandoned: boolean;
+}
+
+interface BackedUpCluster {
+  readonly id: string;
+  readonly name: string;
+  readonly backup: { readonly newest?: { readonly takenAt: string } } | null;
 }
 
 export interface ListedBackup extends BackupRow {
@@ -163,9 +170,11 @@ export class BackupRepository {
       FROM days d LEFT JOIN turns t USING (day) GROUP BY d.day ORDER BY d.day`;
   }
 
-  /** Schedules a backup of the cluster for now. */
-  ask(tx: TenantTx, { id, name }: { readonly id: string; readonly name: string }, at: Date): Promise<void> {
-    return askForBackup(clientOf(tx), { id, name, tenantId: tx.tenantId }, 'request', at);
+  /** Schedules a backup of the cluster for now. @returns the time of the request, which no earlier backup has reached. */
+  async ask(tx: TenantTx, { id, name, backup }: BackedUpCluster, now: Date): Promise<Date> {
+    const at = backupRequestTime(now, backup?.newest && new Date(backup.newest.takenAt));
+    await askForBackup(clientOf(tx), { id, name, tenantId: tx.tenantId }, 'request', at);
+    return at;
   }
 
   /** Stores a download link, and deletes the tenant's expired ones. */

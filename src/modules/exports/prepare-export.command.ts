@@ -33,8 +33,7 @@ export class PrepareExportHandler implements ICommandHandler<PrepareExport> {
       const cluster = existing(await this.clusters.find(tx, name), name);
       await this.gate.admit(tx);
       refuse(refuseBackup(cluster));
-      const at = new Date();
-      await this.backups.ask(tx, cluster, at);
+      const at = await this.backups.ask(tx, cluster, new Date());
       await this.audit.allowed(tx, invocation, 'cluster.prepare-export', `cluster/${name}`);
       return at;
     });

@@ -38,6 +38,11 @@ test.each<[string, SnapshotBuilder, string[]]>([
     toTalos(backedUp(1000)),
     ['minor-upgrade Talos 1.14'],
   ],
+  [
+    'asks for one although a clock that is ahead has dated the newest',
+    toTalos(backedUp(-1000)),
+    ['minor-upgrade Talos 1.14'],
+  ],
   ['waits for that backup', toTalos(backedUp(90_000, asked('Talos 1.14'))), []],
   ['begins once it exists', toTalos(backedUp(1000, asked('Talos 1.14'))), ['UpgradeTalos']],
   [

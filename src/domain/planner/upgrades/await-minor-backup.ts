@@ -1,4 +1,5 @@
 /** Backs up a cluster before each minor upgrade, which cannot be undone in place. */
+import { backupRequestTime } from '../../backups/request-time';
 import { DAY_MS } from '../../shared/units';
 import { minorOf, minorsUp } from '../../versions/parse-version';
 import { awaitBackup } from '../disruption/await-backup';
@@ -40,13 +41,14 @@ function findMinorGoal(snapshot: ClusterSnapshot, product: Product): string | un
 
 function awaitBackupFor(snapshot: ClusterSnapshot, goal: string): Contribution | undefined {
   const { now, cluster } = snapshot;
-  const asked = cluster.backup?.minorUpgrade;
+  const { minorUpgrade: asked, lastFailure, newest } = cluster.backup ?? {};
   const isAsked = asked?.goal === goal && now.getTime() - asked.askedAt.getTime() < VALID_MS;
-  const failedAt = cluster.backup?.lastFailure?.at;
+  const failedAt = lastFailure?.at;
   if (isAsked && cluster.unprotectedUpgrade && failedAt !== undefined && failedAt >= asked.askedAt) {
     return undefined;
   }
-  const waiting = awaitBackup(snapshot, 'upgrade', isAsked ? asked.askedAt : now);
+  const since = isAsked ? asked.askedAt : backupRequestTime(now, newest?.takenAt);
+  const waiting = awaitBackup(snapshot, 'upgrade', since);
   if (waiting === undefined || (isAsked && waiting.steps.length === 0)) {
     return waiting;
   }

@@ -45,8 +45,7 @@ export class BackUpClusterHandler implements ICommandHandler<BackUpCluster> {
         );
       }
       refuse(refuseBackup(cluster));
-      const at = new Date();
-      await this.backups.ask(tx, cluster, at);
+      const at = await this.backups.ask(tx, cluster, new Date());
       await this.notices.post(tx, caller, cluster.id, 'requested a backup', reason);
       const detail = reason === undefined ? {} : { reason };
       await this.audit.allowed(tx, invocation, 'cluster.back-up', `cluster/${name}`, detail);
