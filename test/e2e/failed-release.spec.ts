@@ -44,7 +44,7 @@ test('a retry while the provider is offline waits, and upgrades on a new machine
     `UPDATE providers SET last_heartbeat_at = last_heartbeat_at - interval '11 minutes' WHERE name = '${SITE}'`,
   );
   await until('the wait is reported', READY_MS, async () =>
-    (await sh('quorate cluster explain shop')).includes('so only another one may bring it'),
+    (await sh('quorate cluster explain shop')).includes('so only a new machine may bring it'),
   );
   expect(await installation.sql(`SELECT FROM step_journal WHERE type = 'UpgradeTalos'`)).toEqual([]);
   expect(await versions()).toContainEqual({ talos_version: expect.stringContaining('1.13.8') });
