@@ -1,5 +1,5 @@
 import { A_SPEC, aCluster, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { down, pool } from '../../../../test/support/a-pool';
+import { CHECKED, down, pool, stored } from '../../../../test/support/a-pool';
 import { ago, failing, LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import { planCluster } from '../plan-cluster';
 
@@ -11,6 +11,10 @@ const rebooting = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
     facts: { contact: 'unreachable' },
     upgrade: { kind: 'upgrade', target: TARGET, sentAt: ago(10_000), bootId: 'earlier' },
   });
+const waiting = (isHeld: boolean): SnapshotBuilder =>
+  upgrading(pool(2))
+    .with({ spec: { ...CHECKED, talosVersion: TARGET } })
+    .leaving('z', stored('Waiting', { isHeld }));
 
 test.each<[string, string, SnapshotBuilder]>([
   ['a new cluster', 'bulk', aCluster(3)],
@@ -28,6 +32,8 @@ test.each<[string, string, SnapshotBuilder]>([
     rebooting(pool(3), 'x').marked('y', { replacementAsked: word }),
   ],
   ['an upgrade beside a pool that grows', 'urgent', upgrading(pool(4))],
+  ['an upgrade beside a worker whose hold is not recorded yet', 'urgent', waiting(false)],
+  ['an upgrade beside a worker whose hold is recorded', 'bulk-with-checks', waiting(true)],
   ['an upgrade with two voters', 'urgent', upgrading(living(1, 'ab'))],
 ])('the work of %s is %s', (_, urgency, given) => {
   expect(planCluster(given.build()).urgency).toBe(urgency);

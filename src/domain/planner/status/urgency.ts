@@ -49,11 +49,15 @@ function urgencyOf(snapshot: ClusterSnapshot, { state, steps }: ClusterPlan): Ur
   if (state === 'Deleting') {
     return 'bulk';
   }
+  const hasStep = (types: readonly ClusterStep['type'][]): boolean =>
+    steps.some(({ type }) => types.includes(type));
+  // A hold on a worker's data can be seen only while the worker is up, so its record must not wait in the queue.
+  if (hasStep(['RecordDeparture'])) {
+    return 'urgent';
+  }
   if (!wasReady && state !== 'Ready') {
     return bootstrappedAt === undefined ? 'bulk' : 'bulk-with-checks';
   }
-  const hasStep = (types: readonly ClusterStep['type'][]): boolean =>
-    steps.some(({ type }) => types.includes(type));
   const isUpgrade = state === 'Upgrading' || hasStep(UPGRADE_STEPS);
   return isUpgrade && !hasStep(URGENT_STEPS) && isHealthy(snapshot) ? 'bulk-with-checks' : 'urgent';
 }
