@@ -537,4 +537,27 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'the replacement of a worker that was already gone held up that of a control-plane machine',
+    scenarios: [
+      {
+        seed: 8500188,
+        lagMs: 60000,
+        clusters: [{ size: 'm', workers: 2 }],
+        incidents: [
+          { at: 61018, kind: 'cutFromPlatform', luck: 0.7357926636468619 },
+          { at: 170570, kind: 'rotateCa', luck: 0.6763806424569339 },
+          { at: 207353, kind: 'move', luck: 0.009290200658142567 },
+          { at: 228983, kind: 'cutFromPlatform', luck: 0.10118166473694146 },
+          { at: 337507, kind: 'rollPool', luck: 0.12611384061165154 },
+          { at: 407457, kind: 'move', luck: 0.4060830515809357 },
+          { at: 429836, kind: 'replaceWorker', luck: 0.08581764320842922 },
+          { at: 532163, kind: 'move', luck: 0.48972816579043865 },
+          { at: 589290, kind: 'protectWorker', luck: 0.45865883375518024 },
+          { at: 707279, kind: 'replaceControlPlaneMachine', luck: 0.9220114646013826 },
+        ],
+        dataDisks: true,
+      },
+    ],
+  },
 ];

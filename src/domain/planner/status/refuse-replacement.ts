@@ -27,6 +27,8 @@ interface Operation {
 export interface Replacements {
   readonly running: readonly Operation[];
   readonly asked: readonly Machine[];
+  /** The IDs of their control-plane machines that have no request any more, because their removal has begun. */
+  readonly replacedMembers: readonly string[];
 }
 
 /** An operation of a release up to 0.6.0 names no machine, and stands for every request. */
@@ -34,21 +36,24 @@ export const isReplacementOf = ({ machineId }: Operation, id: string): boolean =
 
 /**
  * Finds the replacements that cannot run beside the machine's. A worker may wait for its tenant without a limit, so it
- * holds up no control-plane machine, and no other worker once it is stranded.
+ * holds up no control-plane machine, and no other worker once it is stranded. Its operation outlasts its request,
+ * and holds up no control-plane machine then either.
  */
 export function findCompeting(
   { stuck }: Cluster,
   { role }: Machine,
-  { running, asked }: Replacements,
-): Replacements {
+  { running, asked, replacedMembers }: Replacements,
+): Pick<Replacements, 'running' | 'asked'> {
   const isStranded = ({ name }: Machine): boolean =>
     stuck.some((one) => one.name === name && one.waitsFor === STRANDED_DATA);
   const competes = (other: Machine): boolean =>
     other.role !== 'worker' || (role === 'worker' && !isStranded(other));
+  const mayReplaceMember = ({ machineId }: Operation): boolean =>
+    typeof machineId !== 'string' || replacedMembers.includes(machineId);
   return {
     running: running.filter((operation) => {
       const own = asked.filter(({ id }) => isReplacementOf(operation, id));
-      return own.length === 0 || own.some(competes);
+      return own.length > 0 ? own.some(competes) : role === 'worker' || mayReplaceMember(operation);
     }),
     asked: asked.filter(competes),
   };

@@ -51,11 +51,9 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
       const found = await this.machines.findByName(tx, cluster.id, asked.machine);
       const machine = existingMachine(found, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'remediate' }, machine);
-      const replacements = {
-        running: await this.repository.listUnfinished(tx, cluster.id, 'remediate'),
-        asked: await this.machines.listToReplace(tx, cluster.id),
-      };
-      const running = replacements.running.find((one) => isReplacementOf(one, machine.id));
+      const unfinished = await this.repository.listUnfinished(tx, cluster.id, 'remediate');
+      const replacements = await this.machines.readReplacements(tx, cluster.id, unfinished);
+      const running = unfinished.find((one) => isReplacementOf(one, machine.id));
       if (running !== undefined && isAsked(machine)) {
         return running;
       }

@@ -85,11 +85,33 @@ export class ClusterMachineRepository {
     return { ...machine, marks: machine.marks.filter(({ kind }) => kind !== 'replace') };
   }
 
-  /** Lists the machines whose replacement was requested. */
-  async listToReplace(tx: TenantTx, clusterId: string): Promise<Replacements['asked']> {
+  /** Adds their machines to the cluster's `running` replacements. */
+  async readReplacements(
+    tx: TenantTx,
+    clusterId: string,
+    running: Replacements['running'],
+  ): Promise<Replacements> {
     const client = clientOf(tx);
     const marks = await client.machineMark.findMany({ where: { clusterId, kind: 'replace' } });
-    return client.clusterMachine.findMany({ where: { id: { in: marks.map(({ machineId }) => machineId) } } });
+    const asked = await client.clusterMachine.findMany({
+      where: { id: { in: marks.map(({ machineId }) => machineId) } },
+    });
+    if (running.length === 0) {
+      return { running, asked, replacedMembers: [] };
+    }
+    const sets = await client.machineSet.findMany({
+      where: { clusterId, role: 'control-plane' },
+      select: { id: true },
+    });
+    const replaced = await client.remediation.findMany({
+      where: {
+        clusterId,
+        machineSetId: { in: sets.map(({ id }) => id) },
+        requestId: { in: running.flatMap(({ machineId }) => machineId ?? []) },
+      },
+      select: { requestId: true },
+    });
+    return { running, asked, replacedMembers: replaced.map(({ requestId }) => requestId) };
   }
 
   /** The Talos versions that the cluster's machines last reported, without the `v` prefix and without leaving workers. */

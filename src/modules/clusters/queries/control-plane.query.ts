@@ -65,10 +65,11 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
         replacements: await this.machines.lastReplacements(tx, row.id),
         machines: machines.items.filter(({ managed }) => managed),
         operations: operations.items,
-        requestedReplacements: {
-          running: await this.operations.listUnfinished(tx, row.id, 'remediate'),
-          asked: await this.machines.listToReplace(tx, row.id),
-        },
+        requestedReplacements: await this.machines.readReplacements(
+          tx,
+          row.id,
+          await this.operations.listUnfinished(tx, row.id, 'remediate'),
+        ),
         // A deleted cluster of the same name may have left backups.
         backups: backups.items.filter(({ clusterId }) => clusterId === row.id),
       };

@@ -112,10 +112,15 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
       } else if (verb === 'remediate') {
         admitToMachine(caller, { resource: 'cluster-machine', verb }, found);
         refuse(
-          refuseUnlessReplaceable(row, found, {
-            running: await this.operations.listUnfinished(tx, row.id, 'remediate'),
-            asked: await this.machines.listToReplace(tx, row.id),
-          }),
+          refuseUnlessReplaceable(
+            row,
+            found,
+            await this.machines.readReplacements(
+              tx,
+              row.id,
+              await this.operations.listUnfinished(tx, row.id, 'remediate'),
+            ),
+          ),
         );
       } else {
         admitToMachine(caller, { resource: 'cluster-machine', verb: 'repair' }, found);
