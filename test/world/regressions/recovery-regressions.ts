@@ -409,4 +409,35 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a restored machine that started with untried patches returns to the last good ones when its controller manager crashes',
+    scenarios: [
+      {
+        seed: 8500152,
+        lagMs: 30000,
+        clusters: [
+          { size: 'xs', workers: 0 },
+          { size: 'xs', workers: 0, isHidden: false },
+        ],
+        incidents: [
+          { at: 62143, kind: 'rollHungPool', luck: 0.07978138490580022 },
+          { at: 244303, kind: 'pause', luck: 0.09454553457908332 },
+          { at: 430404, kind: 'patchByReplacement', luck: 0.66310730506666 },
+          { at: 500994, kind: 'rebootMachine', luck: 0.5682003912515938 },
+          { at: 597807, kind: 'failInstalls', luck: 0.444115724414587 },
+          { at: 840450, kind: 'rebootMachine', luck: 0.41862030839547515 },
+          { at: 856231, kind: 'hangMachine', luck: 0.7663200043607503 },
+          { at: 878301, kind: 'loseSite', luck: 0.7930006496608257 },
+          { at: 972787, kind: 'hangMachine', luck: 0.554710153490305 },
+          { at: 996434, kind: 'hangMachine', luck: 0.30220385477878153 },
+          { at: 1064977, kind: 'leaderPatch', luck: 0.9865655626635998 },
+          { at: 1116685, kind: 'hangMachine', luck: 0.6867341329343617 },
+          { at: 1335602, kind: 'replace', luck: 0.40645132423378527 },
+          { at: 1480246, kind: 'rebootMachine', luck: 0.17644061776809394 },
+        ],
+        dataDisks: true,
+        neverFixed: ['retry', 'returnToRelease'],
+      },
+    ],
+  },
 ];

@@ -12,6 +12,18 @@ const rolledBack = (more: Partial<MachineView>): SnapshotBuilder =>
   });
 const sparing = (given: SnapshotBuilder): SnapshotBuilder =>
   given.set({ id: 'cps', name: 'control-planes', replicas: 1, sparesNewMachines: true });
+const crashed = (crashes: number): MachineView['history'] => ({
+  healthyAt: T0,
+  runs: { 'kube-controller-manager': { changedAt: T0, crashes } },
+});
+const restored = (more: Partial<MachineView> = {}, members = 1): SnapshotBuilder =>
+  living(members).marked('a', {
+    newPatches: 'due',
+    goodConfigHash: 'good',
+    configAppliedAt: T0,
+    history: crashed(2),
+    ...more,
+  });
 const RESTORE = {
   backupId: 'b',
   clusterId: 'cluster',
@@ -62,6 +74,20 @@ test.each<[string, SnapshotBuilder, string[]]>([
     [],
   ],
   ['nor does one that is still starting', sparing(living(1)).marked('a', { history: {} }), []],
+  ['patches with which a restored machine crashes are taken from all machines', restored(), ['all']],
+  ['one crash takes nothing back', restored({ history: crashed(1) }), []],
+  ['nor does a crash during the restore', restored().with({ restore: RESTORE }), []],
+  ['nor one with the last good patches', restored({ newPatches: undefined }), []],
+  ['nor one with patches that change only other machines', restored({ goodConfigHash: 'hash' }), []],
+  ['nor one before the new patches have arrived', restored({ desiredConfigHash: 'new' }), []],
+  ['a later config is left to its verification', restored({ configAppliedAt: LATE }), []],
+  [
+    'patches stay if the component has led with them on another member',
+    restored({}, 3).marked('b', {
+      history: { runs: { 'kube-controller-manager': { changedAt: T0, hasLed: true } } },
+    }),
+    [],
+  ],
 ])('%s', (_, given, machines) => {
   const steps = planRevert(given.build());
   expect(steps.map((one) => one.type === 'RevertPatches' && (one.machines ?? 'all'))).toEqual(machines);

@@ -2,6 +2,7 @@
  * Reverts a machine set to its last good patches after a config has failed, so that its other changes go on. If the
  * patches may be innocent, only its new machines revert, until a machine is healthy with the template's config.
  */
+import { hasCrashingComponent } from '../../machines/component-runs';
 import {
   isInService,
   type ClusterSnapshot,
@@ -10,6 +11,7 @@ import {
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
 import { describeRejection, finalRejection, haltedRollouts } from '../observe/changes/config-status';
+import { controlPlaneMachines } from '../observe/changes/judge-trial';
 import { talosVersionState } from '../observe/changes/observe-talos-versions';
 import { isMachineReady } from '../observe/health/machine-health';
 import { activeMachines } from '../observe/supply/member-machines';
@@ -23,8 +25,44 @@ export const planRevert = (snapshot: ClusterSnapshot): readonly ClusterStep[] =>
 function planSet(snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep | undefined {
   const machine = haltedRollouts(snapshot).get(set.id);
   return machine?.configRejection === undefined
-    ? endRevertOfNewMachines(snapshot, set)
+    ? (revertAfterRestore(snapshot, set) ?? endRevertOfNewMachines(snapshot, set))
     : revertAfterFailure(snapshot, set, machine, machine.configRejection);
+}
+
+/**
+ * A machine that does not start with the last good patches restores etcd with the new ones. That config has no previous
+ * one to roll back to, so the last good patches go through the rollout, which undoes them if they are worse.
+ */
+function revertAfterRestore(
+  snapshot: ClusterSnapshot,
+  { id: setId }: MachineSetView,
+): ClusterStep | undefined {
+  const { bootstrappedAt, restore } = snapshot.cluster;
+  if (bootstrappedAt === undefined || restore !== undefined) {
+    return undefined;
+  }
+  const members = controlPlaneMachines(snapshot).filter((m) => m.setId === setId);
+  const machine = members.find(
+    (m) => hasStartedWithNewPatches(m, bootstrappedAt) && hasCrashingComponent(m.history),
+  );
+  if (machine === undefined || !hasCrashingComponent(...members.map(({ history }) => history))) {
+    return undefined;
+  }
+  const because = `${machine.hostname} was restored with the new patches, and its controller manager or scheduler keeps crashing`;
+  return step('RevertPatches', machine.hostname, because, { setId });
+}
+
+function hasStartedWithNewPatches(machine: MachineView, bootstrappedAt: Date): boolean {
+  const { newPatches, configAppliedAt, configChange, configHash, desiredConfigHash, goodConfigHash } =
+    machine;
+  const hasNewPatches =
+    newPatches === 'due' && configHash === desiredConfigHash && goodConfigHash !== configHash;
+  return (
+    hasNewPatches &&
+    configChange === undefined &&
+    configAppliedAt !== undefined &&
+    configAppliedAt <= bootstrappedAt
+  );
 }
 
 const endRevertOfNewMachines = (snapshot: ClusterSnapshot, set: MachineSetView): ClusterStep | undefined =>

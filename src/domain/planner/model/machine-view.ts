@@ -51,7 +51,7 @@ export interface MachineInstallationView {
 export interface MachineConfigView {
   /** A hash of the inputs of the config that the machine should have. */
   readonly desiredConfigHash: string;
-  /** After a rollback, a rejection or a call for a reboot, the hash of the desired config with the last good patches. */
+  /** After a rollback, a rejection, a call for a reboot or a crash with new patches, the hash of the desired config with the last good patches. */
   readonly goodConfigHash: string | undefined;
   /** The desired config only starts or stops the autoscaler, or completes a new machine's with its serving chain. */
   readonly needsNoWindow: true | undefined;

@@ -4,7 +4,7 @@ import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/clus
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { MachineRow } from '../cluster-rows';
 import { machineConfigInput } from './machine-config-inputs';
-import { hasWorkingRelease, talosVersionFor } from './successor-inputs';
+import { hasWorkedWithConfig, hasWorkingRelease, talosVersionFor } from './successor-inputs';
 
 const WORKING = '1.13.8';
 const TARGET = A_SPEC.talosVersion;
@@ -61,6 +61,17 @@ test.each([
     const machine = aMachineRow('a', values);
     expect(talosVersionFor(cluster, 'control-plane', machine)).toBe(version);
     expect(hasWorkingRelease(cluster, 'control-plane', machine)).toBe(hasJoinedWithIt);
+  },
+);
+
+test.each([
+  [1, true],
+  [2, false],
+])(
+  'whether a healthy machine has worked with its config after %i crashes of a component',
+  (crashes, expected) => {
+    const history = { healthyAt: T0, runs: { 'kube-scheduler': { changedAt: T0, crashes } } };
+    expect(hasWorkedWithConfig(aMachineRow('a', configured(TARGET, { history })))).toBe(expected);
   },
 );
 

@@ -1,4 +1,5 @@
 /** The release and the patches with which a new machine starts, while those of the template are in doubt. */
+import { hasCrashingComponent } from '../../../domain/machines/component-runs';
 import { hasFailedSinceConfig } from '../../../domain/machines/machine-history';
 import { hasOutage } from '../../../domain/machines/machine-outages';
 import type { MachineSetView } from '../../../domain/planner/model/cluster-snapshot';
@@ -52,11 +53,16 @@ export function hasWorkingRelease(cluster: ClusterRow, role: Role, machine: Mach
 export const hasNewPatches = (rows: ClusterRows, { id, role }: MachineSetView): boolean =>
   role === 'control-plane' && rows.cluster.goodPatches !== undefined && !hasProvenPatches(rows, id);
 
-/** Whether the machine has been healthy since it got its config, and has not been wiped. */
+/** Whether the machine has been healthy since it got its config, and has not been wiped. A crashing component is ready at times. */
 export function hasWorkedWithConfig({ history, facts, configAppliedAt, resetSentAt }: MachineRow): boolean {
   const isWiped = resetSentAt !== undefined || facts?.contact === 'maintenance';
   const hasStarted = history.healthyAt !== undefined && history.milestones === undefined;
-  return hasStarted && !isWiped && !hasFailedSinceConfig(history, configAppliedAt);
+  return (
+    hasStarted &&
+    !isWiped &&
+    !hasFailedSinceConfig(history, configAppliedAt) &&
+    !hasCrashingComponent(history)
+  );
 }
 
 /** Lists the machines that new ones replace, until they have left etcd. */

@@ -1,4 +1,5 @@
 /** Builds the planner's snapshot of a cluster from stored rows and fresh probe results. */
+import { hasCrashingComponent } from '../../../domain/machines/component-runs';
 import { completedRotations } from '../../../domain/machine-config/secrets/rotate-cas';
 import { needsGatewayPort, usesGatewayPort } from '../../../domain/clusters/gateway-ports';
 import { machineHostname } from '../../../domain/clusters/machine-hostname';
@@ -169,8 +170,6 @@ function machineViewOf(
   const drainSkipAsked = marked('skip-drain');
   const isLocked = rows.cluster.spec.machines.some((m) => m.machineId === machine.id && m.locked);
   const { configRejection } = machine;
-  const mayRevert =
-    configRejection?.rolledBack ?? configRejection?.rejectedAtOnce ?? configRejection?.needsReboot;
   const { cluster } = rows;
   const lacksPort = cluster.gatewayPortOnDemand === true && cluster.gatewayPort === undefined;
   return [
@@ -193,10 +192,21 @@ function machineViewOf(
       needsNoWindow:
         (machine.configHash !== desiredConfigHash && needsNoWindow(rows, set, machine, settings, input)) ||
         undefined,
-      goodConfigHash: mayRevert ? inputHash(goodInput(rows, set, machine, settings)) : undefined,
+      goodConfigHash: mayRevert(machine, newPatches)
+        ? inputHash(goodInput(rows, set, machine, settings))
+        : undefined,
       wantedSchematic: wanted,
       awaitsImage: missing && true,
       awaitsGatewayPort: (lacksPort && usesGatewayPort(cluster, { ...machine, role: set.role })) || undefined,
     },
   ];
 }
+
+const mayRevert = (
+  { configRejection, history }: MachineRow,
+  newPatches: MachineView['newPatches'],
+): boolean =>
+  configRejection?.rolledBack ??
+  configRejection?.rejectedAtOnce ??
+  configRejection?.needsReboot ??
+  (newPatches === 'due' && hasCrashingComponent(history));
