@@ -1,4 +1,5 @@
 /** What people do for a cluster that has not converged after the faults ended. */
+import type { ClusterSpec } from '../../src/domain/clusters/cluster-spec';
 import type { StuckObject } from '../../src/domain/planner/model/cluster-plan';
 import type { StoredMove } from '../../src/domain/planner/model/move-view';
 import type { Verdict } from '../../src/domain/planner/model/verdict';
@@ -24,7 +25,17 @@ function waitsInVain(world: World, cluster: Row): boolean {
     });
 }
 
-/** An operator names a provider that works, and a tenant runs the restore or starts the maintenance that the status advises. */
+/** A restore supersedes the operation that held the backup waiver. With backups off, only a new waiver ends the wait. */
+function isWaiverAdvisedAfterRestore(world: World, cluster: Row): boolean {
+  const where = { clusterId: cluster['id'], kind: 'restore', state: 'Running' };
+  return (
+    (cluster['spec'] as ClusterSpec).features.backupIntervalSeconds === 0 &&
+    JSON.stringify(cluster['explain']).includes('sync with allowUnprotected') &&
+    world.database.table('operation').find({ where }).length > 0
+  );
+}
+
+/** An operator names a provider that works, and a tenant restores, starts the maintenance or syncs as the status advises. */
 export function followAdvice(
   { world, orders, clusters, advice }: IncidentTarget,
   waitedMs: number,
@@ -51,6 +62,10 @@ export function followAdvice(
     if (JSON.stringify(cluster['explain']).includes('quorate cluster window start')) {
       advice.note(name, 'start of the maintenance');
       return [orders.startMaintenance(tenant, name)];
+    }
+    if (isWaiverAdvisedAfterRestore(world, cluster)) {
+      advice.note(name, 'sync with allowUnprotected');
+      return [orders.change(tenant, name, (spec) => spec)];
     }
     return [];
   });

@@ -560,4 +560,31 @@ export const REPAIR_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a restore ended the backup waiver of a pending reboot, and nobody synced again as the status advised',
+    scenarios: [
+      {
+        seed: 8500806,
+        lagMs: 30000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 25936, kind: 'changeConfig', luck: 0.6480546104721725 },
+          { at: 67378, kind: 'lostAnswers', luck: 0.6344846317078918 },
+          { at: 167903, kind: 'cutFromPlatform', luck: 0.20617787982337177 },
+          { at: 235962, kind: 'rollAtQuota', luck: 0.5883501663338393 },
+          { at: 293467, kind: 'autoscale', luck: 0 },
+          { at: 460436, kind: 'raiseAlarm', luck: 0.5150623226072639 },
+          { at: 467354, kind: 'lostAnswers', luck: 0.3144321341533214 },
+          { at: 512265, kind: 'lostAnswers', luck: 0.18148694513365626 },
+          { at: 624658, kind: 'raiseAlarm', luck: 0.3626913905609399 },
+          { at: 651866, kind: 'hangMachine', luck: 0.10605538985691965 },
+          { at: 701806, kind: 'raiseAlarm', luck: 0.5377928768284619 },
+          { at: 749731, kind: 'changeConfig', luck: 0.6504173930734396 },
+          { at: 811826, kind: 'destroyMachine', luck: 0.8044343506917357 },
+          { at: 827946, kind: 'pause', luck: 0.8037808451335877 },
+          { at: 1106799, kind: 'restoreOldThenLose', luck: 0.775319246109575 },
+        ],
+      },
+    ],
+  },
 ];
