@@ -4,6 +4,7 @@ import {
   MaintenanceRecord,
   platformVersionsOf,
   carriedConfigOf,
+  hasOpenTenantChange,
 } from '../../domain/maintenance/maintenance-record';
 import { BlockedDrain } from '../../domain/planner/model/stored/rollout';
 import { BackupStatus, type BackupView } from '../../domain/planner/model/stored/backups';
@@ -23,6 +24,7 @@ export function maintenanceOf(row: ClusterRecord): MaintenanceView {
     settled: row.settledChanges,
     platformVersions: platformVersionsOf(record),
     ...given('carried', carriedConfigOf(record, row.settledChanges)),
+    ...(hasOpenTenantChange(record, row.settledChanges) && { hasTenantChange: true }),
     ...given('requestedAt', row.changesRequestedAt),
     ...given('reachedTalos', row.reachedTalos),
     ...given('provenTalos', row.provenTalos ?? row.reachedTalos),

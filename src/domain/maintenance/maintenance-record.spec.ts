@@ -1,4 +1,4 @@
-import { carriedConfigOf, recordRequest } from './maintenance-record';
+import { carriedConfigOf, hasOpenTenantChange, recordRequest } from './maintenance-record';
 
 const state = (requestedChanges: number, reason: string): Parameters<typeof recordRequest>[1] => ({
   requestedChanges,
@@ -22,4 +22,11 @@ test("a second request keeps the platform's config carried until that request is
     { request: 6, hasTenantChange: true },
     undefined,
   ]);
+});
+
+test("a tenant's change stays open through a later request, until it is settled", () => {
+  const changed = recordRequest({}, state(4, 'AllApplied'), true);
+  const started = recordRequest(changed, state(5, 'Rebooting'), false);
+  expect([4, 5].map((settled) => hasOpenTenantChange(started, settled))).toEqual([true, false]);
+  expect(hasOpenTenantChange(recordRequest({}, state(4, 'OutsideWindow'), false), 4)).toBe(false);
 });

@@ -29,6 +29,8 @@ export const MaintenanceRecord = z.object({
   budgetsOverriddenAt: z.string().optional(),
   /** The latest request for changes that also started a config change of the platform. It counts until it is settled. */
   carried: z.object({ request: z.number(), hasTenantChange: z.boolean() }).optional(),
+  /** The latest request for changes that was a tenant's change of the spec. It counts until it is settled. */
+  tenantRequest: z.number().optional(),
   /** The tenant postponed the planned patch upgrades. */
   postponedUntil: z.string().optional(),
   /** The latest time that an operator ignored the window. */
@@ -128,10 +130,11 @@ interface RequestState {
 
 /** The record after someone asks for changes at once. A pending config that nobody had asked for is the platform's. */
 export function recordRequest(
-  record: MaintenanceRecord,
+  earlier: MaintenanceRecord,
   { requestedChanges, settledChanges, conditions }: RequestState,
   isTenantChange: boolean,
 ): MaintenanceRecord {
+  const record = isTenantChange ? { ...earlier, tenantRequest: requestedChanges + 1 } : earlier;
   const open = carriedConfigOf(record, settledChanges);
   const isPending = conditions.some(
     ({ type, reason }) => type === 'ConfigUpToDate' && PENDING.includes(reason),
@@ -148,6 +151,11 @@ export const carriedConfigOf = (
   settledChanges: number,
 ): MaintenanceRecord['carried'] =>
   carried !== undefined && carried.request > settledChanges ? carried : undefined;
+
+export const hasOpenTenantChange = (
+  { tenantRequest = 0 }: MaintenanceRecord,
+  settledChanges: number,
+): boolean => tenantRequest > settledChanges;
 
 /** The versions in the spec that the platform chose. */
 export const platformVersionsOf = ({ upgradedFrom }: MaintenanceRecord): VersionPart[] =>

@@ -105,6 +105,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     requestedAt: VALUE,
     settled: VALUE,
     carried: { hasTenantChange: VALUE },
+    hasTenantChange: VALUE,
     patchedAt: VALUE,
     upgradedAt: VALUE,
     talosChosenAt: VALUE,

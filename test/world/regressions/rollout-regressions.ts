@@ -366,4 +366,30 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: "A start of maintenance let a tenant's change succeed while a budget blocked its reboot",
+    scenarios: [
+      {
+        seed: 8500847,
+        lagMs: 30000,
+        clusters: [{ size: 'm', workers: 1 }],
+        incidents: [
+          { at: 634, kind: 'changeConfig', luck: 0.8495111716911197 },
+          { at: 78422, kind: 'hangMachine', luck: 0.6043944817502052 },
+          { at: 201370, kind: 'hangMachine', luck: 0.41801252239383757 },
+          { at: 214337, kind: 'rollPool', luck: 0.9817104798275977 },
+          { at: 225792, kind: 'changeConfig', luck: 0.0877629213500768 },
+          { at: 376612, kind: 'changeConfig', luck: 0.7117647184059024 },
+          { at: 411361, kind: 'defragment', luck: 0.6847251479048282 },
+          { at: 414749, kind: 'changeConfig', luck: 0.06581081869080663 },
+          { at: 416553, kind: 'changeConfig', luck: 0.41753719630651176 },
+          { at: 435241, kind: 'changeConfig', luck: 0.30674437317065895 },
+          { at: 551309, kind: 'hangDuringBackup', luck: 0.5077997641637921 },
+          { at: 622461, kind: 'changeConfig', luck: 0.2049961993470788 },
+          { at: 631364, kind: 'unlistMachine', luck: 0.06625788938254118 },
+          { at: 867464, kind: 'defragment', luck: 0.42200500634498894 },
+        ],
+      },
+    ],
+  },
 ];

@@ -63,6 +63,8 @@ export interface MaintenanceView {
   readonly settled: number;
   /** The requested work includes a config change that the platform had pending. */
   readonly carried?: { readonly hasTenantChange: boolean };
+  /** The requested work includes a tenant's change of the spec, whatever was requested after it. */
+  readonly hasTenantChange?: true;
   /** When the latest patch upgrade began. */
   readonly patchedAt?: Date;
   /** When the platform last began an upgrade that keeps to the window. */

@@ -196,6 +196,13 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     ['a newer config of the platform', blocked({ kind: 'config', goal: 'platform' }), false],
     ["a tenant's change since the block", CHANGED_SINCE, true],
     ["a tenant's change before the first attempt", CARRIED, true],
+    ['a start of maintenance', { ...ASKED, startedAt: ago(1000) }, false],
+    ["a start during a tenant's change", { ...ASKED, hasTenantChange: true, startedAt: ago(1000) }, true],
+    [
+      "a tenant's change that the platform's upgrade followed",
+      { ...ASKED, hasTenantChange: true, requestedAt: ago(HOUR), upgradedAt: ago(1000) },
+      true,
+    ],
     [
       'a later attempt with that change',
       blocked({ kind: 'config', goal: 'new', at: ago(25 * HOUR), holdsTenantChange: true }),

@@ -80,7 +80,8 @@ const carriesPlatformChange = (
 export function holdsTenantChange(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const block = rebootBlockOf(snapshot, machine);
   if (block === undefined) {
-    return snapshot.cluster.maintenance?.carried?.hasTenantChange === true;
+    const { hasTenantChange, carried } = snapshot.cluster.maintenance ?? {};
+    return hasTenantChange === true || carried?.hasTenantChange === true;
   }
   const isChanged = currentBlock(snapshot, 'config') === undefined && isRequested(snapshot);
   return block.holdsTenantChange === true || isChanged;
