@@ -203,6 +203,30 @@ describe('a support session', () => {
     expect((await pause('demo', token)).body.code).toBe('FORBIDDEN');
   });
 
+  test('may repeat its request for a replacement, and gets the same operation', async () => {
+    const { token, id } = (await open(['second'])).body;
+    await api.send('POST', `tenants/acme/support-sessions/${id}:elevate`, {
+      token: staff,
+      body: { reason: REASON, clusters: ['second'] },
+    });
+    await api.sql.query(
+      `WITH machine AS (
+         INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready)
+         SELECT gen_random_uuid(), tenant_id, id, 's', 'w', 'worker', false, 'Running', true
+         FROM clusters WHERE name = 'second' RETURNING *)
+       INSERT INTO machine_requests (id, tenant_id, cluster_id, request_set_id, provider_id, name, spec)
+       SELECT id, tenant_id, cluster_id, id, id, name, '{}' FROM machine`,
+    );
+    const replace = (): Promise<Answered> =>
+      api.send('POST', 'tenants/acme/clusters/second/machines/w:remediate', {
+        token,
+        body: { reason: REASON },
+      });
+    const { body } = await replace();
+    expect(body).toMatchObject({ kind: 'remediate' });
+    expect((await replace()).body).toMatchObject({ id: body.id });
+  });
+
   test("is visible in whoami and in the tenant's list, without its token", async () => {
     const { token, id } = (await open(['demo'])).body;
     const me = (await api.send('GET', 'whoami', { token })).body;

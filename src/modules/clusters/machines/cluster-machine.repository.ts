@@ -99,19 +99,20 @@ export class ClusterMachineRepository {
     if (running.length === 0) {
       return { running, asked, replacedMembers: [] };
     }
-    const sets = await client.machineSet.findMany({
-      where: { clusterId, role: 'control-plane' },
-      select: { id: true },
+    const records = await client.remediation.findMany({
+      where: { clusterId, requestId: { in: running.flatMap(({ machineId }) => machineId ?? []) } },
     });
-    const replaced = await client.remediation.findMany({
+    // A support session cannot read machine sets, so the old machine or its successor tells the role.
+    const workers = await client.clusterMachine.findMany({
       where: {
-        clusterId,
-        machineSetId: { in: sets.map(({ id }) => id) },
-        requestId: { in: running.flatMap(({ machineId }) => machineId ?? []) },
+        role: 'worker',
+        id: { in: records.flatMap((one) => [one.requestId, one.replacementRequestId ?? one.requestId]) },
       },
-      select: { requestId: true },
     });
-    return { running, asked, replacedMembers: replaced.map(({ requestId }) => requestId) };
+    const replacedMembers = records
+      .filter((one) => !workers.some(({ id }) => id === one.requestId || id === one.replacementRequestId))
+      .map(({ requestId }) => requestId);
+    return { running, asked, replacedMembers };
   }
 
   /** The Talos versions that the cluster's machines last reported, without the `v` prefix and without leaving workers. */
