@@ -29,8 +29,12 @@ export class Outcomes {
 
   /** Call it before an action, and call the result after it. */
   watch(action: Action): () => void {
-    if (action.kind === 'ApplyConfig' || action.kind === 'Upgrade') {
-      action.machine.changedAt = this.world.clock.now;
+    const { kind, machine } = action;
+    if (kind === 'ApplyConfig' || kind === 'Upgrade') {
+      machine.changedAt = this.world.clock.now;
+      if (kind === 'Upgrade' || !machine.isInstalled) {
+        machine.gotReleaseAt = machine.changedAt;
+      }
     }
     this.working.checkAction(action);
     const checks = [watchWithdrawals(this.world, action), this.failed.watch(action)];

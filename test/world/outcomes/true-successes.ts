@@ -148,7 +148,7 @@ export class TrueSuccesses {
         m.exists &&
         m.memberId !== undefined &&
         m.breakage !== undefined &&
-        m.changedAt >= createdAt.getTime(),
+        m.brokenAt >= createdAt.getTime(),
     );
     if (broken !== undefined) {
       this.world.break(

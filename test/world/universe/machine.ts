@@ -106,6 +106,8 @@ export class Machine {
   readonly slots = new BootSlots();
   /** When it last got a config or a release. */
   changedAt = 0;
+  /** When it last got a release, by its installation or an upgrade. */
+  gotReleaseAt = 0;
   wipedAt: number | undefined;
   config: Config | undefined;
   /** The config that it had before its wipe, until the Node that it registered with it is deleted. */
@@ -161,6 +163,11 @@ export class Machine {
     return this.isControlPlane
       ? (breakageOfRelease(this.talosVersion) ?? this.kubernetes.breakage)
       : undefined;
+  }
+
+  /** When it last got what breaks it. A config is not the cause of what only its release breaks. */
+  get brokenAt(): number {
+    return this.kubernetes.breakage === undefined ? this.gotReleaseAt : this.changedAt;
   }
 
   private newKubernetes(): KubernetesParts {
