@@ -28,6 +28,8 @@ import { BackupContents } from '../modules/backups/backup-contents';
 import { CheckApis } from '../modules/checks/check-api';
 import { ClusterInspector } from '../modules/clusters/ports/cluster-inspector';
 import { RestClusterVolumes } from '../infrastructure/kubernetes/volumes/rest-cluster-volumes';
+import { RestTokenSecrets } from '../infrastructure/kubernetes/rest-token-secrets';
+import { TokenSecrets } from '../modules/clusters/ports/token-secrets';
 import { ClusterVolumes } from '../modules/clusters/ports/cluster-volumes';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { IdentityProviders } from '../modules/identity/identity-providers';
@@ -73,6 +75,11 @@ const providers: Provider[] = [
     ClusterVolumes,
     [SystemPrisma, ClusterSecrets],
     (prisma, secrets) => new RestClusterVolumes(prisma, secrets),
+  ),
+  provide(
+    TokenSecrets,
+    [SystemPrisma, ClusterSecrets],
+    (prisma, secrets) => new RestTokenSecrets(prisma, secrets),
   ),
   provide(DerivedKeys, [Config], ({ values }) => new DerivedKeys(values.SECRETS_KEY)),
   provide(PageTokens, [DerivedKeys], (keys) => new PageTokens(keys)),

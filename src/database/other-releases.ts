@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { DomainError } from '../domain/shared/errors';
 import { RELEASE } from '../platform/release';
 import { SystemPrisma } from './prisma/prisma-clients';
 import { refusalOf } from './prisma/prisma-errors';
@@ -11,6 +12,17 @@ export const RELEASE_SUFFIX = ` release ${RELEASE}`;
 @Injectable()
 export class OtherReleases {
   constructor(private readonly prisma: SystemPrisma) {}
+
+  /** Throws SERVERS_UPGRADING if one runs. `refusal` says what cannot be done. */
+  async refuse(refusal: string): Promise<void> {
+    if (await this.areRunning()) {
+      throw new DomainError(
+        'unavailable',
+        'SERVERS_UPGRADING',
+        `${refusal} while servers of another release run`,
+      );
+    }
+  }
 
   /** A transaction pooler can hide a process's name, but not a worker's session, which bypasses the pooler. */
   async areRunning(): Promise<boolean> {

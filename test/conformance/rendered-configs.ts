@@ -5,9 +5,13 @@ import type { MachineConfigInput } from '../../src/domain/machine-config/machine
 import { renderMachineConfig } from '../../src/domain/machine-config/render/render-machine-config';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { managedPatches } from '../../src/domain/platform-config/managed-patches';
-import { generateSecretsBundle } from '../../src/infrastructure/pki/generate-secrets-bundle';
+import {
+  generateFreshSecrets,
+  generateSecretsBundle,
+} from '../../src/infrastructure/pki/generate-secrets-bundle';
 import { RsaKeyPool } from '../../src/infrastructure/pki/rsa-key-pool';
-import { konnectivityPatch } from '../../src/domain/konnectivity/server-patch';
+import { rotateCas } from '../../src/domain/machine-config/secrets/rotate-cas';
+import { konnectivityPatch, withVerifyingKeys } from '../../src/domain/konnectivity/server-patch';
 
 /** The last release of each minor, and a Kubernetes that it runs. */
 const RELEASES = [
@@ -31,9 +35,15 @@ export function describeRenderedConfigs(
   newestMinor = Infinity,
 ): void {
   let secrets: SecretsBundle;
+  /** The secrets in the first two phases of a rotation of every key. */
+  let rotating: SecretsBundle[];
   beforeAll(async () => {
     const pool = new RsaKeyPool({ size: 0, modulusLength: 2048 });
     secrets = await generateSecretsBundle('1.13.9', pool, new Date());
+    const fresh = await generateFreshSecrets(secrets, new Date(), await pool.take());
+    const scope = { trustdToken: true, discoveryIdentity: false, aggregatorCa: true, signingKey: true };
+    const first = rotateCas(secrets, fresh, scope);
+    rotating = [first, rotateCas(first, fresh, scope)];
     pool.close();
   });
   const expectValid = (input: MachineConfigInput): void =>
@@ -65,8 +75,26 @@ export function describeRenderedConfigs(
 
       it('are valid with konnectivity', () => {
         const patches = managedPatches({ role: 'control-plane', contractVersion: talosVersion });
-        expectValid(input({ role: 'control-plane', patches: [...patches, konnectivityPatch(false)] }));
+        expectValid(input({ role: 'control-plane', patches: [...patches, konnectivityPatch({})] }));
       });
+
+      if (minorOf(talosVersion) >= 14) {
+        it.each([talosVersion, '1.11.6'])(
+          'are valid while a rotation replaces every key, in the layout of %s',
+          (contractVersion) => {
+            for (const phase of rotating) {
+              const patches = withVerifyingKeys(
+                [
+                  ...managedPatches({ role: 'control-plane', contractVersion }),
+                  konnectivityPatch({ servesChain: true, reviewsBothKeys: true }),
+                ],
+                phase.verifyingKeys,
+              );
+              expectValid(input({ contractVersion, patches, secrets: phase, acceptsBothKeys: true }));
+            }
+          },
+        );
+      }
 
       it('are valid in every earlier layout, which a cluster keeps through its upgrades', () => {
         for (const [contractVersion] of RELEASES.filter(

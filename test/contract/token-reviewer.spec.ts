@@ -9,7 +9,7 @@ import { until } from '../support/simulated-cloud';
 
 const ISSUERS = ['https://quorate.test/clusters/1', 'https://shop.acme.test:8443'];
 const AGENT = 'system:serviceaccount:kube-system:konnectivity-agent';
-const [own, other] = [1, 2].map(() => generateKeyPairSync('rsa', { modulusLength: 2048 }));
+const [own, other, next] = [1, 2, 3].map(() => generateKeyPairSync('rsa', { modulusLength: 2048 }));
 const now = Math.floor(Date.now() / 1000);
 
 const encode = (part: object): string => Buffer.from(JSON.stringify(part)).toString('base64url');
@@ -36,15 +36,21 @@ const send = (to: number, token: unknown): Promise<Response> =>
     body: JSON.stringify({ spec: { token } }),
   });
 
-async function review(token: unknown): Promise<unknown> {
-  return ((await (await send(port, token)).json()) as { status: unknown }).status;
+async function review(token: unknown, to: number = port): Promise<unknown> {
+  return ((await (await send(to, token)).json()) as { status: unknown }).status;
 }
 
 /** Returns the port. */
-async function startReviewer(configOf: (publicKeyFile: string, port: number) => string): Promise<number> {
+async function startReviewer(configOf: typeof reviewerConfig, keyFiles = ['key.pub']): Promise<number> {
   const chosen = await freePort();
   const file = `${directory}/${chosen}.cfg`;
-  writeFileSync(file, configOf(`${directory}/key.pub`, chosen));
+  writeFileSync(
+    file,
+    configOf(
+      keyFiles.map((name) => `${directory}/${name}`),
+      chosen,
+    ),
+  );
   const env = { ...process.env, ISSUERS: ISSUERS.join(' ') };
   processes.push(spawn('haproxy', ['-db', '-f', file], { env, stdio: 'inherit' }));
   await until('HAProxy answers', () => send(chosen, ''));
@@ -54,6 +60,7 @@ async function startReviewer(configOf: (publicKeyFile: string, port: number) => 
 beforeAll(async () => {
   directory = mkdtempSync(`${tmpdir()}/quorate-reviewer-`);
   writeFileSync(`${directory}/key.pub`, own!.publicKey.export({ type: 'spki', format: 'pem' }));
+  writeFileSync(`${directory}/next.pub`, next!.publicKey.export({ type: 'spki', format: 'pem' }));
   port = await startReviewer(reviewerConfig);
 });
 
@@ -105,6 +112,14 @@ describe.each([
 
   beforeAll(async () => {
     reporting = await startReviewer((...args) => withParsingReport(configOf(...args)));
+  });
+
+  test('accepts tokens of the old and the new key during a rotation, and of no other', async () => {
+    const rotating = await startReviewer(configOf, ['key.pub', 'next.pub']);
+    const reviews = [own, next, other].map((pair) => review(tokenWith({}, pair!.privateKey), rotating));
+    expect(await Promise.all(reviews)).toMatchObject(
+      [true, true, false].map((authenticated) => ({ authenticated })),
+    );
   });
 
   test("parses the claims of an agent's token", async () => {

@@ -108,6 +108,40 @@ test('a CA rotation starts once, and not while a config rollout is halted', asyn
   expect(rows).toEqual([{ asked: 'a kubeconfig leaked', audited: 'a kubeconfig leaked' }]);
 });
 
+test('a new signing key is refused before Talos 1.14 and beside another release, and is otherwise recorded', async () => {
+  await sync(managed('signed'));
+  const runs = (talosVersion: string) =>
+    api.sql.query(
+      `UPDATE clusters SET bootstrapped_at = now(), spec = jsonb_set(spec, '{talosVersion}', to_jsonb($1::text)) WHERE name = 'signed'`,
+      [talosVersion],
+    );
+  const ask = (query = ''): Promise<Answered> =>
+    post(`signed:rotate-ca${query}`, { reason: 'lost', replaceSigningKey: true });
+  await runs('1.13.9');
+  for (const query of ['?dryRun=true', '']) {
+    expect((await ask(query)).body).toMatchObject({
+      status: 409,
+      code: 'SIGNING_KEY_NEEDS_TALOS',
+      detail: expect.stringContaining('Talos 1.13.9'),
+    });
+  }
+  await runs('1.14.7');
+  // The cluster has no API server to ask.
+  expect((await ask('?dryRun=true')).body.consequences).toContainEqual({
+    topic: 'Token Secrets',
+    what: expect.stringContaining('kubectl get secrets'),
+    destructive: true,
+  });
+  await api.sql.query(`SET application_name = 'quorate-leader-8'`);
+  const beside = await ask();
+  await api.sql.query('RESET application_name');
+  expect([beside.body.code, (await ask()).status]).toEqual(['SERVERS_UPGRADING', 202]);
+  const { rows } = await api.sql.query(
+    `SELECT ca_rotation -> 'replaceSigningKey' AS asked FROM clusters WHERE name = 'signed'`,
+  );
+  expect(rows).toEqual([{ asked: true }]);
+});
+
 test('pause and resume are idempotent, audited, and enqueue a reconcile', async () => {
   await sync(managed('held'));
   expect((await get('clusters/held')).body.pause).toBeNull();

@@ -260,3 +260,19 @@ test('only a cluster with workload identity has a public issuer, which may be ca
   ]).toEqual(['public, max-age=3600', 'public, max-age=3600', 'no-store']);
   expect((await sync('acme', '')).body.errors).toMatchObject([{ code: 'WORKLOAD_IDENTITY_IMMUTABLE' }]);
 });
+
+test('the public issuer lists a new signing key before it signs, and the old one until the last phase', async () => {
+  const { id } = clusters.acme;
+  await sync('acme', 'workloadIdentity: true');
+  const listed = async (): Promise<string[]> =>
+    (await api.send('GET', `issuers/${id}/keys`)).body.keys.map(({ kid }: { kid: string }) => kid);
+  const scope = { trustdToken: true, discoveryIdentity: false, aggregatorCa: true, signingKey: true };
+  const phases = [await listed()];
+  for (const revision of [0, 1, 2]) {
+    await api.app.get(ClusterSecrets).turn(id, revision, scope, async () => true);
+    phases.push(await listed());
+  }
+  const [old, fresh] = phases[1] ?? [];
+  expect(fresh).not.toBe(old);
+  expect(phases).toEqual([[old], [old, fresh], [fresh, old], [fresh]]);
+});

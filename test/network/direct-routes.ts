@@ -59,7 +59,7 @@ export function describeDirectRoutes(cluster: Cluster, platform: () => Platform)
     eventually(async () => {
       const configOf = reviewer === 'earlier' ? earlierReviewerConfig : reviewerConfig;
       const running = await controlPlane.sh('find /var/lib/kubelet/pods -name reviewer.cfg -exec cat {} +');
-      expect(running).toBe(configOf('/credentials/service-account.pub').trim());
+      expect(running).toBe(configOf(['/credentials/service-account.pub']).trim());
       const images = await cluster.kubectl(`${AGENTS} -o jsonpath={.items[*].spec.initContainers[*].image}`);
       expect(images).toBe(`${ofAgents} ${ofAgents}`);
       await cluster.kubectl('rollout status -n kube-system daemonset/konnectivity-agent');

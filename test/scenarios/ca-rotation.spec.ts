@@ -1,5 +1,6 @@
 /** Tests CA rotation on a running cluster. Certificates from the old CAs must be rejected afterwards. */
 import { Metadata } from '@grpc/grpc-js';
+import { HOUR_MS } from '../../src/domain/shared/units';
 import { GrpcDiscovery } from '../../src/infrastructure/discovery/grpc-discovery';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
@@ -55,7 +56,7 @@ async function credentials(clusterId: string) {
 }
 
 test(
-  'the CAs, tokens and discovery identity are replaced without a reboot, and leaked credentials stop working',
+  'the CAs, tokens, signing key and discovery identity are replaced without a reboot, and leaked credentials stop working',
   async () => {
     const id = await world.create('rotated', 's', 1, 0, undefined, { talosVersion: '1.14.7' });
     await world.addWorker(id, 'spare');
@@ -73,9 +74,21 @@ test(
       at: new Date(),
       reason: 'leaked',
       replaceDiscoveryIdentity: true,
+      replaceSigningKey: true,
     });
     await world.sql.query('UPDATE clusters SET ca_rotation = $2 WHERE id = $1', [id, word]);
     await world.operate(id, 'rotate-ca');
+    await eventually(
+      'switched',
+      async () => (await world.events(id, 'SigningKeySwitched')).length === 1,
+      2 * LIMIT_MS,
+    );
+    await eventually('waiting', async () => (await world.explain(id)).includes('kubelets renew'), LIMIT_MS);
+    await world.sql.query(
+      `UPDATE clusters SET ca_rotation = ca_rotation || jsonb_build_object('switchedAt', $2::text) WHERE id = $1`,
+      [id, new Date(Date.now() - HOUR_MS).toISOString()],
+    );
+    await world.hint(id);
     await eventually(
       'replaced',
       async () => (await world.operation(id, 'rotate-ca')) === 'Succeeded',
@@ -93,7 +106,11 @@ test(
     ]);
     expect([await world.state(id), await world.events(id, 'AuthoritiesReplaced')]).toEqual([
       'Ready',
-      [expect.stringMatching(/^Ended .* the trustd token; the discovery identity\. Kept /)],
+      [
+        expect.stringMatching(
+          /^Ended .* the trustd token; the discovery identity; the aggregator CA; the signing key .*\. Kept /,
+        ),
+      ],
     ]);
     const after = await world.secrets(id);
     const secretOf = ({ bootstrapToken }: typeof before): Promise<unknown> =>
@@ -102,6 +119,8 @@ test(
         `/api/v1/namespaces/kube-system/secrets/bootstrap-token-${bootstrapToken.slice(0, 6)}`,
       );
     expect([await secretOf(before), await secretOf(after)]).toEqual([undefined, expect.anything()]);
+    expect(after.certs.k8sServiceAccountKey).not.toBe(before.certs.k8sServiceAccountKey);
+    expect(after.certs.k8sAggregator).not.toEqual(before.certs.k8sAggregator);
     expect(after.trustdToken).not.toBe(before.trustdToken);
     expect(await boots()).toEqual(booted);
     const discovery = new GrpcDiscovery({ url: world.cloud.discoveryEndpoint });

@@ -45,6 +45,7 @@ module.exports = [
   'embedded/database/migration-history.ts',
   'infrastructure/backup/tenant-buckets.ts',
   'infrastructure/bullmq/queue-connection.ts',
+  'infrastructure/kubernetes/rest-token-secrets.ts',
   'infrastructure/kubernetes/volumes/rest-cluster-volumes.ts',
   'infrastructure/prisma/backups/prisma-backup-schedule.repository.ts',
   'infrastructure/prisma/clock/clock-repair.ts',

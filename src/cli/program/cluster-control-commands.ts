@@ -54,6 +54,7 @@ export function declareClusterControlCommands(cluster: Command): void {
       'quorate cluster rotate-ca shop --reason "a break-glass kubeconfig leaked" --wait',
       'quorate cluster rotate-ca shop --reason "once a year" --grace 1d',
       'quorate cluster rotate-ca shop --reason "a worker was stolen" --replace-discovery-identity --dry-run',
+      'quorate cluster rotate-ca shop --reason "a control-plane disk was lost" --replace-signing-key',
     ],
     options: [
       REASON(),
@@ -62,9 +63,17 @@ export function declareClusterControlCommands(cluster: Command): void {
         '--replace-discovery-identity',
         "also lock removed machines out of KubeSpan; interrupts pods' traffic between machines",
       ),
+      option(
+        '--replace-signing-key',
+        'also end all service-account tokens; needs Talos 1.14, and takes over an hour',
+      ),
       DRY_RUN(),
       ...CONFIRM(),
-      ...WAIT(),
+      option('--wait', 'wait for the operation to finish'),
+      option(
+        '--timeout <duration>',
+        'how long to wait (default: 15m, plus the grace period, plus 2h for a new signing key)',
+      ),
     ],
     run: () => load().rotateCa,
   });

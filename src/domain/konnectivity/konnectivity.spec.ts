@@ -9,8 +9,9 @@ import { parseTemplate } from '../templates/parse-template';
 import { printTemplate } from '../templates/print-template';
 import { AGENTS_MANIFEST, konnectivityManifests } from './agent-manifests';
 import { withImages, EARLIER_IMAGES, KONNECTIVITY_IMAGES } from './konnectivity';
-import { konnectivityPatch } from './server-patch';
+import { konnectivityPatch, withVerifyingKeys } from './server-patch';
 import { ENDPOINTS_MANIFEST } from './service-endpoints';
+import { reviewerConfig } from './token-reviewer';
 
 const parse = (
   konnectivity?: boolean,
@@ -87,14 +88,14 @@ test.each([
   ['earlierLocalReview', false, '4223b0adb9c6'],
   ['earlierLocalReview', true, '08b9bc14818c'],
 ] as const)('the server with %s (chain: %s) is that of release 0.6.0', (earlier, servesChain, hash) => {
-  expect(digestOf(konnectivityPatch(servesChain, earlier).content)).toMatch(hash);
+  expect(digestOf(konnectivityPatch({ servesChain }, earlier).content)).toMatch(hash);
 });
 
 test.each([
   [false, '7532003b14820a32'],
   [true, 'bc4c8144c2a41710'],
 ])('the server of revision 4 (chain: %s) is that of release 0.7.0, on any machine', (servesChain, hash) => {
-  expect(digestOf(konnectivityPatch(servesChain, 'unlimited', 2 ** 33).content)).toMatch(hash);
+  expect(digestOf(konnectivityPatch({ servesChain }, 'unlimited', 2 ** 33).content)).toMatch(hash);
 });
 
 test.each([
@@ -110,7 +111,7 @@ test.each([
   [2 ** 31, '409Mi', '306MiB'],
   [2 ** 33, '1638Mi', '1228MiB'],
 ])('on a machine with %s bytes, the server is limited to %s, and its heap to %s', (bytes, memory, value) => {
-  const [server] = JSON.parse(konnectivityPatch(false, undefined, bytes).content).machine.pods[0].spec
+  const [server] = JSON.parse(konnectivityPatch({}, undefined, bytes).content).machine.pods[0].spec
     .containers;
   expect(server).toMatchObject({
     image: KONNECTIVITY_IMAGES.server,
@@ -157,4 +158,21 @@ test.each([
   expect(conditions.find(({ type }) => type === 'KonnectivityReady')?.status).toBe(status);
   expect(explain.waiting.filter(({ on }) => on === 'konnectivity')).toHaveLength(explained);
   expect(state).toBe('Ready');
+});
+
+test("while the signing key is replaced, the server's pod writes both public keys for its reviewer", () => {
+  const keys = { old: 'OLD\nKEY\n', new: 'NEW\nKEY\n' };
+  const [patch] = withVerifyingKeys([konnectivityPatch({ reviewsBothKeys: true })], keys);
+  const script: string = JSON.parse(patch?.content ?? '').machine.pods[0].spec.initContainers[0].command[2];
+  const written = [...script.matchAll(/^cat > (\S+) <<'END'\n(.*?)^END$/gms)].map(([, file, text]) => [
+    file,
+    text,
+  ]);
+  expect(Object.fromEntries(written)).toMatchObject({
+    '/credentials/old.pub': keys.old,
+    '/credentials/new.pub': keys.new,
+    '/credentials/reviewer.cfg': `${reviewerConfig(['/credentials/old.pub', '/credentials/new.pub'])}\n`,
+  });
+  // A change of that file would restart the server at the switch.
+  expect(script).not.toContain('service-account.pub');
 });

@@ -18,6 +18,7 @@ import {
   REVIEWER_KUBECONFIG,
   reviewerConfig,
 } from './token-reviewer';
+import type { VerifyingKeys } from '../machine-config/secrets/secrets-bundle';
 import { softLimitMib, serverLimitMib } from './server-memory';
 
 const DIRECTORY = '/var/lib/konnectivity';
@@ -37,20 +38,37 @@ const EGRESS = {
 interface Review {
   /** The directories below Talos's Kubernetes secrets, without the prefix `kube-`. */
   readonly secrets: readonly string[];
-  /** The file that is copied beside the API server's certificate and key. */
-  readonly file: string;
+  /** The files that are copied beside the API server's certificate and key. */
+  readonly copied: readonly string[];
   /** The files that are written once, by name. */
   readonly written: Readonly<Record<string, string>>;
   readonly flags: Readonly<Record<string, string>>;
   readonly containers: readonly object[];
 }
 
-const localReview = (configOf: (publicKeyFile: string) => string): Review => ({
+/** Where the local reviewer gets the public keys of service-account tokens. */
+type KeySource = Pick<Review, 'copied' | 'written'>;
+
+const TALOS_KEY: KeySource = { copied: ['/apiserver/service-account.pub'], written: {} };
+
+/** Patches are hashed without secrets, so these are filled in when the config is sent. */
+const KEY_PLACEHOLDERS: VerifyingKeys = { old: '<oldPublicKey>', new: '<newPublicKey>' };
+
+/** HAProxy reads only a file's first key, and only at its start, so it cannot follow Talos's file through a rotation. */
+const BOTH_KEYS: KeySource = {
+  copied: [],
+  written: { 'old.pub': KEY_PLACEHOLDERS.old, 'new.pub': KEY_PLACEHOLDERS.new },
+};
+
+const copyOf = (path: string): string => `/credentials/${path.slice(path.lastIndexOf('/') + 1)}`;
+
+const localReview = (configOf: (publicKeyFiles: readonly string[]) => string, keys: KeySource): Review => ({
   secrets: ['apiserver'],
-  file: '/apiserver/service-account.pub',
+  copied: keys.copied,
   written: {
+    ...keys.written,
     kubeconfig: REVIEWER_KUBECONFIG,
-    'reviewer.cfg': configOf('/credentials/service-account.pub'),
+    'reviewer.cfg': configOf([...keys.copied, ...Object.keys(keys.written)].map(copyOf)),
   },
   flags: { 'kube-api-content-type': 'application/json' },
   containers: [REVIEWER_CONTAINER],
@@ -59,7 +77,7 @@ const localReview = (configOf: (publicKeyFile: string) => string): Review => ({
 /** The scheduler is the least privileged Talos identity that may review tokens. */
 const API_REVIEW: Review = {
   secrets: ['apiserver', 'scheduler'],
-  file: '/scheduler/kubeconfig',
+  copied: ['/scheduler/kubeconfig'],
   written: {},
   flags: {},
   containers: [],
@@ -104,14 +122,12 @@ interface Variant extends Review, Identity {
 const prelude = ({
   cert,
   key,
-  file,
+  copied,
   functions,
-}: Variant): string => `files="${[...new Set([cert, key, file])].join(' ')}"
+}: Variant): string => `files="${[...new Set([cert, key, ...copied])].join(' ')}"
 copy() { cp $files /credentials && chmod 440 /credentials/*; }
 current() { for file in $files; do cmp -s $file /credentials/\${file##*/} || return 1; done; }
 ${functions}`;
-
-const copyOf = (path: string): string => `/credentials${path.slice(path.lastIndexOf('/'))}`;
 
 const writeFiles = ({ written }: Review): string =>
   Object.entries(written)
@@ -226,9 +242,11 @@ const config = (variant: Variant): object => ({
   },
 });
 
+const PATCH = 'managed-konnectivity';
+
 /** Written as JSON: the text is part of the config hash, and must not depend on YAML formatting. */
 const patchWith = (review: Review, identity: Identity, limitMib?: number): WeightedPatch => ({
-  name: 'managed-konnectivity',
+  name: PATCH,
   weight: MANAGED_PATCH_WEIGHT,
   origin: 'managed',
   content: JSON.stringify(config({ ...review, ...identity, limitMib })),
@@ -241,14 +259,17 @@ interface Patches extends Readonly<Record<EarlierServer, WeightedPatch>> {
   readonly newest: (limitMib: number) => WeightedPatch;
 }
 
-function patchesWith(identity: Identity): Patches {
+function patchesWith(identity: Identity, keys: KeySource): Patches {
   const { upToRevision3, revision4 } = EARLIER_IMAGES;
-  const review = localReview(reviewerConfig);
+  const review = localReview(reviewerConfig, keys);
   // Every reconcile asks for the patch, and there are only a few sizes.
   const byLimit = new Map<number, WeightedPatch>();
   return {
     apiServerReview: withImages(patchWith(API_REVIEW, identity), upToRevision3),
-    earlierLocalReview: withImages(patchWith(localReview(earlierReviewerConfig), identity), upToRevision3),
+    earlierLocalReview: withImages(
+      patchWith(localReview(earlierReviewerConfig, keys), identity),
+      upToRevision3,
+    ),
     unlimited: withImages(patchWith(review, identity), revision4),
     newest: (limitMib) => {
       const patch = byLimit.get(limitMib) ?? patchWith(review, identity, limitMib);
@@ -258,15 +279,40 @@ function patchesWith(identity: Identity): Patches {
   };
 }
 
-const OWN_CERTIFICATE_PATCHES = patchesWith(OWN_CERTIFICATE);
-const CHAIN_PATCHES = patchesWith(CHAIN);
+const patchesByKeys = (identity: Identity): Readonly<Record<'one' | 'both', Patches>> => ({
+  one: patchesWith(identity, TALOS_KEY),
+  both: patchesWith(identity, BOTH_KEYS),
+});
+const OWN_CERTIFICATE_PATCHES = patchesByKeys(OWN_CERTIFICATE);
+const CHAIN_PATCHES = patchesByKeys(CHAIN);
 
-/** @param servesChain true for a cluster whose CAs have been rotated. */
+export interface ServerCredentials {
+  /** True for a cluster whose CAs have been rotated. */
+  readonly servesChain?: boolean | undefined;
+  /** True while a rotation replaces the signing key, so that agents have tokens of either. */
+  readonly reviewsBothKeys?: boolean | undefined;
+}
+
 export function konnectivityPatch(
-  servesChain: boolean,
+  { servesChain = false, reviewsBothKeys = false }: ServerCredentials,
   earlier?: EarlierServer,
   machineBytes?: number,
 ): WeightedPatch {
-  const patches = servesChain ? CHAIN_PATCHES : OWN_CERTIFICATE_PATCHES;
+  const patches = (servesChain ? CHAIN_PATCHES : OWN_CERTIFICATE_PATCHES)[reviewsBothKeys ? 'both' : 'one'];
   return earlier === undefined ? patches.newest(serverLimitMib(machineBytes)) : patches[earlier];
+}
+
+export function withVerifyingKeys(
+  patches: readonly WeightedPatch[],
+  keys: VerifyingKeys | undefined,
+): readonly WeightedPatch[] {
+  if (keys === undefined) {
+    return patches;
+  }
+  const inJson = (pem: string): string => JSON.stringify(pem.trim()).slice(1, -1);
+  const fill = (content: string): string =>
+    content.replace(KEY_PLACEHOLDERS.old, inJson(keys.old)).replace(KEY_PLACEHOLDERS.new, inJson(keys.new));
+  return patches.map((patch) =>
+    patch.origin === 'managed' && patch.name === PATCH ? { ...patch, content: fill(patch.content) } : patch,
+  );
 }

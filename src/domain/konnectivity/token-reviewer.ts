@@ -24,17 +24,26 @@ const signatureCheck = (publicKeyFile: string): string =>
   `var(txn.token),jwt_verify(RS256,${publicKeyFile}) -m int 1`;
 
 /** Anyone can send a token, so nothing of it is parsed until its signature holds. */
-export const reviewerConfig = (publicKeyFile: string, port: number = PORTS.tokenReviewer): string =>
-  configWith(
+export function reviewerConfig(
+  publicKeyFiles: readonly string[],
+  port: number = PORTS.tokenReviewer,
+): string {
+  const isSigned = publicKeyFiles.map((file) => `{ ${signatureCheck(file)} }`).join(' || ');
+  return configWith(
     port,
-    `${respond({ authenticated: false })} unless { ${signatureCheck(publicKeyFile)} }
-  ${READ_TIMES}`,
+    `${respond({ authenticated: false })} unless ${isSigned}\n  ${READ_TIMES}`,
     CLAIM_CHECKS,
   );
+}
 
 /** For clusters whose platform config has not been rolled forward yet. It reads a claim of any token. */
-export const earlierReviewerConfig = (publicKeyFile: string, port: number = PORTS.tokenReviewer): string =>
-  configWith(port, `${READ_TIMES}\n  acl signed ${signatureCheck(publicKeyFile)}`, `signed ${CLAIM_CHECKS}`);
+export function earlierReviewerConfig(
+  publicKeyFiles: readonly string[],
+  port: number = PORTS.tokenReviewer,
+): string {
+  const acls = publicKeyFiles.map((file) => `acl signed ${signatureCheck(file)}`);
+  return configWith(port, [READ_TIMES, ...acls].join('\n  '), `signed ${CLAIM_CHECKS}`);
+}
 
 const READ_TIMES = `http-request set-var(txn.now) date()
   http-request set-var(txn.issued) ${time('iat')}`;

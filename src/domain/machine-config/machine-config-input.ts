@@ -70,6 +70,8 @@ export interface MachineConfigInput extends MachineConfigBase {
   readonly allowDownPeerBypass?: true;
   /** A patch may tell the kubelet to request its serving certificate, which this machine cannot do. */
   readonly keepsOwnKubeletCertificate?: true;
+  /** A rotation replaces the aggregator CA or the signing key too, and this control-plane machine's Talos can accept two. */
+  readonly acceptsBothKeys?: true;
   /** Set for a control-plane machine. */
   readonly tuning?: Tuning | undefined;
   readonly patches: readonly WeightedPatch[];

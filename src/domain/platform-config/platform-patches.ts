@@ -41,6 +41,8 @@ export interface PlatformPatchesInput {
   readonly autoscaler?: AutoscalerPlacement;
   /** Set for a control-plane machine with konnectivity, from its cluster's first CA rotation on. */
   readonly servingChain?: ServingChain | undefined;
+  /** True in the first two phases of a rotation that replaces the signing key. */
+  readonly reviewsBothKeys?: boolean;
 }
 
 export interface PlatformPatch extends WeightedPatch {
@@ -75,11 +77,19 @@ const installationPatches = ({ spec, role, linkUrl, rootCert }: PlatformPatchesI
 
 const serverPatch = ({
   servingChain,
+  reviewsBothKeys,
   earlierServer,
   memoryBytes,
   images,
 }: PlatformPatchesInput): WeightedPatch =>
-  withImageOverrides(konnectivityPatch(servingChain !== undefined, earlierServer, memoryBytes), images);
+  withImageOverrides(
+    konnectivityPatch(
+      { servesChain: servingChain !== undefined, reviewsBothKeys },
+      earlierServer,
+      memoryBytes,
+    ),
+    images,
+  );
 
 const controlPlaneFixes = ({ spec, managed, configRevision }: PlatformPatchesInput): WeightedPatch[] => [
   ...(spec.features.auditLog && hasConfigFix('auditTrustsMachineRoots', configRevision)

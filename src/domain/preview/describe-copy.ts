@@ -1,4 +1,5 @@
 /** Describes what a new cluster takes over from another cluster's backup. */
+import { LIST_TOKEN_SECRETS, nameTokenSecrets } from '../rotation/signing-key';
 import type { Consequence } from '../shared/consequence';
 import { formatTime } from '../shared/format-time';
 
@@ -7,9 +8,6 @@ interface Source {
   readonly clusterName: string;
   readonly takenAt: Date;
 }
-
-const MAX_NAMES = 50;
-const LIST_COMMAND = 'kubectl get secrets -A --field-selector type=kubernetes.io/service-account-token';
 
 /** @param tokens the backup's service-account token Secrets; undefined if they could not be listed. */
 export function describeCopy(
@@ -27,12 +25,12 @@ export function describeCopy(
 function describeTokens(source: string, tokens: readonly string[] | undefined): string[] {
   if (tokens === undefined) {
     return [
-      `Leaves out every service-account token Secret, which you must create again. List them in ${source} with: ${LIST_COMMAND}`,
+      `Leaves out every service-account token Secret, which you must create again. List them in ${source} with: ${LIST_TOKEN_SECRETS}`,
     ];
   }
-  const more = tokens.length > MAX_NAMES ? ` and ${tokens.length - MAX_NAMES} more` : '';
-  const names = `${tokens.slice(0, MAX_NAMES).join(', ')}${more}`;
   return tokens.length === 0
     ? []
-    : [`Leaves out these service-account token Secrets, which you must create again: ${names}`];
+    : [
+        `Leaves out these service-account token Secrets, which you must create again: ${nameTokenSecrets(tokens)}`,
+      ];
 }

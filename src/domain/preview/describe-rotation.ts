@@ -6,33 +6,55 @@ import { memberMachines } from '../planner/observe/supply/member-machines';
 import { departurePhase } from '../planner/observe/supply/observe-turnover';
 import { chooseScope } from '../planner/observe/changes/rotation-scope';
 import { offerForce } from '../planner/status/stuck-advice';
-import type { CaRotationView } from '../planner/model/stored/secrets';
+import { LIST_TOKEN_SECRETS, nameTokenSecrets, TOKEN_RENEWAL_MS } from '../rotation/signing-key';
+import { formatTime } from '../shared/format-time';
+import type { CaRotationView, RotationOptions } from '../planner/model/stored/secrets';
 import type { Consequence } from '../shared/consequence';
 
 const TRUSTD_KEPT = 'the trustd token, because Talos before 1.14 needs a reboot to change it';
 const DISCOVERY_KEPT = 'the discovery identity, which is replaced only on request';
 const DISCOVERY_NEEDED =
   'the discovery identity, because a change after the request made etcd depend on KubeSpan';
-const ALWAYS_KEPT =
-  'service-account tokens and their signing key, the etcd and aggregator CAs, and the key that encrypts Secrets';
+const SIGNING_KEY_KEPT = 'service-account tokens and their signing key, which is replaced only on request';
+const KEYS_NEED_TALOS =
+  'the aggregator CA, and service-account tokens with their signing key, because Talos before 1.14 cannot accept an old and a new one together';
+const KEYS_KEPT_EARLIER =
+  'the aggregator CA, and service-account tokens with their signing key, because an earlier release of Quorate began this rotation';
+const ALWAYS_KEPT = 'the etcd CA and the key that encrypts Secrets';
 
-const listEnded = ({ trustdToken, discoveryIdentity }: RotationScope): string =>
+const listEnded = ({ trustdToken, discoveryIdentity, aggregatorCa, signingKey }: RotationScope): string =>
   [
     'all earlier Kubernetes and Talos certificates, including those of kubeconfigs and kubelets',
     'all earlier bootstrap tokens',
     ...(trustdToken ? ['the trustd token'] : []),
     ...(discoveryIdentity ? ['the discovery identity'] : []),
+    ...(aggregatorCa === true ? ['the aggregator CA'] : []),
+    ...(signingKey === true ? ['the signing key and all earlier service-account tokens'] : []),
   ].join('; ');
 
-const listKept = ({ trustdToken, discoveryIdentity }: RotationScope, isIdentityAsked = false): string =>
+function keptKeys({ aggregatorCa, signingKey }: RotationScope): string[] {
+  if (aggregatorCa !== true) {
+    return [aggregatorCa === undefined ? KEYS_KEPT_EARLIER : KEYS_NEED_TALOS];
+  }
+  return signingKey === true ? [] : [SIGNING_KEY_KEPT];
+}
+
+const listKept = (scope: RotationScope, isIdentityAsked = false): string =>
   [
-    ...(trustdToken ? [] : [TRUSTD_KEPT]),
-    ...(discoveryIdentity ? [] : [isIdentityAsked ? DISCOVERY_NEEDED : DISCOVERY_KEPT]),
+    ...(scope.trustdToken ? [] : [TRUSTD_KEPT]),
+    ...(scope.discoveryIdentity ? [] : [isIdentityAsked ? DISCOVERY_NEEDED : DISCOVERY_KEPT]),
+    ...keptKeys(scope),
     ALWAYS_KEPT,
   ].join('; ');
 
-export function previewRotation(snapshot: ClusterSnapshot, isIdentityAsked: boolean): Consequence[] {
-  const scope = chooseScope(snapshot, isIdentityAsked);
+/** @param tokenSecrets the cluster's service-account token Secrets, if the signing key is replaced and they could be listed. */
+export function previewRotation(
+  snapshot: ClusterSnapshot,
+  asked: RotationOptions,
+  tokenSecrets?: readonly string[],
+): Consequence[] {
+  const scope = chooseScope(snapshot, asked);
+  const isIdentityAsked = asked.replaceDiscoveryIdentity === true;
   const servesChain = snapshot.cluster.mayServeChain;
   const leaving = memberMachines(snapshot).filter((machine) => departurePhase(snapshot, machine) !== 'None');
   const reboots =
@@ -54,6 +76,7 @@ export function previewRotation(snapshot: ClusterSnapshot, isIdentityAsked: bool
     },
     ...(scope.discoveryIdentity ? [{ topic: 'Traffic', what: traffic, destructive: true }] : []),
     { topic: 'Credentials', what: `Ends ${listEnded(scope)}.`, destructive: true },
+    ...(scope.signingKey === true ? previewSigningKey(snapshot, tokenSecrets) : []),
     { topic: 'Restarts', what: restarts, destructive: false },
     { topic: 'Unchanged', what: `Keeps ${listKept(scope)}.`, destructive: false },
     {
@@ -67,6 +90,45 @@ export function previewRotation(snapshot: ClusterSnapshot, isIdentityAsked: bool
     })),
   ];
 }
+
+function previewSigningKey(
+  { cluster }: ClusterSnapshot,
+  tokenSecrets: readonly string[] | undefined,
+): Consequence[] {
+  const publication = cluster.spec.features.workloadIdentity
+    ? 'The new signing key is published for an hour before the switch. '
+    : '';
+  return [
+    {
+      topic: 'Token Secrets',
+      what: previewTokenSecrets(tokenSecrets),
+      destructive: tokenSecrets?.length !== 0,
+    },
+    {
+      topic: 'Other tokens',
+      what: "Kubelets renew pods' tokens. Restart programs that read their token only once, and replace tokens from kubectl create token.",
+      destructive: true,
+    },
+    {
+      topic: 'Duration',
+      what: `${publication}The old CAs and signing key are accepted for an hour after the switch.`,
+      destructive: false,
+    },
+  ];
+}
+
+function previewTokenSecrets(names: readonly string[] | undefined): string {
+  const remedy = 'After the switch, delete them and create them again.';
+  if (names === undefined) {
+    return `Every service-account token Secret stops working. ${remedy} The Kubernetes API did not list them, so run: ${LIST_TOKEN_SECRETS}`;
+  }
+  return names.length === 0
+    ? 'The cluster has no service-account token Secrets.'
+    : `These Secrets stop working: ${nameTokenSecrets(names)}. ${remedy}`;
+}
+
+export const describeSwitch = (at: Date): string =>
+  `The new key signs service-account tokens, and earlier ones work until ${formatTime(new Date(at.getTime() + TOKEN_RENEWAL_MS))}. Delete your token Secrets and create them again now. To list them: ${LIST_TOKEN_SECRETS}`;
 
 const mayReboot = ({ departure, configHash, desiredConfigHash }: MachineView): boolean =>
   isDepartureUnderWay(departure) && configHash !== desiredConfigHash;

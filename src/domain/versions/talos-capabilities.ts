@@ -34,6 +34,8 @@ const SINCE = {
   hidesExtensionConfigs: '1.13.4',
   /** Every change is accepted without a reboot, although some fields still take effect only at boot. */
   appliesWithoutReboot: '1.14',
+  /** Documents list further aggregator CAs and service-account keys that the API server accepts. */
+  acceptsSeveralKeys: '1.14',
   /** The kubelet registers its Node with the config's taints. */
   registersNodeTaints: '1.14',
   hardenedDefaults: '1.14',

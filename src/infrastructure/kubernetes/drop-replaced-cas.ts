@@ -46,7 +46,7 @@ async function inspect(api: ObjectApi, secrets: SecretsBundle): Promise<'current
   const { data } = parseResponse(ConfigMap, body);
   const isCurrent =
     hasOnly(data['client-ca-file'], trustedBundle(secrets, 'k8s')) &&
-    hasOnly(data['requestheader-client-ca-file'], secrets.certs.k8sAggregator.crt);
+    hasOnly(data['requestheader-client-ca-file'], trustedBundle(secrets, 'k8sAggregator'));
   return isCurrent ? 'current' : 'stale';
 }
 

@@ -1,4 +1,4 @@
-import { randomBytes, randomInt } from 'node:crypto';
+import { createPublicKey, randomBytes, randomInt } from 'node:crypto';
 import type {
   Authorities,
   FreshSecrets,
@@ -17,10 +17,9 @@ export async function generateSecretsBundle(
   serviceAccountKeys: { take(): Promise<string> },
   now: Date,
 ): Promise<SecretsBundle> {
-  const [{ os, k8s }, etcd, k8sAggregator, k8sServiceAccountKey] = await Promise.all([
+  const [{ os, k8s, k8sAggregator }, etcd, k8sServiceAccountKey] = await Promise.all([
     generateAuthorities(now),
     CertificateAuthority.create({ kind: 'p256', organization: 'etcd', now }),
-    CertificateAuthority.create({ kind: 'p256', now }),
     serviceAccountKeys.take(),
   ]);
   return {
@@ -32,12 +31,25 @@ export async function generateSecretsBundle(
   };
 }
 
-/** Generates all that a rotation of this bundle may need. Every Talos version accepts either form of the cluster ID. */
-export async function generateFreshSecrets({ certs }: SecretsBundle, now: Date): Promise<FreshSecrets> {
+/**
+ * Generates all that a rotation of this bundle may need. Every Talos version accepts either form of the cluster ID.
+ * @param signingKey the new service-account signing key, if the rotation replaces it.
+ */
+export async function generateFreshSecrets(
+  { certs }: SecretsBundle,
+  now: Date,
+  signingKey?: string,
+): Promise<FreshSecrets> {
   const authorities = await generateAuthorities(now);
   const replaced = await CertificateAuthority.load(certs.k8s);
   return {
     authorities,
+    ...(signingKey !== undefined && {
+      signing: {
+        key: signingKey,
+        verifyingKeys: { old: publicHalf(certs.k8sServiceAccountKey), new: publicHalf(signingKey) },
+      },
+    }),
     crossCertificate: await replaced.crossSign(authorities.k8s.crt),
     bootstrapToken: token(),
     trustdToken: token(),
@@ -45,12 +57,16 @@ export async function generateFreshSecrets({ certs }: SecretsBundle, now: Date):
   };
 }
 
-async function generateAuthorities(now: Date): Promise<Authorities> {
-  const [os, k8s] = await Promise.all([
+const publicHalf = (key: string): string =>
+  createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString();
+
+async function generateAuthorities(now: Date): Promise<Required<Authorities>> {
+  const [os, k8s, k8sAggregator] = await Promise.all([
     CertificateAuthority.create({ kind: 'ed25519', organization: 'talos', now }),
     CertificateAuthority.create({ kind: 'p256', organization: 'kubernetes', now }),
+    CertificateAuthority.create({ kind: 'p256', now }),
   ]);
-  return { os, k8s };
+  return { os, k8s, k8sAggregator };
 }
 
 const secret = (): string => randomBytes(SECRET_BYTES).toString('base64');

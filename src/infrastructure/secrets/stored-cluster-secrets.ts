@@ -1,6 +1,10 @@
 import { LRUCache } from 'lru-cache';
 import { isIP } from 'node:net';
-import { newestKubernetesCa, rotateCas } from '../../domain/machine-config/secrets/rotate-cas';
+import {
+  needsSigningKey,
+  newestKubernetesCa,
+  rotateCas,
+} from '../../domain/machine-config/secrets/rotate-cas';
 import type { RotationScope, SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../domain/shared/errors';
 import { DAY_MS } from '../../domain/shared/units';
@@ -86,7 +90,9 @@ export class StoredClusterSecrets extends ClusterSecrets {
     if (revisionOf(bundle) !== revision) {
       return;
     }
-    const next = rotateCas(bundle, await generateFreshSecrets(bundle, this.options.now()), scope);
+    const { serviceAccountKeys, now } = this.options;
+    const signingKey = needsSigningKey(bundle, scope) ? await serviceAccountKeys.take() : undefined;
+    const next = rotateCas(bundle, await generateFreshSecrets(bundle, now(), signingKey), scope);
     if (await isUnderstood(next)) {
       await this.options.store.replace(nameOf(clusterId), revision, bytesOf(next));
     }

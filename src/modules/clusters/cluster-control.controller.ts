@@ -81,11 +81,7 @@ export class ClusterControlController {
     @Checked() call: Call<typeof rotateCa>,
   ): Promise<HttpResponse<ResponseOf<typeof rotateCa> | ReturnType<typeof presentDryRun>>> {
     if (call.query.dryRun === 'true') {
-      const query = new PreviewRotation(
-        call.tenant.id,
-        call.params.cluster,
-        call.body.replaceDiscoveryIdentity,
-      );
+      const query = new PreviewRotation(call.tenant.id, call.params.cluster, call.body);
       return new HttpResponse(presentDryRun(await this.queries.execute(query)), { status: 200 });
     }
     const command = new RotateCa(invocationOf(call), call.params.cluster, call.body);

@@ -29,7 +29,7 @@ export const rotateCa = declareRoute({
   tag: 'Clusters',
   summary: 'Rotates the cluster CAs and tokens, ending the credentials of kubeconfigs and removed workers',
   description:
-    'Replaces the Kubernetes and Talos API CAs, the bootstrap token and, from Talos 1.14 on, the trustd token, one machine at a time. It waits for no upgrade, whether that runs, has halted or was aborted. Only a leaving worker that has missed a config change may reboot. Every kubeconfig with an embedded certificate has to be fetched again. Use dryRun to see what the rotation ends and keeps, and what pods notice. The message of the finished operation says what it ended.',
+    'Replaces the Kubernetes and Talos API CAs, the bootstrap token and, from Talos 1.14 on, the trustd token and the aggregator CA, one machine at a time. It waits for no upgrade, whether that runs, has halted or was aborted. Only a leaving worker that has missed a config change may reboot. Every kubeconfig with an embedded certificate has to be fetched again. Use dryRun to see what the rotation ends and keeps, and what pods notice. The message of the finished operation says what it ended.',
   access: { resource: 'cluster', verb: 'rotate-ca' },
   params: ClusterParams,
   query: DryRun,
@@ -45,6 +45,12 @@ export const rotateCa = declareRoute({
       .default(false)
       .describe(
         "Also replaces the secret that admits a machine to KubeSpan. This interrupts pods' traffic between machines.",
+      ),
+    replaceSigningKey: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Also replaces the key that signs service-account tokens, which ends all earlier ones an hour after the switch. Kubelets renew pods' tokens, but token Secrets must be created again; dryRun lists them. It needs Talos 1.14.",
       ),
   }),
   status: 202,

@@ -92,6 +92,7 @@ export type StoredHold = Omit<Hold, 'at'> & { readonly at: string };
 export type StoredCaRotation = StoredHold & {
   readonly issueAfter?: string;
   readonly replaceDiscoveryIdentity?: boolean;
+  readonly replaceSigningKey?: boolean;
 };
 
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };

@@ -8,7 +8,11 @@ import { roleOn, type Principal, type TenantRef } from '../../domain/access/prin
 import { isPlatformRole } from '../../domain/access/roles';
 import { refuseOperatorRetry } from '../../domain/planner/status/operator-retry';
 import type { ClusterSnapshot } from '../../domain/planner/model/cluster-snapshot';
-import { whyKeepDiscoveryIdentity } from '../../domain/planner/observe/changes/rotation-scope';
+import type { RotationOptions } from '../../domain/planner/model/stored/secrets';
+import {
+  releaseWithOneKey,
+  whyKeepDiscoveryIdentity,
+} from '../../domain/planner/observe/changes/rotation-scope';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterMachineRow, ClusterOverview, ClusterRow } from './cluster-rows';
 import { isHalted, isUpgradeOpen, upgradeHoldOf, isRetryable, isTalosWithdrawn } from './upgrade-run';
@@ -156,7 +160,20 @@ export function refuseCaRotation(cluster: ClusterOverview): Refusal | undefined 
   );
 }
 
-export function refuseNewDiscoveryIdentity(snapshot: ClusterSnapshot): Refusal | undefined {
+export const refuseRotationOptions = (
+  snapshot: ClusterSnapshot,
+  asked: RotationOptions,
+): Refusal | undefined =>
+  (asked.replaceSigningKey === true ? refuseNewSigningKey(snapshot) : undefined) ??
+  (asked.replaceDiscoveryIdentity === true ? refuseNewDiscoveryIdentity(snapshot) : undefined);
+
+function refuseNewSigningKey(snapshot: ClusterSnapshot): Refusal | undefined {
+  const release = releaseWithOneKey(snapshot);
+  const reason = `the signing key of cluster ${snapshot.cluster.name} cannot be replaced: its control plane has Talos ${release ?? ''}, which cannot accept an old and a new key together, so every pod would lose its access`;
+  return release === undefined ? undefined : { code: 'SIGNING_KEY_NEEDS_TALOS', reason };
+}
+
+function refuseNewDiscoveryIdentity(snapshot: ClusterSnapshot): Refusal | undefined {
   const risk = whyKeepDiscoveryIdentity(snapshot);
   const reason = `the discovery identity of cluster ${snapshot.cluster.name} cannot be replaced: ${risk ?? ''}`;
   return risk === undefined ? undefined : { code: 'DISCOVERY_IDENTITY_NEEDED', reason };

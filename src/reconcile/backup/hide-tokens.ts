@@ -5,13 +5,14 @@
  */
 import type { SecretsBundle } from '../../domain/machine-config/secrets/secrets-bundle';
 import { TOKEN_SECRET_PREFIX, tokenIdOf } from '../../domain/rotation/node-credentials';
+import { TOKEN_SECRET_TYPE } from '../../domain/rotation/signing-key';
 import { readSecretType, visitSecrets, type SecretRevision } from './secret-revisions';
 import type { Rewrite } from './snapshot-editor';
 
 const BOOTSTRAP_TOKEN = new RegExp(`^kube-system/${TOKEN_SECRET_PREFIX}(\\w{6})$`);
 
 export const isAccountToken = (revision: SecretRevision, secretsKey: string): boolean =>
-  readSecretType(revision, secretsKey) === 'kubernetes.io/service-account-token';
+  readSecretType(revision, secretsKey) === TOKEN_SECRET_TYPE;
 
 /** Hides, in all revisions, every bootstrap token but the cluster's own, and in a copy every service-account token. */
 export function hideTokens(

@@ -28,7 +28,7 @@ import type { BlockedDrain } from '../../domain/planner/model/stored/rollout';
 import type { BootstrapManifests } from '../../domain/planner/model/stored/bootstrap';
 import type { EtcdUpkeep, MembershipChange } from '../../domain/planner/model/stored/etcd';
 import type { NodeTask } from '../../domain/planner/model/stored/nodes';
-import type { WorkloadRestart } from '../../domain/planner/model/stored/secrets';
+import type { RotationProgress } from '../../domain/planner/model/stored/secrets';
 import type {
   MachineKubernetes,
   SentComponent,
@@ -299,10 +299,8 @@ export abstract class ClusterStateRepository {
   abstract restoreOlder(lease: Lease, cluster: ClusterRow, broken: string, older: KnownBackup): Promise<void>;
   /** Starts a CA rotation, which is complete when the cluster's secrets have been through all its phases. */
   abstract beginCaRotation(lease: Lease, cluster: ClusterRow, scope: RotationScope): Promise<void>;
-  abstract recordWorkersSwitched(lease: Lease): Promise<void>;
-  abstract recordLeavingRecipients(lease: Lease, hostnames: readonly string[]): Promise<void>;
+  abstract recordRotationProgress(lease: Lease, progress: RotationProgress): Promise<void>;
   abstract recordCredentials(lease: Lease, change: CredentialRecord): Promise<void>;
-  abstract recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void>;
   abstract endCaRotation(lease: Lease, cluster: ClusterRow, result: string): Promise<void>;
   abstract requestDeprovision(lease: Lease, requestId: string, at: Date, approvedAt?: Date): Promise<void>;
   /** Writes nothing. @throws FencedOut if the lease was lost. */

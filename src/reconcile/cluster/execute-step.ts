@@ -17,7 +17,12 @@ import {
   removeTraces,
 } from './membership/execute-departure';
 import { promoteLearner } from './membership/execute-promotion';
-import { restartSystemWorkloads, advanceCaRotation, endCaRotation } from './config/execute-ca-rotation';
+import {
+  restartSystemWorkloads,
+  advanceCaRotation,
+  endCaRotation,
+  recordKeyMilestone,
+} from './config/execute-ca-rotation';
 import { dropReplacedCas } from './config/drop-replaced-cas';
 import { syncNodeCredentials } from './config/sync-node-credentials';
 import { bootstrap } from './provision/execute-bootstrap';
@@ -180,9 +185,11 @@ export async function executeStep(
     case 'BeginCaRotation':
       return store.beginCaRotation(lease, cluster, step.scope);
     case 'RecordWorkersSwitched':
-      return store.recordWorkersSwitched(lease);
+      return store.recordRotationProgress(lease, { workersSwitched: true });
+    case 'RecordKeyMilestone':
+      return recordKeyMilestone(tools, step, lease);
     case 'RecordLeavingRecipients':
-      return store.recordLeavingRecipients(lease, step.hostnames);
+      return store.recordRotationProgress(lease, { leavingRecipients: step.hostnames });
     case 'SyncNodeCredentials':
       return syncNodeCredentials(tools, step, rows, lease);
     case 'DropReplacedCas':

@@ -11,6 +11,16 @@ export interface MachineFile {
   readonly content?: string;
 }
 
+/** As PEM. The accepted ones are those beside the one that signs. All are empty on a worker. */
+export interface ControlPlaneKeys {
+  readonly aggregatorCa: { readonly certPem: string; readonly keyPem: string };
+  readonly acceptedAggregatorCas: readonly string[];
+  readonly signingKey: string;
+  readonly acceptedKeys: readonly string[];
+  /** The issuer and the audience of service-account tokens, unless flags set them. */
+  readonly issuer: string;
+}
+
 export interface NodeConfig {
   /** The config exactly as submitted. */
   readonly text: string;
@@ -29,6 +39,7 @@ export interface NodeConfig {
   readonly discoveryEndpoint?: string;
   readonly kubernetesCa?: { readonly crt: string; readonly key: string };
   readonly acceptedKubernetesCas: readonly string[];
+  readonly keys: ControlPlaneKeys;
   readonly components: ComponentVersions;
   readonly kubeletImage: string;
   readonly apiServerSans: readonly string[];

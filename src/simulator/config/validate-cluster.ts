@@ -1,5 +1,4 @@
-import { keyParses } from '../pki/certificates';
-import { decodePem, roleOf, type V1Alpha1 } from './node-config';
+import { roleOf, type V1Alpha1 } from './node-config';
 import { authorityProblems, isDnsName, subnetProblem, TOKEN } from './value-problems';
 
 type Cluster = NonNullable<V1Alpha1['cluster']>;
@@ -68,7 +67,6 @@ function validateControlPlane(cluster: Cluster, errors: string[], warnings: stri
   }
   for (const [path, ca] of [
     ['cluster.ca', cluster.ca],
-    ['cluster.aggregatorCA', cluster.aggregatorCA],
     ['cluster.etcd.ca', cluster.etcd?.ca],
   ] as const) {
     if (!ca?.crt || !ca.key) {
@@ -76,10 +74,6 @@ function validateControlPlane(cluster: Cluster, errors: string[], warnings: stri
     } else if (path !== 'cluster.ca') {
       errors.push(...authorityProblems(path, ca));
     }
-  }
-  const key = cluster.serviceAccount?.key;
-  if (!key || !keyParses(decodePem(key))) {
-    errors.push('cluster.serviceAccount.key: failed to parse private key');
   }
   const secrets = [cluster.secretboxEncryptionSecret, cluster.aescbcEncryptionSecret].filter(Boolean);
   if (secrets.length === 0) {

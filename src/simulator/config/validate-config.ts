@@ -11,6 +11,7 @@ import {
   type ParsedConfig,
   type V1Alpha1,
 } from './node-config';
+import { readKeys, validateKeys } from './control-plane-keys';
 import { validateCluster } from './validate-cluster';
 import { validateDocuments } from './validate-documents';
 import { validateImages } from './validate-images';
@@ -46,6 +47,7 @@ export function checkConfig(text: string, talosMinor: number): Verdict {
     validateMachine(v1alpha1, parsed.documents, talosMinor, errors, warnings);
     validateCluster(v1alpha1, errors, warnings);
     validateDocuments(parsed, errors);
+    errors.push(...validateKeys(parsed, roleOf(v1alpha1.machine?.type) === 'controlplane'));
     validateImages(v1alpha1, talosMinor, errors);
   }
   if (errors.length > 0) {
@@ -89,6 +91,7 @@ function readNodeConfig(text: string, { machine, cluster }: V1Alpha1, parsed: Pa
     ...(role === 'controlplane'
       ? { kubernetesCa: { crt: decodePem(cluster?.ca?.crt), key: decodePem(cluster?.ca?.key) } }
       : {}),
+    keys: readKeys(parsed),
     components: readComponents(machine, cluster),
     kubeletImage: machine?.kubelet?.image ?? '',
     apiServerSans: cluster?.apiServer?.certSANs ?? [],

@@ -102,10 +102,9 @@ export async function renderComponent(
 async function apiServer(rendering: Rendering): Promise<Flags> {
   const { config, file, dir, upstreamUrl } = rendering;
   const { cluster } = config;
-  const signingKey = decodePem(cluster.serviceAccount?.key);
-  const aggregator = keyPairOf(cluster.aggregatorCA);
+  const { signingKey, acceptedKeys, aggregatorCa, acceptedAggregatorCas } = config.keys;
   const webhook = auditWebhook(config);
-  const frontProxy = await issueClientCertificate(aggregator, 'front-proxy-client');
+  const frontProxy = await issueClientCertificate(aggregatorCa, 'front-proxy-client');
   return {
     // The address must be of the first service subnet's family. Nothing listens on it or publishes it.
     'advertise-address': serviceSubnets(cluster)[0]?.includes(':') ? '::1' : '127.0.0.1',
@@ -136,11 +135,16 @@ async function apiServer(rendering: Rendering): Promise<Flags> {
     'service-account-signing-key-file': file('service-account.key', signingKey),
     'service-account-key-file': file(
       'service-account.pub',
-      createPublicKey(signingKey).export({ type: 'spki', format: 'pem' }).toString(),
+      [createPublicKey(signingKey).export({ type: 'spki', format: 'pem' }).toString(), ...acceptedKeys].join(
+        '',
+      ),
     ),
     'proxy-client-cert-file': file('front-proxy-client.crt', frontProxy.certPem),
     'proxy-client-key-file': file('front-proxy-client.key', frontProxy.keyPem),
-    'requestheader-client-ca-file': file('aggregator-ca.crt', aggregator.certPem),
+    'requestheader-client-ca-file': file(
+      'aggregator-ca.crt',
+      [aggregatorCa.certPem, ...acceptedAggregatorCas].join(''),
+    ),
   };
 }
 
@@ -191,7 +195,7 @@ async function controllerManager(rendering: Rendering): Promise<Flags> {
     'cluster-signing-cert-file': caFile,
     'cluster-signing-key-file': file('ca.key', ca.keyPem),
     'root-ca-file': caFile,
-    'service-account-private-key-file': file('service-account.key', decodePem(cluster.serviceAccount?.key)),
+    'service-account-private-key-file': file('service-account.key', config.keys.signingKey),
     'flex-volume-plugin-dir': path.join(dir, 'volume-plugins'),
   };
 }

@@ -4,11 +4,11 @@
  * control_plane_final.go in 1.14.0-rc.1. The simulator has no cloud provider, so that flag is left out.
  */
 import { podSubnets, serviceSubnets } from '../config/cluster-network';
-import type { ClusterSection, NodeConfig, StaticPod } from '../config/node-config';
+import type { ClusterSection, ControlPlaneKeys, NodeConfig, StaticPod } from '../config/node-config';
 import { extraArgs, type Flags } from './extra-args';
 
 /** A function returns undefined if Talos omits the flag for that config. */
-type Value = string | ((cluster: ClusterSection) => string | undefined);
+type Value = string | ((cluster: ClusterSection, keys: ControlPlaneKeys) => string | undefined);
 
 interface Terms {
   /** The first and the last minor version of Talos to which the row applies. */
@@ -29,7 +29,7 @@ const API = 'kube-apiserver';
 const MANAGER = 'kube-controller-manager';
 const SCHEDULER = 'kube-scheduler';
 
-const endpoint: Value = ({ controlPlane }) => controlPlane?.endpoint ?? '';
+const issuer: Value = (_cluster, keys) => keys.issuer;
 const services: Value = (cluster) => serviceSubnets(cluster).join();
 
 const hasAuthorizationFlags = (cluster: ClusterSection): boolean =>
@@ -66,7 +66,7 @@ const TABLE: Readonly<Record<StaticPod, readonly Row[]>> = {
     ['admission-control-config-file', setting(API, 'admission-control-config.yaml')],
     ['allow-privileged', 'true'],
     ['anonymous-auth', 'false'],
-    ['api-audiences', endpoint],
+    ['api-audiences', issuer],
     ['audit-log-maxage', '30'],
     ['audit-log-maxbackup', '10'],
     ['audit-log-maxsize', '100'],
@@ -104,7 +104,7 @@ const TABLE: Readonly<Record<StaticPod, readonly Row[]>> = {
     ['requestheader-group-headers', 'X-Remote-Group'],
     ['requestheader-username-headers', 'X-Remote-User'],
     ['secure-port', '6443'],
-    ['service-account-issuer', endpoint],
+    ['service-account-issuer', issuer],
     ['service-account-key-file', secret(API, 'service-account.pub'), DENIED],
     ['service-account-signing-key-file', secret(API, 'service-account.key'), DENIED],
     ['service-cluster-ip-range', services],
@@ -163,13 +163,13 @@ export const deniedFlags = (name: StaticPod, talosMinor: number): string[] =>
 /** Talos's flags for a component, with `extra` merged into them. */
 export function talosFlags(
   name: StaticPod,
-  { cluster }: NodeConfig,
+  { cluster, keys }: NodeConfig,
   talosMinor: number,
   extra: Readonly<Record<string, readonly string[]>> = extraArgs(cluster, name),
 ): Flags {
   const flags: Record<string, string | readonly string[]> = { ...extra };
   for (const [flag, value, terms] of rowsOf(name, talosMinor)) {
-    const own = typeof value === 'string' ? value : value(cluster);
+    const own = typeof value === 'string' ? value : value(cluster, keys);
     if (own === undefined) {
       continue;
     }

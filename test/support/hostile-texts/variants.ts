@@ -314,6 +314,6 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   moveControlPlane: [{ body: { overrideWindow: true } }],
   restoreCluster: async ({ params }) => [{ body: { backup: params['backup'] } }],
   cancelRestore: [{ refusal: 'NOTHING_TO_CANCEL' }],
-  rotateCa: [{ body: { graceSeconds: 60, replaceDiscoveryIdentity: true } }],
+  rotateCa: [{ body: { graceSeconds: 60, replaceDiscoveryIdentity: true, replaceSigningKey: false } }],
   terminateCluster: afterCall('suspendTenant', {}, { body: { force: true, allowUnprotected: true } }),
 };

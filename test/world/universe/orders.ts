@@ -218,9 +218,14 @@ export class Orders {
     });
   }
 
-  rotateCa(tenant: Tenant, name: string, replaceDiscoveryIdentity = false): Promise<void> {
+  rotateCa(
+    tenant: Tenant,
+    name: string,
+    replaceDiscoveryIdentity = false,
+    replaceSigningKey = false,
+  ): Promise<void> {
     return this.send(tenant, name, 'tenant', 'rotate-ca', async (invocation, { spec }) => {
-      const input = { reason: 'leaked', graceSeconds: 0, replaceDiscoveryIdentity };
+      const input = { reason: 'leaked', graceSeconds: 0, replaceDiscoveryIdentity, replaceSigningKey };
       await this.handlers.get(RotateCaHandler).execute(new RotateCa(invocation, name, input));
       this.world.requestChange(name);
       await this.sync(invocation, spec);

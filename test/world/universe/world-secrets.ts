@@ -1,5 +1,5 @@
 /** Cluster secrets without cryptography. Tracks their owner and CA, and that they are created and destroyed once. */
-import { rotateCas } from '../../../src/domain/machine-config/secrets/rotate-cas';
+import { needsSigningKey, rotateCas } from '../../../src/domain/machine-config/secrets/rotate-cas';
 import type { RotationScope, SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { DomainError } from '../../../src/domain/shared/errors';
 import { newId } from '../../../src/platform/ids';
@@ -9,6 +9,8 @@ import type { MemoryDatabase } from '../database/memory-database';
 const authority = (name: string) => ({ crt: `${name}\n`, key: 'key' });
 const pair = authority('first');
 export const FIRST_AUTHORITY = pair.crt;
+
+export const publicHalf = (signingKey: string): string => `public ${signingKey}`;
 
 /** `cluster.id` of the bundle, which identifies a machine's cluster. */
 export const identityOf = (clusterId: string): string => `identity-${clusterId}`;
@@ -63,14 +65,18 @@ export class WorldSecrets extends ClusterSecrets {
   ): Promise<void> {
     const newest = authority(`authority ${revision}`);
     const token = `${String(revision).padStart(6, '0')}.0123456789abcdef`;
+    const bundle = await this.load(clusterId);
+    const key = `key ${revision}`;
+    const verifyingKeys = { old: publicHalf(bundle.certs.k8sServiceAccountKey), new: publicHalf(key) };
     const fresh = {
-      authorities: { os: newest, k8s: newest },
+      authorities: { os: newest, k8s: newest, k8sAggregator: newest },
+      ...(needsSigningKey(bundle, scope) && { signing: { key, verifyingKeys } }),
       crossCertificate: `cross ${revision}\n`,
       bootstrapToken: token,
       trustdToken: token,
       cluster: { id: `${identityOf(clusterId)}/${revision}`, secret: 'secret' },
     };
-    const next = rotateCas(await this.load(clusterId), fresh, scope);
+    const next = rotateCas(bundle, fresh, scope);
     if (next.revision === revision + 1 && (await isUnderstood(next))) {
       const data = { envelope: Buffer.from(JSON.stringify(next)), revision: revision + 1 };
       if (this.secrets.change({ clusterId, revision }, data).length > 0) {

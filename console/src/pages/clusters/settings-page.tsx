@@ -187,7 +187,7 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
       isDanger
       needsReason
       name={cluster}
-      initial={{ graceSeconds: '0', replaceDiscoveryIdentity: false }}
+      initial={{ graceSeconds: '0', replaceDiscoveryIdentity: false, replaceSigningKey: false }}
       act={({ values, reason }) =>
         api.POST(`${PATH}:rotate-ca`, {
           params: { path: { tenant, cluster } },
@@ -195,15 +195,15 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
         })
       }
     >
-      {({ field, values: { replaceDiscoveryIdentity } }) => (
+      {({ field, values: { replaceDiscoveryIdentity, replaceSigningKey } }) => (
         <>
           <DryRun
-            key={String(replaceDiscoveryIdentity)}
+            key={`${replaceDiscoveryIdentity} ${replaceSigningKey}`}
             run={() =>
               unwrap(
                 api.POST(`${PATH}:rotate-ca`, {
                   params: { path: { tenant, cluster }, query: DRY_RUN.query },
-                  body: { ...DRY_RUN.body, replaceDiscoveryIdentity },
+                  body: { ...DRY_RUN.body, replaceDiscoveryIdentity, replaceSigningKey },
                 }),
               )
             }
@@ -213,6 +213,11 @@ function RotateButton({ context: { tenant, cluster, found } }: { context: Cluste
             label="Replace the discovery identity too"
             description="This locks removed machines out of KubeSpan."
             {...field('replaceDiscoveryIdentity')}
+          />
+          <Checkbox
+            label="Replace the signing key too"
+            description="This ends all service-account tokens. It needs Talos 1.14, and takes over an hour."
+            {...field('replaceSigningKey')}
           />
         </>
       )}

@@ -34,6 +34,7 @@ test.each([
     ['--replace-discovery-identity'],
     { replaceDiscoveryIdentity: true },
   ],
+  ['sends the choice of a new signing key', ['--replace-signing-key'], { replaceSigningKey: true }],
 ])('rotate-ca %s', async (_, flags, grace) => {
   server.on('POST tenants/acme/clusters/shop:rotate-ca', {
     status: 202,

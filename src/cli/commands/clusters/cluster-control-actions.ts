@@ -76,7 +76,12 @@ export const setProtection =
 interface RotationFlags {
   readonly grace?: string;
   readonly replaceDiscoveryIdentity?: boolean;
+  readonly replaceSigningKey?: boolean;
 }
+
+/** A new signing key makes the rotation wait for an hour before the switch at most, and for one after it. */
+const rotationTimeout = (graceSeconds = 0, replacesSigningKey = false): string =>
+  `${15 + Math.ceil(graceSeconds / 60) + (replacesSigningKey ? 120 : 0)}m`;
 
 export async function rotateCa(
   session: Session,
@@ -85,15 +90,19 @@ export async function rotateCa(
     reason,
     grace,
     replaceDiscoveryIdentity,
+    replaceSigningKey,
     dryRun,
     ...flags
-  }: ReasonFlags & RotationFlags & DryRunFlags & WaitFlags & Confirmation,
+  }: ReasonFlags & RotationFlags & DryRunFlags & Partial<WaitFlags> & Confirmation,
 ): Promise<void> {
-  durationFlag('--timeout', flags.timeout);
+  const graceSeconds = grace === undefined ? undefined : secondsFlag('--grace', grace, '7d');
+  const { timeout = rotationTimeout(graceSeconds, replaceSigningKey) } = flags;
+  durationFlag('--timeout', timeout);
   const body = {
     reason,
-    ...(grace !== undefined && { graceSeconds: secondsFlag('--grace', grace, '7d') }),
+    ...(graceSeconds !== undefined && { graceSeconds }),
     ...(replaceDiscoveryIdentity === true && { replaceDiscoveryIdentity }),
+    ...(replaceSigningKey === true && { replaceSigningKey }),
   };
   const input = { cluster: name, body };
   if (dryRun === true) {
@@ -106,7 +115,10 @@ export async function rotateCa(
     doing: 'rotating the CAs of',
     danger: `You will need to download new kubeconfigs for ${name}, except those that renew themselves.`,
   });
-  return finishOperation(session, await session.api.post('clusters/{cluster}:rotate-ca', input), flags);
+  return finishOperation(session, await session.api.post('clusters/{cluster}:rotate-ca', input), {
+    ...flags,
+    timeout,
+  });
 }
 
 /** Shows a cluster's rollout, after the action if there is one. */

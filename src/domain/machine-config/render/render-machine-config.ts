@@ -20,6 +20,7 @@ import { withTaints } from './register-with-taints';
 import { mergeDocuments } from '../merge/strategic-merge';
 import { talosContract } from '../../versions/talos-contract';
 import { talosHas } from '../../versions/talos-capabilities';
+import { withKeyDocuments } from './key-documents';
 import { withReviewedIssuers } from './reviewed-issuers';
 
 /** Renders a machine config; equal inputs give equal YAML. Throws DomainError `invalid`, naming any patch that fails. */
@@ -44,7 +45,8 @@ function renderDocuments(input: MachineConfigInput): ConfigMap[] {
     withKubeSpanMtu(withTaints(routed, input.registerWithTaints), input.linkMtu),
     input.registryMirrors,
   );
-  return withTuning(complete, input.tuning);
+  const keyed = input.acceptsBothKeys ? withKeyDocuments(complete, input.secrets) : complete;
+  return withTuning(keyed, input.tuning);
 }
 
 /** Without `grubUseUKICmdline`, GRUB ignores the image's kernel arguments. With it, Talos refuses `extraKernelArgs`. */

@@ -1,14 +1,25 @@
 import { parseConfigDocuments, valueAt } from '../config-document';
 import { fixtureInput, fixtureSecrets } from '../../../../test/support/machine-config-fixtures';
 import { renderMachineConfig } from '../render/render-machine-config';
-import { discoveryIdentities, keepRetiring, ROTATION_PHASES, trustedBundle, rotateCas } from './rotate-cas';
+import { validateMachineConfig } from '../validate/validate-machine-config';
+import {
+  discoveryIdentities,
+  keepRetiring,
+  needsSigningKey,
+  ROTATION_PHASES,
+  trustedBundle,
+  rotateCas,
+} from './rotate-cas';
 import type { Authorities, FreshSecrets, RotationScope, SecretsBundle } from './secrets-bundle';
 
 const fresh: Authorities = { os: { crt: 'new os', key: 'K' }, k8s: { crt: 'new k8s', key: 'K' } };
 const other: Authorities = { os: { crt: 'other', key: 'K' }, k8s: { crt: 'other', key: 'K' } };
 
 const freshWith = (authorities: Authorities, name = 'new'): FreshSecrets => ({
-  authorities,
+  authorities: {
+    ...authorities,
+    k8sAggregator: { crt: `${name} aggregator`, key: `${name} aggregator key` },
+  },
   crossCertificate: `${name} cross`,
   bootstrapToken: `${name} bootstrap`,
   trustdToken: `${name} trustd`,
@@ -102,4 +113,83 @@ it('keeps the cross-certificates of the last two rotations', () => {
     .split(' ')
     .reduce((one, name) => rotateCas(one, freshWith(fresh, name), scope), fixtureSecrets);
   expect(last.crossCertificates).toEqual(['c cross', 'b cross']);
+});
+
+describe('the aggregator CA and the signing key', () => {
+  const { k8sAggregator: oldCa, k8sServiceAccountKey: oldKey } = fixtureSecrets.certs;
+  const signing = { key: 'new key', verifyingKeys: { old: 'old public', new: 'new public' } };
+
+  /** The secrets after each phase. */
+  function phasesOf(keys: Pick<RotationScope, 'aggregatorCa' | 'signingKey'>): SecretsBundle[] {
+    const scope = { trustdToken: true, discoveryIdentity: false, ...keys };
+    let bundle = fixtureSecrets;
+    return ['new', 'later', 'last'].map((name) => {
+      const given = { ...freshWith(fresh, name), ...(needsSigningKey(bundle, scope) && { signing }) };
+      return (bundle = rotateCas(bundle, given, scope));
+    });
+  }
+
+  function render(secrets: SecretsBundle) {
+    const text = renderMachineConfig(
+      fixtureInput({ talosVersion: '1.14.7', secrets, acceptsBothKeys: true }),
+    );
+    const [main = {}, ...documents] = parseConfigDocuments(text);
+    expect(validateMachineConfig(text, '1.14.7')).toEqual([]);
+    return {
+      fields: ['aggregatorCA.key', 'serviceAccount.key'].map((path) => valueAt(main, `cluster.${path}`)),
+      documents: documents.filter(({ kind }) => kind !== 'HostnameConfig'),
+    };
+  }
+
+  const aggregator = (cert: string, key: string, accepted: string) => ({
+    apiVersion: 'v1alpha1',
+    kind: 'KubeAggregatorCAConfig',
+    issuingCA: { cert, key },
+    acceptedCAs: [accepted],
+  });
+  const serviceAccount = (privateKey: string, accepted: string) => ({
+    apiVersion: 'v1alpha1',
+    kind: 'KubeServiceAccountConfig',
+    issuer: { privateKey, issuerURL: fixtureInput().endpoint },
+    accepted: { publicKeys: [accepted] },
+  });
+
+  it('are accepted before they sign, and the old ones until the last phase', () => {
+    expect(phasesOf({ aggregatorCa: true, signingKey: true }).map(render)).toEqual([
+      {
+        fields: [undefined, undefined],
+        documents: [aggregator(oldCa.crt, oldCa.key, 'new aggregator'), serviceAccount(oldKey, 'new public')],
+      },
+      {
+        fields: [undefined, undefined],
+        documents: [
+          aggregator('new aggregator', 'new aggregator key', oldCa.crt),
+          serviceAccount('new key', 'old public'),
+        ],
+      },
+      { fields: [btoa('new aggregator key'), btoa('new key')], documents: [] },
+    ]);
+  });
+
+  it('leave nothing of the old ones in the secrets, and no private key after the switch', () => {
+    const [, second, last] = phasesOf({ aggregatorCa: true, signingKey: true }).map((one) =>
+      JSON.stringify(one),
+    );
+    expect(second).not.toMatch(/aggregatorKey|serviceAccountKey\\n/);
+    expect(last).not.toMatch(/aggregatorKey|aggregatorCrt|serviceAccountKey\\n|old public/);
+  });
+
+  it('keep the signing key in its field unless it is in the scope', () => {
+    const configs = phasesOf({ aggregatorCa: true, signingKey: false }).map(render);
+    expect(configs.map(({ fields: [, key], documents }) => [key, documents.length])).toEqual([
+      [btoa(oldKey), 1],
+      [btoa(oldKey), 1],
+      [btoa(oldKey), 0],
+    ]);
+  });
+
+  it.each([{}, { aggregatorCa: false, signingKey: false }])('stay with the scope %j', (keys) => {
+    const unchanged = { fields: [btoa(oldCa.key), btoa(oldKey)], documents: [] };
+    expect(phasesOf(keys).map(render)).toEqual([unchanged, unchanged, unchanged]);
+  });
 });

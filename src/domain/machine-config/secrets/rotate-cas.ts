@@ -24,16 +24,35 @@ const CROSS_CERTIFICATES = 2;
  * @param scope absent if a release before 0.6.0 began the rotation, which then replaces only the CAs.
  */
 export function rotateCas(bundle: SecretsBundle, fresh: FreshSecrets, scope?: RotationScope): SecretsBundle {
-  const { next, former, retiring: _retired, ...kept } = bundle;
+  const { next, former, verifyingKeys, retiring: _retired, ...kept } = bundle;
   const rest = { ...kept, revision: (bundle.revision ?? 0) + 1 };
   if (former !== undefined) {
     return rest;
   }
   if (next === undefined) {
-    return { ...rest, next: fresh.authorities, ...(scope && replaceTokens(bundle, fresh, scope)) };
+    return { ...rest, ...introduceKeys(fresh, scope), ...(scope && replaceTokens(bundle, fresh, scope)) };
   }
-  const { os, k8s } = rest.certs;
-  return { ...rest, certs: { ...rest.certs, ...next }, former: { os: os.crt, k8s: k8s.crt } };
+  const { os, k8s, k8sAggregator } = rest.certs;
+  return {
+    ...rest,
+    certs: { ...rest.certs, ...next },
+    former: { os: os.crt, k8s: k8s.crt, ...(next.k8sAggregator && { k8sAggregator: k8sAggregator.crt }) },
+    ...(verifyingKeys && { verifyingKeys }),
+  };
+}
+
+/** Whether the next phase is the one that brings in a new signing key. */
+export const needsSigningKey = ({ next, former }: SecretsBundle, scope: RotationScope | undefined): boolean =>
+  scope?.signingKey === true && next === undefined && former === undefined;
+
+function introduceKeys(
+  { authorities: { os, k8s, k8sAggregator }, signing }: FreshSecrets,
+  scope: RotationScope | undefined,
+): Pick<SecretsBundle, 'next' | 'verifyingKeys'> {
+  const cas = { os, k8s, ...(scope?.aggregatorCa === true && { k8sAggregator }) };
+  return signing === undefined
+    ? { next: cas }
+    : { next: { ...cas, k8sServiceAccountKey: signing.key }, verifyingKeys: signing.verifyingKeys };
 }
 
 function replaceTokens(
@@ -69,8 +88,12 @@ export const newestKubernetesCa = ({ next, certs }: SecretsBundle): CertificateA
 
 /** The trusted CA certificates other than the issuing one, as PEM. */
 export function alsoTrusted({ next, former }: SecretsBundle, of: keyof Authorities): readonly string[] {
-  return [next?.[of].crt, former?.[of]].filter((crt) => crt !== undefined);
+  return [next?.[of]?.crt, former?.[of]].filter((crt) => crt !== undefined);
 }
+
+/** The public key that verifies service-account tokens beside the one that signs them. */
+export const alsoVerifying = ({ next, verifyingKeys }: SecretsBundle): string | undefined =>
+  next === undefined ? verifyingKeys?.old : verifyingKeys?.new;
 
 /** All trusted CA certificates as one PEM text, with the issuing CA first. */
 export const trustedBundle = (bundle: SecretsBundle, of: keyof Authorities): string =>

@@ -24,12 +24,14 @@ const REQUIRED_OF_CONTROL_PLANES = [
   'machine.ca.key',
   'cluster.ca.crt',
   'cluster.ca.key',
-  'cluster.aggregatorCA.crt',
-  'cluster.aggregatorCA.key',
-  'cluster.serviceAccount.key',
   'cluster.etcd.ca.crt',
   'cluster.etcd.ca.key',
 ];
+/** A control plane needs these fields too, unless it has the document that replaces them. */
+const REQUIRED_WITHOUT_DOCUMENT: Readonly<Record<string, readonly string[]>> = {
+  KubeAggregatorCAConfig: ['cluster.aggregatorCA.crt', 'cluster.aggregatorCA.key'],
+  KubeServiceAccountConfig: ['cluster.serviceAccount.key'],
+};
 const FORBIDDEN_ON_WORKERS = [
   'machine.ca.key',
   'cluster.ca.key',
@@ -45,11 +47,12 @@ const IMAGES = [
   'cluster.proxy',
 ];
 
-export function checkV1Alpha1(document: ConfigMap): Finding[] {
+/** @param kinds those of the config's other documents. */
+export function checkV1Alpha1(document: ConfigMap, kinds: readonly string[]): Finding[] {
   const type = valueAt(document, 'machine.type');
   return [
     ...missing(document, REQUIRED),
-    ...(type === 'controlplane' ? checkControlPlane(document) : []),
+    ...(type === 'controlplane' ? checkControlPlane(document, kinds) : []),
     ...(type === 'worker' || type === 'join' ? checkWorker(document) : []),
     ...checkType(type),
     ...checkInstall(document),
@@ -79,7 +82,7 @@ function checkType(type: ConfigValue | undefined): Finding[] {
       ];
 }
 
-function checkControlPlane(document: ConfigMap): Finding[] {
+function checkControlPlane(document: ConfigMap, kinds: readonly string[]): Finding[] {
   const secrets = ['cluster.secretboxEncryptionSecret', 'cluster.aescbcEncryptionSecret'];
   const given = secrets.filter((path) => isFilled(valueAt(document, path)));
   const encryption =
@@ -93,7 +96,10 @@ function checkControlPlane(document: ConfigMap): Finding[] {
             'Set one.',
           ),
         ];
-  return [...missing(document, REQUIRED_OF_CONTROL_PLANES), ...encryption];
+  const keys = Object.entries(REQUIRED_WITHOUT_DOCUMENT).flatMap(([kind, paths]) =>
+    kinds.includes(kind) ? [] : paths,
+  );
+  return [...missing(document, [...REQUIRED_OF_CONTROL_PLANES, ...keys]), ...encryption];
 }
 
 function checkWorker(document: ConfigMap): Finding[] {

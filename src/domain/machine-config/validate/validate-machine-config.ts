@@ -32,8 +32,9 @@ export function validateMachineConfig(yaml: string, talosVersion: string): Viola
 
 export function validateDocuments(documents: readonly ConfigMap[], talosVersion: string): Finding[] {
   const contract = talosContract(talosVersion);
+  const kinds = documents.map((d) => identityOf(d).kind);
   return [
-    ...documents.flatMap((d) => checkDocument(d, contract)),
+    ...documents.flatMap((d) => checkDocument(d, contract, kinds)),
     ...checkDoubles(documents),
     ...checkPresence(documents),
     ...checkTogether(documents),
@@ -41,11 +42,11 @@ export function validateDocuments(documents: readonly ConfigMap[], talosVersion:
   ];
 }
 
-function checkDocument(document: ConfigMap, contract: TalosContract): Finding[] {
+function checkDocument(document: ConfigMap, contract: TalosContract, kinds: readonly string[]): Finding[] {
   if (isV1Alpha1(document)) {
     return [
       ...checkShape(document, shapeAt('', []), [], { isComplete: true, upTo: LAST_ENFORCED }),
-      ...checkV1Alpha1(document),
+      ...checkV1Alpha1(document, kinds),
       ...checkValues(document, contract),
     ];
   }

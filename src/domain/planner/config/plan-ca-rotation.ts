@@ -18,6 +18,7 @@ import {
   withoutChain,
 } from '../observe/changes/observe-rotation';
 import { areExtensionCasSettled } from '../observe/changes/observe-extension-cas';
+import { keyWaitOf } from '../observe/changes/observe-signing-key';
 import { planExtensionCas } from './plan-extension-cas';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
 import { departurePhase } from '../observe/supply/observe-turnover';
@@ -47,6 +48,7 @@ export function planCaRotation(snapshot: ClusterSnapshot): Contribution {
     caRotation === undefined
       ? NOTHING
       : (planRecipients(snapshot, caRotation) ??
+        planKeyMilestone(snapshot) ??
         planWorkloadRestart(snapshot) ??
         planWorkerSwitch(snapshot) ??
         planPhase(snapshot, caRotation)),
@@ -79,6 +81,21 @@ function wasSentSecrets({ turnsLeft = Infinity, at }: CaRotationView, machine: M
   return turnsLeft <= ISSUING && (hasLatest || configAppliedAt > at);
 }
 
+/** The public issuer lists the new key from the first phase on. A kubelet may get a token of the old one until all have the second. */
+function planKeyMilestone(snapshot: ClusterSnapshot): Contribution | undefined {
+  const { milestone, until } = keyWaitOf(snapshot) ?? {};
+  if (
+    milestone === undefined ||
+    until !== undefined ||
+    (milestone === 'switchedAt' && behind(snapshot).length > 0)
+  ) {
+    return undefined;
+  }
+  const because =
+    milestone === 'switchedAt' ? 'the new key signs all tokens' : 'the new signing key is published';
+  return { steps: [step('RecordKeyMilestone', snapshot.cluster.name, because, { milestone })], waiting: [] };
+}
+
 function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contribution {
   const wait = whyWait(snapshot, rotation);
   if (wait !== undefined) {
@@ -94,7 +111,6 @@ function planPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): Contrib
 
 function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): Wait | undefined {
   const on = snapshot.cluster.name;
-  const { turnsLeft, issueAfter = snapshot.now } = rotation;
   const awaited = behind(snapshot).map(({ hostname }) => hostname);
   if (awaited.length > 0) {
     return { on, cause: 'RotationAwaitsMachines', hostnames: awaited };
@@ -113,16 +129,24 @@ function whyWait(snapshot: ClusterSnapshot, rotation: CaRotationView): Wait | un
   if (activeMachines(snapshot).some(({ facts }) => facts?.hasRetiringIdentity === true)) {
     return { on, cause: 'RotationAwaitsMove' };
   }
-  return turnsLeft === ISSUING && snapshot.now < issueAfter
-    ? { on, cause: 'RotationGrace', until: issueAfter }
-    : undefined;
+  return awaitedTime(snapshot, rotation);
+}
+
+function awaitedTime(snapshot: ClusterSnapshot, rotation: CaRotationView): Wait | undefined {
+  const on = snapshot.cluster.name;
+  const { turnsLeft, issueAfter = snapshot.now } = rotation;
+  const { cause, until = snapshot.now } = keyWaitOf(snapshot) ?? {};
+  if (turnsLeft === ISSUING && issueAfter > snapshot.now && issueAfter >= until) {
+    return { on, cause: 'RotationGrace', until: issueAfter };
+  }
+  return cause && { on, cause, until };
 }
 
 function nextPhase(snapshot: ClusterSnapshot, rotation: CaRotationView): ClusterStep {
   const { name } = snapshot.cluster;
-  const { turnsLeft, replaceDiscoveryIdentity = false } = rotation;
+  const { turnsLeft } = rotation;
   if (turnsLeft === undefined) {
-    const scope = chooseScope(snapshot, replaceDiscoveryIdentity);
+    const scope = chooseScope(snapshot, rotation);
     return step('BeginCaRotation', name, 'CA rotation was requested', { scope });
   }
   if (turnsLeft === 0) {

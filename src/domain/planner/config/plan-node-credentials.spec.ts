@@ -201,7 +201,10 @@ it.each([
       })),
     };
     expect(planCluster(snapshot).steps).toContainEqual(
-      expect.objectContaining({ type: 'BeginCaRotation', scope: { trustdToken, discoveryIdentity: false } }),
+      expect.objectContaining({
+        type: 'BeginCaRotation',
+        scope: expect.objectContaining({ trustdToken, discoveryIdentity: false }),
+      }),
     );
   },
 );

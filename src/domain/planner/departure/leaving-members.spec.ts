@@ -37,7 +37,7 @@ const queued = (): SnapshotBuilder =>
 const rotating = (given: SnapshotBuilder, more: Partial<CaRotationView> = {}): SnapshotBuilder =>
   given.with({ caRotation: { ...ASKED, rebootsLeavingWorkers: true, ...more } });
 const previewOf = (given: SnapshotBuilder, isIdentityAsked: boolean): string =>
-  previewRotation(given.build(), isIdentityAsked)
+  previewRotation(given.build(), { replaceDiscoveryIdentity: isIdentityAsked })
     .map(({ what }) => what)
     .join('\n');
 

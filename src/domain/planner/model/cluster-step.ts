@@ -1,4 +1,5 @@
 /** The steps that a reconcile can run on a cluster. Each is idempotent and planned from observation, so a crash is safe. */
+import type { KeyMilestone } from './stored/secrets';
 import type { RotationScope } from '../../machine-config/secrets/secrets-bundle';
 import type { Renewals } from '../../rotation/credential-record';
 import type { MoveState } from './move-view';
@@ -215,6 +216,8 @@ export type ClusterStep =
   | Of<'BeginCaRotation', { readonly scope: RotationScope }>
   /** Lets the control plane drop the old trustd token and discovery identity. */
   | Of<'RecordWorkersSwitched'>
+  /** Starts one of the waits of a new signing key. */
+  | Of<'RecordKeyMilestone', { readonly milestone: KeyMilestone }>
   | Of<'RecordLeavingRecipients', { readonly hostnames: readonly string[] }>
   /** Deletes other bootstrap tokens and kubelets' open certificate requests, and blocks or allows renewals. */
   | Of<'SyncNodeCredentials', { readonly viaMachineId: string; readonly renewals: Renewals }>

@@ -92,10 +92,11 @@ export const STEP_RULES = {
   // Certificates
   BeginCaRotation: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   RecordWorkersSwitched: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
+  RecordKeyMilestone: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   RecordLeavingRecipients: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   SyncNodeCredentials: { ...UNGUARDED, deadlineMs: 60 * SECOND_MS, isParallel: false },
   DropReplacedCas: { ...UNGUARDED, deadlineMs: 60 * SECOND_MS, isParallel: false },
-  TurnAuthorities: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false, secrets: 'advances' },
+  TurnAuthorities: { ...UNGUARDED, deadlineMs: 60 * SECOND_MS, isParallel: false, secrets: 'advances' },
   RestartSystemWorkloads: { ...UNGUARDED, deadlineMs: 60 * SECOND_MS, isParallel: false },
   EndCaRotation: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   ApproveServingCertificates: { ...ROUTINE, deadlineMs: 2 * MINUTE_MS, isParallel: false },

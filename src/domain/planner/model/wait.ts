@@ -151,7 +151,7 @@ export type RotationWait = Readonly<
       cause: 'CertificateChain' | 'TokenCache' | 'RotationAwaitsRestore' | 'RotationAwaitsMove';
     }
   | { cause: 'RotationAwaitsMachines' | 'RotationAwaitsKept'; hostnames: readonly string[] }
-  | { cause: 'RotationGrace'; until: Date }
+  | { cause: 'RotationGrace' | 'KeyPublication' | 'TokenRenewal'; until: Date }
   | { cause: 'RotationAwaitsAgents'; why: string }
   | { cause: 'WorkloadRestart'; error: string | undefined; rolling: readonly string[] | undefined }
   | { cause: 'NodeCredentials' | 'ExtensionCas'; error: string }

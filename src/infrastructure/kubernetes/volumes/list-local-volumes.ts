@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { quote } from '../../../domain/checks/check-report';
 import { findVolumeNode, type LabelledNode } from '../../../domain/storage/find-volume-node';
 import type { LocalVolume } from '../../../domain/storage/local-volumes';
-import { callKubernetes, type KubernetesTarget } from '../kubernetes-call';
-import { isSuccess, statusMessage, unavailable } from '../kubernetes-response';
+import { callOrThrow } from '../call-or-throw';
+import type { KubernetesTarget } from '../kubernetes-call';
 import { listItems } from '../list-items';
 import { METADATA_ONLY } from '../list-metadata';
 
@@ -36,17 +36,8 @@ const Node = z.object({
 
 /** @throws DomainError `unavailable`, also if only a part could be read. */
 export async function listLocalVolumes(target: KubernetesTarget, deadline: number): Promise<LocalVolume[]> {
-  const getAs = (accept: string) => async (path: string) => {
-    const answer = await callKubernetes(target, { method: 'GET', path, accept }, deadline).catch(
-      (error: unknown) => {
-        throw unavailable('is unreachable', error);
-      },
-    );
-    if (!isSuccess(answer.status)) {
-      throw unavailable(`returned HTTP ${answer.status}${statusMessage(answer)}`);
-    }
-    return answer.body;
-  };
+  const getAs = (accept: string) => async (path: string) =>
+    (await callOrThrow(target, { method: 'GET', path, accept }, deadline)).body;
   const volumes: Volume[] = [];
   for await (const volume of listItems(getAs('application/json'), '/api/v1/persistentvolumes', Volume)) {
     const { local, hostPath, csi } = volume.spec;

@@ -86,7 +86,7 @@ import { withWorkingRelease } from '../upgrades/read-working-release';
 import type { BootstrapManifests } from '../../../domain/planner/model/stored/bootstrap';
 import type { EtcdUpkeep, MembershipChange } from '../../../domain/planner/model/stored/etcd';
 import type { NodeTask } from '../../../domain/planner/model/stored/nodes';
-import type { WorkloadRestart } from '../../../domain/planner/model/stored/secrets';
+import type { RotationProgress } from '../../../domain/planner/model/stored/secrets';
 import type { SentUpgrade } from '../../../domain/planner/model/stored/machine-upgrade';
 import type { ManifestRecord } from '../../../domain/planner/model/stored/manifests';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
@@ -232,20 +232,12 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     });
   }
 
-  recordLeavingRecipients(lease: Lease, leavingRecipients: readonly string[]): Promise<void> {
-    return this.write(lease, (tx) => putRotationProgress(tx, lease.id, { leavingRecipients }));
-  }
-
-  recordWorkersSwitched(lease: Lease): Promise<void> {
-    return this.write(lease, (tx) => putRotationProgress(tx, lease.id, { workersSwitched: true }));
+  recordRotationProgress(lease: Lease, progress: RotationProgress): Promise<void> {
+    return this.write(lease, (tx) => putRotationProgress(tx, lease.id, progress));
   }
 
   recordCredentials(lease: Lease, change: CredentialRecord): Promise<void> {
     return this.write(lease, (tx) => putCredentials(tx, lease.id, change));
-  }
-
-  recordWorkloadRestart(lease: Lease, clusterId: string, restart: WorkloadRestart): Promise<void> {
-    return this.write(lease, (tx) => putRotationProgress(tx, clusterId, { restart }));
   }
 
   endCaRotation(lease: Lease, { credentials }: ClusterRow, rotationResult: string): Promise<void> {

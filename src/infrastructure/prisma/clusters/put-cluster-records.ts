@@ -3,7 +3,7 @@ import { CredentialRecord } from '../../../domain/rotation/credential-record';
 import type { Prisma } from '../../../generated/prisma/client';
 import type { ClusterRow } from '../../../reconcile/cluster/cluster-rows';
 import { json, readNullable } from '../../../database/statements/json-columns';
-import type { CaRotationView } from '../../../domain/planner/model/stored/secrets';
+import type { RotationProgress } from '../../../domain/planner/model/stored/secrets';
 import type { NodeTask } from '../../../domain/planner/model/stored/nodes';
 import type { ManifestRecord } from '../../../domain/planner/model/stored/manifests';
 
@@ -36,11 +36,7 @@ export async function putNodeTask(tx: Tx, id: string, node: string, task?: NodeT
 }
 
 /** During a CA rotation, only the holder of the cluster's lease writes the `ca_rotation` column. */
-export async function putRotationProgress(
-  tx: Tx,
-  id: string,
-  progress: Pick<CaRotationView, 'restart' | 'workersSwitched' | 'leavingRecipients'>,
-): Promise<void> {
+export async function putRotationProgress(tx: Tx, id: string, progress: RotationProgress): Promise<void> {
   const cluster = await tx.cluster.findUnique({ where: { id }, select: { caRotation: true } });
   if (cluster?.caRotation) {
     await tx.cluster.updateMany({

@@ -3,9 +3,10 @@ import type { OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
+import { OtherReleases } from '../../../database/other-releases';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
-import { refuse, refuseCaRotation, refuseNewDiscoveryIdentity } from '../evaluate-cluster-actions';
+import { refuse, refuseCaRotation, refuseRotationOptions } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
 import { ClusterInspector } from '../ports/cluster-inspector';
 
@@ -18,6 +19,7 @@ export class RotateCa extends Command<OperationRow> {
       readonly reason: string;
       readonly graceSeconds: number;
       readonly replaceDiscoveryIdentity: boolean;
+      readonly replaceSigningKey: boolean;
     },
   ) {
     super();
@@ -32,17 +34,22 @@ export class RotateCaHandler implements ICommandHandler<RotateCa> {
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
     private readonly inspector: ClusterInspector,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute({ invocation, cluster: name, input }: RotateCa): Promise<OperationRow> {
-    const { reason, graceSeconds, replaceDiscoveryIdentity } = input;
-    if (replaceDiscoveryIdentity) {
+    const { reason, graceSeconds, replaceDiscoveryIdentity, replaceSigningKey } = input;
+    if (replaceSigningKey) {
+      // A worker of another release would keep the key, and its API would not publish the new one.
+      await this.otherReleases.refuse('the signing key cannot be replaced');
+    }
+    if (replaceDiscoveryIdentity || replaceSigningKey) {
       // The planner checks this again before it begins, so it needs no lock.
       const { id } = existing(
         await this.work.run(invocation.tenantId, (tx) => this.clusters.find(tx, name)),
         name,
       );
-      refuse(refuseNewDiscoveryIdentity(existing(await this.inspector.inspect(id), name).snapshot));
+      refuse(refuseRotationOptions(existing(await this.inspector.inspect(id), name).snapshot, input));
     }
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
@@ -54,6 +61,7 @@ export class RotateCaHandler implements ICommandHandler<RotateCa> {
         reason,
         issueAfter: new Date(now + graceSeconds * 1000).toISOString(),
         replaceDiscoveryIdentity,
+        replaceSigningKey,
       };
       await this.clusters.rotateCa(tx, cluster.id, word);
       const operation = await this.operations.start(tx, cluster, 'rotate-ca', invocation.actor);

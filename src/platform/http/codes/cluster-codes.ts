@@ -104,6 +104,11 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     retryable: true,
     help: 'Wait for the rotation to finish: quorate cluster explain NAME.',
   },
+  SIGNING_KEY_NEEDS_TALOS: {
+    status: 409,
+    title: 'A new signing key needs Talos 1.14',
+    help: 'Upgrade the cluster to Talos 1.14 first, or rotate without a new signing key.',
+  },
   DISCOVERY_IDENTITY_NEEDED: {
     status: 409,
     title: 'A new discovery identity could cost etcd its quorum',

@@ -36,7 +36,7 @@ async function restart(cluster: Cluster): Promise<{ tries: string; reasons: stri
           reasons.push(reason);
           return tools.store;
         },
-        recordWorkloadRestart: async (_lease, _id, recorded) => void (caRotation.restart = recorded),
+        recordRotationProgress: async (_lease, { restart: recorded }) => void (caRotation.restart = recorded),
       },
       now: () => new Date(minute * 60_000),
       kubernetes: {

@@ -2,7 +2,7 @@
 import { RESTART_STAGES } from '../../../domain/rotation/restart-stages';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import { describeResult } from '../../../domain/preview/describe-rotation';
+import { describeResult, describeSwitch } from '../../../domain/preview/describe-rotation';
 import { DomainError } from '../../../domain/shared/errors';
 import { firstFew } from '../../../domain/shared/first-few';
 import type { StartedRestart } from '../../ports/kubernetes-objects';
@@ -40,6 +40,17 @@ export async function advanceCaRotation(
   });
 }
 
+export function recordKeyMilestone(
+  { store, now }: StepTools,
+  { milestone }: StepOf<'RecordKeyMilestone'>,
+  lease: Lease,
+): Promise<void> {
+  const at = now();
+  const announcing =
+    milestone === 'switchedAt' ? store.withEvent(normal('SigningKeySwitched', describeSwitch(at))) : store;
+  return announcing.recordRotationProgress(lease, { [milestone]: at });
+}
+
 export function endCaRotation({ store }: StepTools, { cluster }: ClusterRows, lease: Lease): Promise<void> {
   const wasExposed = cluster.credentials?.nodes?.wasExposed === true;
   const message = describeResult(cluster.caRotation, wasExposed);
@@ -71,7 +82,7 @@ export async function restartSystemWorkloads(
   lease: Lease,
 ): Promise<void> {
   const { store, kubernetes, now } = tools;
-  const { id, caRotation } = rows.cluster;
+  const { caRotation } = rows.cluster;
   if (caRotation === undefined) {
     return;
   }
@@ -99,21 +110,21 @@ export async function restartSystemWorkloads(
     ...(last.rolling && { rolling: last.rolling }),
   };
   if (hasFailed && waitedMs < RESTART_TIMEOUT_MS) {
-    return store.recordWorkloadRestart(lease, id, { ...open, ...result });
+    return store.recordRotationProgress(lease, { restart: { ...open, ...result } });
   }
   if (!hasFailed && result.rolling.length > 0 && waitedMs < ROLLOUT_TIMEOUT_MS) {
-    return store.recordWorkloadRestart(lease, id, { ...open, rolling: result.rolling });
+    return store.recordRotationProgress(lease, { restart: { ...open, rolling: result.rolling } });
   }
   const reasons = [...new Set([...skipped, ...whySkipped(result)])];
   const next = RESTART_STAGES[RESTART_STAGES.indexOf(stage) + 1];
   if (next === undefined) {
     return store
       .withEvent(restartEvent(reasons))
-      .recordWorkloadRestart(lease, id, { since, triedAt, done: true });
+      .recordRotationProgress(lease, { restart: { since, triedAt, done: true } });
   }
   // After a stage that failed for the whole timeout, the next one gets a single try.
   const begun = { stage: next, since: hasFailed ? since : triedAt, triedAt, done: false, skipped: reasons };
-  return store.recordWorkloadRestart(lease, id, begun);
+  return store.recordRotationProgress(lease, { restart: begun });
 }
 
 function whySkipped(result: StartedRestart | { failure: string }): readonly string[] {

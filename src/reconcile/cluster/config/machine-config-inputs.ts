@@ -20,7 +20,7 @@ import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { configVersions, kubernetesOf } from '../upgrades/machine-kubernetes';
 import { rowsForMachine } from './conversion-inputs';
 import { goodPatchesOf, revertOf, sparesNewMachines, withGoodFeatures } from './reverted-patches';
-import { retiringSecretsOf, servingChainOf } from './rotation-inputs';
+import { acceptsBothKeys, hasBoth, retiringSecretsOf, servingChainOf } from './rotation-inputs';
 import type { RetiringSecret } from '../../../domain/machine-config/secrets/secrets-bundle';
 import { schematicIdFor } from '../provision/wanted-image';
 import { TUNNEL_ENDPOINT } from '../../../domain/link/join-configuration';
@@ -256,7 +256,7 @@ function inputFrom(
       }),
     ...(renamesNodeMask(set, cluster.spec.talosVersion, patches) && { renamesNodeMask: true }),
     patches,
-    ...secretsInput(rows, set, machine),
+    ...secretsInput(rows, set, machine, talosVersion),
   };
 }
 
@@ -264,12 +264,15 @@ function secretsInput(
   rows: ClusterRows,
   set: MachineSetView,
   machine: MachineRow,
-): Pick<SecretlessInput, 'secretsRevision' | 'keepsRetiring'> {
+  talosVersion: string,
+): Pick<SecretlessInput, 'secretsRevision' | 'keepsRetiring' | 'acceptsBothKeys'> {
   const { secretsRevision } = rows.cluster;
   const keepsRetiring = retiringSecretsOf(rows, set.role, machine);
   return {
     ...(secretsRevision > 0 && { secretsRevision }),
     ...(keepsRetiring.length > 0 && { keepsRetiring }),
+    ...(set.role === 'control-plane' &&
+      acceptsBothKeys(rows, machine, talosVersion) && { acceptsBothKeys: true }),
   };
 }
 
@@ -324,6 +327,7 @@ function patchesFor(
     ...(set.role === 'control-plane' &&
       hasAutoscaledPool(cluster.spec) && { autoscaler: placementOf(rows, machine, settings) }),
     ...(set.role === 'control-plane' && { servingChain: servingChainOf(rows, machine) }),
+    reviewsBothKeys: hasBoth(rows, 'signingKey'),
   });
   return [...stored, ...platform].sort(inPatchOrder);
 }

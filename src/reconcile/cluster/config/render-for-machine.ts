@@ -19,6 +19,7 @@ import {
   needsIssuedCertificate,
   withChainCertificates,
 } from '../../../domain/konnectivity/serving-chain';
+import { withVerifyingKeys } from '../../../domain/konnectivity/server-patch';
 import { keepRetiring } from '../../../domain/machine-config/secrets/rotate-cas';
 import { findAddressClash, staticAddresses } from '../../../domain/network/address-clash';
 import type { Tuning } from '../../../domain/machine-config/component-tuning';
@@ -86,7 +87,7 @@ export async function renderForMachine(
     hasDataDisk: machine.hasDataDisk,
   });
   const credentialed = await withAutoscalerCredentials(
-    await withChain(tools, target, machine, input.patches),
+    await withChain(tools, target, machine, withVerifyingKeys(input.patches, target.secrets.verifyingKeys)),
     () => tools.autoscalerCertificates.issue(rows.cluster.id, target.secrets, rows.cluster.abandoned?.times),
   );
   // The install disk in a template's Machine document overrides one set by a patch.

@@ -1,8 +1,9 @@
-import { later, T0 } from '../../../../test/support/a-cluster';
+import { A_SPEC, later, T0 } from '../../../../test/support/a-cluster';
 import { aMachineRow, aSetRow, clusterRows } from '../../../../test/support/cluster-rows';
 import { SETTINGS } from '../../../../test/support/step-tools';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { remember } from '../../../domain/machines/machine-history';
+import { NEWEST_PLATFORM_REVISION } from '../../../domain/platform-config/platform-config';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
 import { machineConfigInput } from './machine-config-inputs';
 import { retiringSecretsOf } from './rotation-inputs';
@@ -123,5 +124,65 @@ describe('the serving chain', () => {
   ])('%s', (_what, facts, names) => {
     const known = { history: { chainNames: ['a', 'b'] } };
     expect(remember(known, { ...READY, ...facts }, 'control-plane', T0).chainNames).toEqual(names);
+  });
+});
+
+describe('the old and the new keys', () => {
+  const ALL = { trustdToken: false, discoveryIdentity: false, aggregatorCa: true, signingKey: true };
+  const ON_1_14 = { ...READY, talosVersion: '1.14.7' };
+  function partsOf(
+    secretsRevision: number,
+    scope: CaRotationView['scope'],
+    facts: MachineFacts = ON_1_14,
+  ): string[] {
+    const caRotation = { by: 'ada', at: T0, reason: '', scope, turnsLeft: 3 - secretsRevision };
+    const spec = { ...A_SPEC, talosVersion: '1.14.7' };
+    const platformConfig = { revision: NEWEST_PLATFORM_REVISION };
+    const rows = clusterRows({
+      cluster: {
+        konnectivityDefault: true,
+        managed: true,
+        platformConfig,
+        spec,
+        secretsRevision,
+        caRotation,
+      },
+    });
+    const machine = aMachineRow('a', {
+      facts,
+      ...(facts.contact === 'configured' && { configAppliedAt: T0 }),
+    });
+    const { acceptsBothKeys, patches } = machineConfigInput(rows, aSetRow(), machine, SETTINGS);
+    const reviewsBoth = patches.some(({ content }) => content.includes('<newPublicKey>'));
+    return [...(acceptsBothKeys ? ['API server'] : []), ...(reviewsBoth ? ['konnectivity'] : [])];
+  }
+
+  test.each([
+    ['are not in the config before the first phase', partsOf(0, ALL), []],
+    ['are both accepted in the first phase', partsOf(1, ALL), ['API server', 'konnectivity']],
+    ['are both accepted in the second phase', partsOf(2, ALL), ['API server', 'konnectivity']],
+    ['are not in the config of the last phase', partsOf(3, ALL), []],
+    [
+      'leave konnectivity alone if the signing key stays',
+      partsOf(1, { ...ALL, signingKey: false }),
+      ['API server'],
+    ],
+    [
+      'change no config of a rotation that 0.8.0 began',
+      partsOf(1, { trustdToken: true, discoveryIdentity: false }),
+      [],
+    ],
+    [
+      'need no document on a machine that booted Talos 1.13',
+      partsOf(1, ALL, { contact: 'maintenance', talosVersion: '1.13.9' }),
+      ['konnectivity'],
+    ],
+    [
+      'are in the first config of one that booted Talos 1.14',
+      partsOf(1, ALL, { contact: 'maintenance', talosVersion: '1.14.7' }),
+      ['API server', 'konnectivity'],
+    ],
+  ])('%s', (_what, parts, expected) => {
+    expect(parts).toEqual(expected);
   });
 });

@@ -6,6 +6,7 @@ import type { RetiringSecret } from '../../../domain/machine-config/secrets/secr
 import type { MachineRole } from '../../../domain/machines/evaluate-machine-health';
 import { ISSUING } from '../../../domain/planner/observe/changes/observe-rotation';
 import { spansProviders } from '../../../domain/planner/observe/changes/rotation-scope';
+import { talosHas } from '../../../domain/versions/talos-capabilities';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
 import { isBeingRemoved } from '../../../domain/planner/observe/supply/read-departure';
 
@@ -19,6 +20,22 @@ export function servingChainOf(rows: ClusterRows, { history }: MachineRow): Serv
   return secretsRevision >= (credentials?.crossSignedFrom ?? Infinity) && mayServeChain(rows)
     ? { names: history.chainNames, isRotating: secretsRevision % ROTATION_PHASES !== 0 }
     : undefined;
+}
+
+/** Whether the cluster's secrets have both an old and a new one of these. */
+export const hasBoth = ({ cluster }: ClusterRows, key: 'aggregatorCa' | 'signingKey'): boolean =>
+  cluster.caRotation?.scope?.[key] === true && cluster.secretsRevision % ROTATION_PHASES !== 0;
+
+/**
+ * A machine in maintenance mode checks its first config with the Talos that it booted, which may be older than the one
+ * that it installs. It starts with only the keys that sign, and the rotation waits for its next config.
+ */
+export function acceptsBothKeys(rows: ClusterRows, { facts }: MachineRow, talosVersion: string): boolean {
+  const booted = facts?.contact === 'maintenance' ? facts.talosVersion : undefined;
+  return (
+    hasBoth(rows, 'aggregatorCa') &&
+    [talosVersion, booted ?? talosVersion].every((version) => talosHas('acceptsSeveralKeys', version))
+  );
 }
 
 /** Lists the replaced secrets that the machine's config must keep for now, so that every machine finds a trustd. */

@@ -29,6 +29,12 @@ export const CaRotation = Hold.extend({
   issueAfter: z.date().optional(),
   /** The request asked for a new discovery identity too. */
   replaceDiscoveryIdentity: z.boolean().optional(),
+  /** The request asked for a new service-account signing key too. */
+  replaceSigningKey: z.boolean().optional(),
+  /** Since when the cluster's public issuer lists the new signing key. Only with workload identity. */
+  keyPublishedAt: z.date().optional(),
+  /** Since when every machine has the phase in which the new signing key signs. */
+  switchedAt: z.date().optional(),
   /** Absent until the rotation starts, and if a release before 0.6.0 started it. */
   scope: RotationScope.optional(),
   /** All workers have the new trustd token and discovery identity, so the control plane may drop the old ones. */
@@ -44,5 +50,16 @@ export interface CaRotationView extends Omit<Stored<typeof CaRotation>, 'toRevis
   /** How many phases of the CA rotation remain. Absent until the rotation starts. */
   readonly turnsLeft?: number;
 }
+
+/** What a request may ask for besides the CAs and the machines' tokens. */
+export type RotationOptions = Pick<CaRotationView, 'replaceDiscoveryIdentity' | 'replaceSigningKey'>;
+
+/** The times from which a new signing key's waits count. */
+export type KeyMilestone = 'keyPublishedAt' | 'switchedAt';
+
+export type RotationProgress = Pick<
+  CaRotationView,
+  'restart' | 'workersSwitched' | 'leavingRecipients' | KeyMilestone
+>;
 
 export const SECRETS_COLUMNS = { credentials: CredentialRecord };

@@ -7,6 +7,7 @@ import { isMachineReady, mayReturn } from '../health/machine-health';
 import { isDepartureUnderWay } from '../../../machines/departure';
 import { activeMachines, memberMachines } from '../supply/member-machines';
 import { mustLeaveFirst } from './leaving-in-rotation';
+import { keyWaitOf } from './observe-signing-key';
 
 /** The number of rotation phases left just before the new CAs start issuing. */
 export const ISSUING = 2;
@@ -67,6 +68,7 @@ export const awaitsTrustd = (snapshot: ClusterSnapshot, { facts }: MachineView):
 /** Whether the first phase has ended on every machine, and its grace period too. */
 const isReadyToSwitch = (snapshot: ClusterSnapshot): boolean =>
   snapshot.now >= (snapshot.cluster.caRotation?.issueAfter ?? snapshot.now) &&
+  keyWaitOf(snapshot) === undefined &&
   !awaitsWorkers(snapshot) &&
   behind(snapshot).length + awaitingChain(snapshot).length === 0 &&
   !activeMachines(snapshot).some(({ facts }) => facts?.hasRetiringIdentity === true);

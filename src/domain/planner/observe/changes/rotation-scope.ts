@@ -3,13 +3,32 @@ import { listTenantPatches } from '../../../clusters/list-tenant-patches';
 import type { RotationScope } from '../../../machine-config/secrets/secrets-bundle';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import { isUnfinished } from '../../model/move-view';
+import type { RotationOptions } from '../../model/stored/secrets';
+import { knownVersionOf } from './observe-talos-versions';
 import { talosHas } from '../../../versions/talos-capabilities';
 
 /** A rotation follows a leak, so it does not wait for a move that began after the request. */
-export const chooseScope = (snapshot: ClusterSnapshot, isIdentityAsked: boolean): RotationScope => ({
-  trustdToken: changesTokenLive(snapshot),
-  discoveryIdentity: isIdentityAsked && whyKeepDiscoveryIdentity(snapshot) === undefined,
-});
+export function chooseScope(snapshot: ClusterSnapshot, asked: RotationOptions): RotationScope {
+  const acceptsTwo = releaseWithOneKey(snapshot) === undefined;
+  return {
+    trustdToken: changesTokenLive(snapshot),
+    discoveryIdentity:
+      asked.replaceDiscoveryIdentity === true && whyKeepDiscoveryIdentity(snapshot) === undefined,
+    aggregatorCa: acceptsTwo,
+    signingKey: asked.replaceSigningKey === true && acceptsTwo,
+  };
+}
+
+/**
+ * Finds a Talos release that a control-plane machine runs or may get, and whose API server accepts only one aggregator CA
+ * and one signing key. Replacing those would cut off aggregated APIs and every pod.
+ */
+export function releaseWithOneKey({ cluster, machines }: ClusterSnapshot): string | undefined {
+  const members = machines.filter(({ role, gone }) => role === 'control-plane' && !gone);
+  return [...members.map(knownVersionOf), cluster.workingRelease, cluster.spec.talosVersion].find(
+    (version) => version !== undefined && !talosHas('acceptsSeveralKeys', version),
+  );
+}
 
 /** An upgrade may be waiting for its maintenance window, so the machines count as well as the template. */
 function changesTokenLive({ cluster, machines }: ClusterSnapshot): boolean {

@@ -45,6 +45,19 @@ export const ROTATION_CAUSES: CauseRules<RotationWait> = {
       `the new CAs start signing at ${formatTime(until)}: give the new CA to clients that have the old one before then, and restart pods afterwards`,
     actor: 'nobody',
   },
+  KeyPublication: {
+    summary:
+      'the new signing key signs once the services that trust the cluster have had an hour to fetch it',
+    text: ({ until }) =>
+      `the new CAs and signing key start signing at ${formatTime(until)}, so that services which cache the issuer's keys know the new one`,
+    actor: 'nobody',
+  },
+  TokenRenewal: {
+    summary: "the old signing key is dropped once kubelets have had an hour to renew pods' tokens",
+    text: ({ until }) =>
+      `the old CAs and signing key are accepted until ${formatTime(until)}, while kubelets renew pods' tokens: create token Secrets again before then`,
+    actor: 'nobody',
+  },
   CertificateChain: {
     summary: 'waiting for the certificate chain that pods with an earlier CA accept',
     actor: 'nobody',
