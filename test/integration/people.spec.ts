@@ -163,6 +163,18 @@ describe('a person', () => {
     expect(announced.rowCount).toBe(2);
   });
 
+  test('is found in the audit log by the name that whoami shows, and so is a token', async () => {
+    await add('user:gus@example.com');
+    const { token } = await logIn(verified('7', 'gus@example.com'));
+    const actorsOf = async (caller: string): Promise<Set<string>> => {
+      const { name } = (await api.send('GET', 'whoami', { token: caller })).body;
+      const { items } = (await call('GET', `audit?actor=${name}`)).body as { items: { actor: string }[] };
+      return new Set(items.map(({ actor }) => actor));
+    };
+    expect(await actorsOf(token)).toEqual(new Set(['user:corp:gus@example.com']));
+    expect(await actorsOf(admin)).toEqual(new Set([expect.stringMatching(/^token:admin-/)]));
+  });
+
   test('binds a role that was stored for their sub, and one for their address too', async () => {
     await storeRole('u-1');
     expect(await logIn({ sub: 'U-1' })).toMatchObject(NOT_ALLOWED);

@@ -15,7 +15,7 @@ export function declareAuditCommands(program: Command): void {
     options: [
       option('--from <time>', 'only entries from this time onward'),
       option('--to <time>', 'before'),
-      option('--actor <actor>', 'for example token:ci'),
+      option('--actor <actor>', 'for example token:ci, or a name that whoami shows'),
       option('--action <action>', 'for example cluster.create'),
       option('--object <object>', 'for example cluster/shop'),
       option('--outcome <outcome>', 'allowed, denied or failed'),

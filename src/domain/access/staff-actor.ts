@@ -6,3 +6,9 @@ const PREFIX = 'platform:';
 export const asStaff = (actor: string): string => PREFIX + actor.replace(/^token:/, '');
 
 export const isStaff = (actor: string): boolean => actor.startsWith(PREFIX);
+
+/** The actors that a filter means. It takes an actor, or the name of a user or token as `whoami` shows it. */
+export function actorsNamed(name: string, includesStaff: boolean): string[] {
+  const actors = [name, `user:${name}`, `token:${name}`];
+  return includesStaff ? [...actors, ...actors.map(asStaff)] : actors;
+}

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { Controller, Req, Res } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { asStaff } from '../../domain/access/staff-actor';
+import { actorsNamed } from '../../domain/access/staff-actor';
 import { DomainError } from '../../domain/shared/errors';
 import { onResponseClosed } from '../../platform/http/client-gone';
 import { PageTokens } from '../../platform/http/paging';
@@ -36,7 +36,7 @@ export class AuditController {
     const scope = [call.tenant.id, 'audit', from, to, actor, action, object, outcome];
     // The platform's log has copies of what its staff did in other tenants.
     const isPlatformLog = call.principal.isPlatform && call.tenant.id === call.principal.tenantId;
-    const actors = actor === undefined ? undefined : [actor, ...(isPlatformLog ? [asStaff(actor)] : [])];
+    const actors = actor === undefined ? undefined : actorsNamed(actor, isPlatformLog);
     const filter = { from: timeFrom(from), to: timeFrom(to), actors, action, object, outcome };
     const query = new ListAudit(call.tenant.id, filter, this.pages.read(scope, call.query));
     const page = await this.queries.execute(query);

@@ -65,7 +65,7 @@ export const listAudit = declareRoute({
     ...PageQuery,
     from: Time.optional(),
     to: Time.optional().describe('Exclusive.'),
-    actor: Text,
+    actor: Text.describe('An actor such as `token:ci`, or the name of a user or token without that prefix.'),
     action: Text,
     object: Text,
     outcome: fields.outcome.optional(),
