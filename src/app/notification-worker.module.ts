@@ -1,4 +1,4 @@
-/** The worker's jobs for notifications: alerts about providers and tokens, delivery to webhooks, and the limits of their logs. */
+/** The worker's jobs for notifications: alerts about providers, tokens and keys, delivery to webhooks, and the limits of their logs. */
 import { Module } from '@nestjs/common';
 import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
 import { GuardedWebhookNetworks } from '../infrastructure/notifications/guarded-webhook-networks';
@@ -7,6 +7,8 @@ import { StoredWebhookSecrets } from '../infrastructure/notifications/stored-web
 import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { NotificationRepository } from '../modules/notifications/notification.repository';
 import { queueNotifications } from '../modules/notifications/queue-notifications';
+import { SharedKeyRepository } from '../modules/notifications/shared-key.repository';
+import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { TokenWarningRepository } from '../modules/notifications/token-warning.repository';
 import { WebhookDeliveries } from '../modules/notifications/webhook-deliveries';
 import { Config } from '../platform/config/config';
@@ -28,6 +30,7 @@ export class NotificationWorkerModule {
     { values }: Config,
     prisma: SystemPrisma,
     secrets: SecretRepository,
+    clusterSecrets: ClusterSecrets,
     jobs: PeriodicJobs,
     lifecycle: Lifecycle,
     metrics: Metrics,
@@ -59,6 +62,10 @@ export class NotificationWorkerModule {
     jobs.register('notificationCleanup', async () => onDropped(await repository.prune()));
     const tokens = new TokenWarningRepository(prisma);
     jobs.register('tokenWarnings', () => tokens.warn(new Date()));
+    const sharedKeys = new SharedKeyRepository(prisma, clusterSecrets, (error) =>
+      log.warn({ error: reasonOf(error) }, "cannot compare the signing keys of a tenant's clusters"),
+    );
+    jobs.register('sharedKeys', () => sharedKeys.warn());
     const monitor = new ProviderMonitor(
       new CapacityRepository(prisma),
       new SizeRepository(prisma),

@@ -109,6 +109,7 @@ module.exports = [
   'modules/monitoring/metrics.repository.ts',
   'modules/moves/placed-cluster.repository.ts',
   'modules/notifications/notification.repository.ts',
+  'modules/notifications/shared-key.repository.ts',
   'modules/notifications/token-warning.repository.ts',
   'modules/offered-classes/offered-class.repository.ts',
   'modules/machines/requested-class.repository.ts',

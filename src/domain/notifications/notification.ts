@@ -9,6 +9,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.restore_failed',
   'cluster.restored',
   'cluster.exported',
+  'cluster.keys_exposed',
   'cluster.undersized',
   'machine.replaced',
   'workers.lost',

@@ -22,6 +22,11 @@ const KEYS_KEPT_EARLIER =
   'the aggregator CA, and service-account tokens with their signing key, because an earlier release of Quorate began this rotation';
 const ALWAYS_KEPT = 'the etcd CA and the key that encrypts Secrets';
 
+const TOKEN_LEAK =
+  'Anyone who can read Secrets during the rotation can take the new bootstrap token. End that access first, or rotate twice.';
+const KEY_LEAK =
+  'Until the rotation ends, anyone with the old signing key is a cluster-admin, and can get tokens of the new one. Limit the authorized networks first.';
+
 const listEnded = ({ trustdToken, discoveryIdentity, aggregatorCa, signingKey }: RotationScope): string =>
   [
     'all earlier Kubernetes and Talos certificates, including those of kubeconfigs and kubelets',
@@ -81,7 +86,7 @@ export function previewRotation(
     { topic: 'Unchanged', what: `Keeps ${listKept(scope)}.`, destructive: false },
     {
       topic: 'After a leak',
-      what: 'Anyone who can read Secrets during the rotation can take the new bootstrap token. End that access first, or rotate twice.',
+      what: scope.signingKey === true ? KEY_LEAK : TOKEN_LEAK,
       destructive: false,
     },
     ...leaving.map((worker) => ({

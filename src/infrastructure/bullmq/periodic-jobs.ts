@@ -29,6 +29,7 @@ export class JobIntervals {
   upgradeResets = 30_000;
   supportWarnings = 3_600_000;
   tokenWarnings = 3_600_000;
+  sharedKeys = 3_600_000;
   sizeAdvice = 300_000;
   standbys = 10_000;
   auditDelivery = 15_000;

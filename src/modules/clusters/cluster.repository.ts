@@ -146,6 +146,7 @@ export class ClusterRepository {
       goodConfigRevision: write.configRevision ?? null,
       endpointHost,
       gatewayPortOnDemand: true,
+      signingKeyChecked: true,
       ...(restore && { restore: { ...restore, formerNodes: [...restore.formerNodes] } }),
     };
     const row = await clientOf(tx).cluster.create({ data });

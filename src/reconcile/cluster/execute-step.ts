@@ -29,6 +29,7 @@ import { bootstrap } from './provision/execute-bootstrap';
 import { applyConfig, rebootIntoConfig, recordFailedInstall } from './config/execute-config';
 import { normal, oneLine } from './step-events';
 import { abandonMachines, shutDownMachine } from './moves/execute-abandonment';
+import { endConversion } from './moves/execute-conversion';
 import { cleanAffiliates, deleteAffiliates, checkAffiliates } from './membership/execute-discovery';
 import { deferDrain, drainNode, giveUpDrain, uncordonNode } from './disruption/execute-drain';
 import { moveLease } from './disruption/execute-lease-move';
@@ -117,7 +118,7 @@ export async function executeStep(
     case 'AdvanceMove':
       return store.advanceMove(lease, cluster, step, now());
     case 'EndConversion':
-      return store.endConversion(lease, cluster.id, step.isComplete ? now() : undefined);
+      return endConversion(tools, step, rows, lease);
     case 'TimeMove':
       return store.timeMove(lease, cluster, step.isHeld ? undefined : now());
     case 'ReissueRequest':

@@ -22,6 +22,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'cluster.restore_failed': 'A restore could not begin',
   'cluster.restored': 'Data was restored',
   'cluster.exported': 'Cluster was exported',
+  'cluster.keys_exposed': "A cluster's keys should be replaced",
   'cluster.undersized': 'A larger control plane is advised',
   'workers.lost': 'Cluster has lost workers',
   'workers.recovered': 'Cluster has its workers again',

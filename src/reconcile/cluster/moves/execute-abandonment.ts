@@ -1,7 +1,9 @@
 /** Leaves the machines of a lost site behind. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
+import { adviseAfterLoss, MACHINES_ABANDONED } from '../../../domain/rotation/exposed-keys';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
+import { warning } from '../step-events';
 import { findMachine, targetOf } from '../step-target';
 import type { StepTools } from '../step-tools';
 import { deleteRecordsOf } from '../membership/execute-discovery';
@@ -18,7 +20,7 @@ export async function abandonMachines(
   // A crash after the write must leave no record, and a machine that returns before the write may publish a new one.
   await deleteRecordsOf(tools, rows, nodeIds);
   await tools.store
-    .withEvent({ type: 'Warning', reason: 'MachinesAbandoned', message: because })
+    .withEvent(warning(MACHINES_ABANDONED, `${because}. ${adviseAfterLoss(rows.cluster)}`))
     .abandonMachines(lease, rows.cluster, { requestIds, nodeIds, leftRunning, isRecovery, at: tools.now() });
   await deleteRecordsOf(tools, rows, nodeIds);
 }
