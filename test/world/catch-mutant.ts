@@ -40,6 +40,8 @@ export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
   busyMachineScaledDown: 'scalesDownSafely',
   removalOnlyLowersTarget: 'leavesRemovalsToAutoscaler',
   anyEtcdIsRestored: 'reportsRestoresTruly',
+  oldKeyDroppedAtOnce: 'acceptsRecentTokens',
+  keysNeverOverlap: 'serversAcceptEachOther',
   restoreAlwaysAdvised: 'advisesNoRestoreWhileServing',
 };
 
@@ -74,6 +76,8 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
   everyDrainTimesOut: 'scaleDown',
   dataDisksLeaveTogether: 8401,
   wipeUnannounced: 8401,
+  oldKeyDroppedAtOnce: 'rotateKeys',
+  keysNeverOverlap: 'rotateKeys',
   removalNeverWithdrawn: 'scaleBack',
   protectionNeverRefused: 'protectWorker',
   outageReleasesData: 'cutWorkerPower',

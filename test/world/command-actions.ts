@@ -20,7 +20,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   DefragmentEtcd: ['defragment'],
   RestoreCluster: ['restore', 'staffRestore', 'restoreOldThenLose'],
   CancelRestore: ['cancelRestore'],
-  RotateCa: ['rotateCa', 'rotateIdentity'],
+  RotateCa: ['rotateCa', 'rotateIdentity', 'rotateKeys'],
   DeleteCluster: ['delete'],
   TerminateCluster: ['delete'],
   SetClusterPause: ['pause'],

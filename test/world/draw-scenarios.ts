@@ -140,6 +140,37 @@ function withRotations(scenario: Scenario): Scenario {
   };
 }
 
+/** Lets half of the first rotations replace the signing key, and adds incidents for its switch, its hour and its end. */
+function withNewSigningKey(scenario: Scenario): Scenario {
+  const random = new SeededRandom(scenario.seed + 5_500_003);
+  const first = scenario.incidents.find(({ kind }) => kind === 'rotateCa' || kind === 'rotateIdentity');
+  if (first === undefined || random.chance(0.5)) {
+    return scenario;
+  }
+  const kinds = [
+    'restore',
+    'restoreOldThenLose',
+    'move',
+    'badConfig',
+    'pause',
+    'destroyMachine',
+    'replace',
+    'resize',
+    'crashApiServer',
+    'deaths',
+    'freezes',
+  ] as const;
+  const others = Array.from({ length: random.between(1, 4) }, () => ({
+    at: first.at + random.between(0, 20 * MINUTE) + (random.chance(0.5) ? 60 * MINUTE : 0),
+    kind: random.pick(kinds) ?? 'restore',
+    luck: random.roll(),
+  }));
+  const incidents = scenario.incidents.map((one) =>
+    one === first ? { ...one, kind: 'rotateKeys' as const } : one,
+  );
+  return { ...scenario, incidents: [...incidents, ...others].sort((a, b) => a.at - b.at) };
+}
+
 /** Makes the last cluster a one-machine one, and gives it a Talos patch release. */
 function withPatch(scenario: Scenario): Scenario {
   const random = new SeededRandom(scenario.seed + 7_000_003);
@@ -282,7 +313,7 @@ export function drawScenarios(
     }
     scenario = withEpisodes(scenario, random);
     if (random.chance(0.15) || rotated) {
-      scenario = withRotations(scenario);
+      scenario = withNewSigningKey(withRotations(scenario));
     }
     if (random.chance(0.25) || dataDisks) {
       scenario = { ...scenario, dataDisks: true };

@@ -202,6 +202,9 @@ export const INCIDENTS = {
   retryUpgrade: toCluster(({ orders }, { tenant, name }) => orders.retryUpgrade(tenant, name)),
   rotateCa: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name)),
   rotateIdentity: toCluster(({ orders }, { tenant, name }) => orders.rotateCa(tenant, name, true)),
+  rotateKeys: toCluster(({ orders }, { tenant, name }, luck) =>
+    orders.rotateCa(tenant, name, luck < 0.5, true),
+  ),
   delete: toCluster(({ orders }, { tenant, name }) => orders.delete(tenant, name)),
 
   /** A restore on request, whatever the cluster's state. */
@@ -324,6 +327,7 @@ export const TROUBLES = (Object.keys(INCIDENTS) as IncidentKind[]).filter(
       'restoreOldThenLose',
       'rotateCa',
       'rotateIdentity',
+      'rotateKeys',
       'badConfig',
       'repair',
       'defragment',

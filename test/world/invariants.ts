@@ -11,6 +11,7 @@ import { volumesOn } from './universe/local-volumes';
 import { announcesWipes } from './workers/data-invariants';
 import { drainsReadyWorker, type WorkerBefore } from './workers/drain-invariant';
 import { RESTORE_INVARIANTS } from './restore-history';
+import { acceptsRecentTokens, revivesNoKey, serversAcceptEachOther } from './key-invariants';
 import { flagsOnlySeenChain } from './rotation-invariants';
 import type { Actor } from './universe/clock';
 import type { Etcd } from './universe/etcd';
@@ -275,6 +276,9 @@ export const INVARIANTS = {
   ...RESTORE_INVARIANTS,
   sparesLostSite,
   flagsOnlySeenChain,
+  serversAcceptEachOther,
+  acceptsRecentTokens,
+  revivesNoKey,
   announcesWipes: (world, action, { volumes }) => announcesWipes(world, action, volumes),
   drainsReadyWorker: (world, action, { worker }) => drainsReadyWorker(world, action, worker),
   keepsWantedWorker: (world, action, { worker }) => keepsWantedWorker(world, action, worker),

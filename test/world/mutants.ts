@@ -54,6 +54,8 @@ import * as heldData from '../../src/domain/planner/observe/supply/held-data';
 import * as wantedAgain from '../../src/domain/planner/observe/supply/wanted-again';
 import * as serviceGuard from '../../src/domain/planner/disruption/without-service-loss';
 import * as successor from '../../src/domain/planner/observe/supply/observe-successor';
+import * as signingKey from '../../src/domain/planner/observe/changes/observe-signing-key';
+import * as keyDocuments from '../../src/domain/machine-config/render/key-documents';
 import * as lag from '../../src/domain/shared/worker-lags';
 
 interface Change {
@@ -389,6 +391,8 @@ export const MUTANTS = {
   protectionNeverRefused: [{ module: protectionRequest, by: { decideProtection: () => ({}) } }],
   outageReleasesData: [{ module: heldData, by: { whyDataStays: () => undefined } }],
   localVolumesNotKept: [{ module: claims, by: { mayHoldClaims: () => false } }],
+  oldKeyDroppedAtOnce: [{ module: signingKey, by: { keyWaitOf: () => undefined } }],
+  keysNeverOverlap: [{ module: keyDocuments, by: { withKeyDocuments: (documents: unknown) => documents } }],
   secondBootstrap: [
     {
       module: bootstrap,

@@ -3,6 +3,7 @@
  * changes with every new kind of fault.
  */
 import { DEPARTURE_SCENARIOS } from './departures/departure-scenarios';
+import { KEY_SCENARIOS } from './key-scenarios';
 import { PLACEMENT_SCENARIOS } from './placement-scenarios';
 import { SAFEGUARD_SCENARIOS } from './safeguard-scenarios';
 import type { NamedScenario } from './scenario';
@@ -26,6 +27,7 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...INTERRUPTED_UPGRADE_SCENARIOS,
   ...PLACEMENT_SCENARIOS,
   ...DEPARTURE_SCENARIOS,
+  ...KEY_SCENARIOS,
   ...OUTCOME_SCENARIOS,
   ...NEVER_FIXED_SCENARIOS,
   ...BROKEN_MEMBER_SCENARIOS,

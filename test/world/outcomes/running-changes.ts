@@ -5,6 +5,7 @@ import { listMachineSets } from '../../../src/domain/clusters/list-machine-sets'
 import type { Row } from '../database/match-row';
 import { hasMark } from '../universe/cluster-status';
 import { STATIC_PODS } from '../universe/kubernetes-parts';
+import { keysOf } from '../key-invariants';
 import type { Machine } from '../universe/machine';
 import type { World } from '../universe/world';
 
@@ -113,6 +114,17 @@ export function hasNewAuthority(world: World, clusterId: unknown): Demand {
     .filter(({ isControlPlane }) => isControlPlane)
     .map(({ config }) => config?.authority);
   return { what: 'a new CA', isMetBy: ({ config }) => !old.includes(config?.authority) };
+}
+
+/** A rotation that was asked for a new signing key leaves no API server that accepts a key of now. */
+export function hasNewKeys(world: World, clusterId: unknown): Demand {
+  const acceptedBy = ({ config, isControlPlane }: Machine): string[] =>
+    isControlPlane && config ? Object.values(keysOf(config)).flat() : [];
+  const old = configuredMachines(world, clusterId).flatMap(acceptedBy);
+  return {
+    what: 'new keys alone',
+    isMetBy: (machine) => !acceptedBy(machine).some((key) => old.includes(key)),
+  };
 }
 
 export function hasRestoredEtcd({ center, clock }: World): Demand {

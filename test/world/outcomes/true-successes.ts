@@ -10,6 +10,7 @@ import {
   demandsOfSync,
   findUnmet,
   hasNewAuthority,
+  hasNewKeys,
   hasRestoredEtcd,
   isLocked,
   requestOf,
@@ -60,7 +61,7 @@ export class TrueSuccesses {
     const { kind, clusterId, machineId } = operation;
     switch (kind) {
       case 'rotate-ca':
-        return [hasNewAuthority(this.world, clusterId)];
+        return this.demandsOfRotation(clusterId);
       case 'restore':
         return [hasRestoredEtcd(this.world)];
       case 'remediate':
@@ -70,6 +71,15 @@ export class TrueSuccesses {
       default:
         return appliesTemplate(operation) ? this.demandsOfTemplate(operation) : [];
     }
+  }
+
+  private demandsOfRotation(clusterId: unknown): Demand[] {
+    const [cluster] = this.world.database.table('cluster').find({ where: { id: clusterId } });
+    const replacesKey = (cluster?.['caRotation'] as Row | null | undefined)?.['replaceSigningKey'] === true;
+    return [
+      hasNewAuthority(this.world, clusterId),
+      ...(replacesKey ? [hasNewKeys(this.world, clusterId)] : []),
+    ];
   }
 
   private demandsOfTemplate({ kind, clusterId, generation }: Row): Demand[] {

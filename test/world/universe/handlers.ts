@@ -1,5 +1,6 @@
 /** Builds the server's real command handlers on the in-memory database, from the metadata that Nest reads. */
 import { AuditLog } from '../../../src/database/audit-log';
+import { OtherReleases } from '../../../src/database/other-releases';
 import { Outbox } from '../../../src/database/outbox';
 import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
 import { PrismaOutbox } from '../../../src/database/prisma/prisma-outbox';
@@ -50,6 +51,7 @@ export class Handlers {
       [TenantUnitOfWork, new PrismaTenantUnitOfWork(app)],
       [Outbox, new PrismaOutbox()],
       [AuditLog, NO_AUDIT],
+      [OtherReleases, { refuse: () => Promise.resolve() }],
       [ClusterInspector, new PrismaClusterInspector(system, SETTINGS, platformConfigsOf(world))],
     ]);
     this.instances.set(TemplateCompiler, this.get(SpecCompiler));
