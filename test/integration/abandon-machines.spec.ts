@@ -158,7 +158,7 @@ test('the named machines are forgotten and refused, and the cluster gets its nex
   expect(cluster.abandoned).toEqual({ nodeIds: expect.any(Array), times: 1 });
   expect((cluster.abandoned as { nodeIds: string[] }).nodeIds.sort()).toEqual(['node-cp-1', 'node-cp-2']);
   expect(new Set(shop.deletedRecords)).toEqual(new Set(['node-cp-1', 'node-cp-2']));
-  const advice = 'run: quorate cluster rotate-ca shop --replace-signing-key --replace-discovery-identity';
+  const advice = `run: quorate cluster rotate-ca c-${shop.clusterId} --replace-signing-key --replace-discovery-identity`;
   expect(events).toEqual([
     { reason: 'MachinesAbandoned', message: expect.stringMatching(`^${BECAUSE}.*${advice}`) },
   ]);

@@ -78,7 +78,7 @@ async function clusterCas({ adoption }: OpenPlatform, now: number): Promise<Auth
     found.push({
       name: `The CAs of ${name}`,
       pems: pemsOf(await secrets.load(id)),
-      fix: 'The tenant renews those of Talos and Kubernetes with "quorate cluster rotate-ca", and all by restoring a backup into a new cluster.',
+      fix: 'The tenant renews those of Talos, Kubernetes and, from Talos 1.14 on, the aggregator with "quorate cluster rotate-ca", and all by restoring a backup into a new cluster.',
     });
   }
   return found;

@@ -111,9 +111,10 @@ export async function rotateCa(
   if (flags.confirm === undefined && shouldAsk(session.terminal, flags)) {
     showRisks(session.terminal, await session.api.dryRun('clusters/{cluster}:rotate-ca', input));
   }
+  const tokens = replaceSigningKey === true ? ' Its service-account token Secrets will stop working.' : '';
   await confirmName(session.terminal, name, flags, {
     doing: 'rotating the CAs of',
-    danger: `You will need to download new kubeconfigs for ${name}, except those that renew themselves.`,
+    danger: `You will need to download new kubeconfigs for ${name}, except those that renew themselves.${tokens}`,
   });
   return finishOperation(session, await session.api.post('clusters/{cluster}:rotate-ca', input), {
     ...flags,
