@@ -283,6 +283,12 @@ export class SimulatedDataCenter implements MachineEnvironment {
     return true;
   }
 
+  /** Adds to a machine's uptime. False if it does not exist. */
+  age(ref: string, ms: number): boolean {
+    this.machines.get(ref)?.kube?.age(ms);
+    return this.machines.has(ref);
+  }
+
   /** Finds peers by discovery, or else by the same cluster endpoint and Kubernetes CA. */
   controlPlanes(config: NodeConfig, self: SimulatedMachine): SimulatedMachine[] {
     const isPeer = (machine: SimulatedMachine): boolean => this.isControlPlaneFor(self, machine);

@@ -225,6 +225,28 @@ describe('an automatic patch upgrade', () => {
     expect((await call('POST', 'clusters/busy/maintenance:start')).body.code).toBe('NOTHING_PLANNED');
   });
 
+  test("shows a control plane's renewal, and starts it once it is announced", async () => {
+    await sync('renewed', 'v1.35.1', CLOSED);
+    const report = (reason: string): Promise<unknown> =>
+      api.sql.query(`UPDATE clusters SET conditions = $1 WHERE name = 'renewed'`, [
+        JSON.stringify([
+          {
+            type: 'ControlPlaneRenewed',
+            status: 'True',
+            reason,
+            message: 'soon',
+            lastTransitionTime: new Date(),
+          },
+        ]),
+      ]);
+    await report('RenewalNotDue');
+    const { maintenance } = (await call('GET', 'clusters/renewed/explain')).body;
+    expect(maintenance.renewal).toEqual({ planned: false, message: 'soon' });
+    expect((await call('POST', 'clusters/renewed/maintenance:start')).body.code).toBe('NOTHING_PLANNED');
+    await report('RenewalPlanned');
+    expect((await call('POST', 'clusters/renewed/maintenance:start')).body.renewal.planned).toBe(true);
+  });
+
   test('is dropped when the tenant pins the version, and planned again when it follows again', async () => {
     await follower('pinned', CLOSED);
     await tick();

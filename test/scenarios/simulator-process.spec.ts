@@ -104,6 +104,8 @@ test('the control API: idempotent by ref, separate by site, closed to unauthenti
   expect((await request('GET', '/machines', undefined, 'wrong')).status).toBe(401);
   expect((await request('PUT', '/machines/d', { talosVersion: 'latest' })).status).toBe(400);
   expect((await request('PUT', '/faults', { kind: 'hang', machine: 'none' })).status).toBe(404);
+  expect((await request('POST', '/age', { machine: 'c', days: 1 })).status).toBe(204);
+  expect((await request('POST', '/age', { machine: 'none', days: 1 })).status).toBe(404);
   const release = { talosVersion: 'v1.13.99', kind: 'leader-crash' };
   expect((await request('PUT', '/release-faults', release)).status).toBe(204);
   expect((await request('PUT', '/release-faults', { ...release, kind: 'hang' })).status).toBe(400);

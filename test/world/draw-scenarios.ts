@@ -286,6 +286,20 @@ function withConversion(scenario: Scenario, isForced: boolean): Scenario {
   return { ...scenario, incidents: [...scenario.incidents, conversion].sort((a, b) => a.at - b.at) };
 }
 
+/** Lets a control plane be due for its renewal in some scenarios. */
+function withOldMachines(scenario: Scenario, isForced: boolean): Scenario {
+  const random = new SeededRandom(scenario.seed + 37_000_003);
+  if (!random.chance(0.12) && !isForced) {
+    return scenario;
+  }
+  const aging = {
+    at: random.between(3 * MINUTE, 15 * MINUTE),
+    kind: 'ageControlPlane',
+    luck: random.roll(),
+  } as const;
+  return { ...scenario, incidents: [...scenario.incidents, aging].sort((a, b) => a.at - b.at) };
+}
+
 /** The random scenarios of `count` seeds, from `first` on. Some have moves, an autoscaler, full rotations, held removals or an upgrade by replacement; the options give all of them one. */
 export function drawScenarios(
   first: number,
@@ -299,6 +313,7 @@ export function drawScenarios(
     patched = false,
     spoiled = false,
     converted = false,
+    aged = false,
   } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
@@ -326,7 +341,7 @@ export function drawScenarios(
     }
     scenario = withOverload(withBadChange(withStaffRetry(scenario), spoiled));
     scenario = withGivingUp(withConversion(scenario, converted));
-    return { name: `seed ${seed}`, scenario: withLeaderCrash(scenario) };
+    return { name: `seed ${seed}`, scenario: withLeaderCrash(withOldMachines(scenario, aged)) };
   });
 }
 

@@ -37,6 +37,7 @@ import {
   returnToRelease,
   withdrawRelease,
 } from './outcomes/giving-up';
+import { ageControlPlane } from './lifetimes/age-control-plane';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -123,6 +124,7 @@ const EPISODES = {
   slowServers,
   fullQueue,
   patchByReplacement,
+  ageControlPlane: toCluster(ageControlPlane),
   badRelease: toCluster(syncBadRelease),
   badPatch: toCluster(syncBadPatch),
   leaderRelease: toCluster(syncLeaderRelease),

@@ -11,8 +11,9 @@ import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 import { ALL_REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios';
+import { IDLE_SCENARIOS } from './lifetimes/idle-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--replacements] [--bundles] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--aged] [--idle] [--replacements] [--bundles] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -27,6 +28,8 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --departures  give every drawn run a worker's removal that is held or withdrawn, not only some
   --patched    give every drawn run an upgrade by replacement, not only some
   --converted  give every drawn run a conversion to hidden nodes, not only some
+  --aged       give every drawn run a control plane that is due for its renewal, not only some
+  --idle       instead, run the scenarios in which nobody touches the clusters for months
   --spoiled    give every drawn run a bad release or a bad patch, not only some
   --replacements  instead, run each way to replace a machine, in each phase, with each fault and then each
                command; --seed and --histories choose a range of these cases
@@ -55,6 +58,8 @@ export async function main(words: readonly string[]): Promise<number> {
       patched: { type: 'boolean' },
       spoiled: { type: 'boolean' },
       converted: { type: 'boolean' },
+      aged: { type: 'boolean' },
+      idle: { type: 'boolean' },
       replacements: { type: 'boolean' },
       bundles: { type: 'boolean' },
       mutants: { type: 'boolean' },
@@ -78,7 +83,8 @@ export async function main(words: readonly string[]): Promise<number> {
   }
   const regressions = values.seed === undefined ? REGRESSION_SCENARIOS : [];
   const drawn = drawScenarios(seed, histories, { ...values, dataDisks: values['data-disks'] });
-  const listed = values.replacements === true ? listReplacements(values) : [...regressions, ...drawn];
+  const usual = values.idle === true ? IDLE_SCENARIOS : [...regressions, ...drawn];
+  const listed = values.replacements === true ? listReplacements(values) : usual;
   const scenarios =
     values.course === undefined
       ? listed

@@ -38,6 +38,8 @@ import { sendLaterCommand } from './outcomes/outlast-bad-change';
 import { Outcomes } from './outcomes/outcomes';
 import { replaceUnderFault, type ReplacementCase } from './replacements/replace-under-fault';
 import type { Action } from './universe/talos-api';
+import { passIdleMonths, type IdleMonths } from './lifetimes/idle-months';
+import { takeChanges } from './lifetimes/take-changes';
 
 export interface Incident {
   readonly at: number;
@@ -67,6 +69,8 @@ export interface Scenario {
   readonly replacement?: ReplacementCase;
   /** Nobody corrects a bad release or patch. Once its cluster is at rest, people send these commands instead. */
   readonly neverFixed?: readonly LaterCommand[];
+  /** Once the clusters have converged, nobody touches them for months. They must then take changes. */
+  readonly idle?: IdleMonths;
 }
 
 export interface NamedScenario {
@@ -93,6 +97,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'badPatch',
   'leaderRelease',
   'leaderPatch',
+  'ageControlPlane',
 ];
 /** How often people look at what Quorate advises, once the faults have ended. */
 const ADVICE_EVERY_MS = 20 * MINUTE;
@@ -107,8 +112,8 @@ const MAX_INTERVENTIONS = 3;
 /** After the first backup. */
 const REPLACEMENT_AT_MS = 6 * MINUTE;
 
-const needsBackups = ({ incidents, replacement }: Scenario): boolean =>
-  replacement !== undefined ||
+const needsBackups = ({ incidents, replacement, idle }: Scenario): boolean =>
+  (replacement ?? idle) !== undefined ||
   incidents.some(
     ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || BACKED_UP.includes(kind),
   );
@@ -198,6 +203,7 @@ export class Simulation {
     await this.correctBadChanges();
     await this.settle();
     await this.outlastBadChanges();
+    await this.outlastIdleMonths();
     await this.awaitEndOfIncidents();
     this.clusters.forEach(({ tenant, name }) => void this.order(orders.delete(tenant, name)));
     this.atDeletion.forEach((happen) => happen());
@@ -230,6 +236,15 @@ export class Simulation {
         }
       }
     }
+  }
+
+  private async outlastIdleMonths(): Promise<void> {
+    const { world, scenario } = this;
+    if (scenario.idle === undefined) {
+      return;
+    }
+    await passIdleMonths(this, scenario.idle, (ms) => this.until(world.clock.now + ms, () => false));
+    await takeChanges(this, scenario.idle.changes ?? [], () => this.settleAfterCommand());
   }
 
   /** A command without an operation shows in the status only after a reconcile. */

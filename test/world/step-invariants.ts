@@ -75,6 +75,7 @@ const DISRUPTIVE: readonly string[] = [
   'UpgradeTalos',
   'BeginUpgradeReplacement',
   'RebootIntoConfig',
+  'RebootForRenewal',
   'UpgradeComponent',
   'UpgradeKubeProxy',
 ];

@@ -15,6 +15,7 @@ import {
 } from './evaluate-machine-health';
 import type { MachineFacts } from './machine-facts';
 import type { Stored } from '../shared/stored';
+import { STALE_STATUSES } from './stale-statuses';
 
 /** Time for Talos to derive the component specs from a new config. */
 export const SPEC_DELAY_MS = 5_000;
@@ -114,6 +115,7 @@ export function findChangeProblem(
   const problem =
     problems.find(({ isFinal }) => isFinal) ??
     apiServerOutage(baseline, facts, ageMs) ??
+    findLostStatuses(baseline, facts) ??
     problems[0] ??
     (failing && { message: failing.message });
   const hasNewKubelet = current[KUBELET]?.instance !== baseline.components[KUBELET]?.instance;
@@ -128,6 +130,13 @@ export function findChangeProblem(
   const isEarly = ageMs < (lacksEvidence ? NO_EVIDENCE_WAIT_MS : delayMs);
   return problem ?? (isEarly ? { message: 'the new config may not be in effect yet' } : undefined);
 }
+
+/** Statuses that were stale before the change are unknown. Those that go stale after it count against it. */
+const findLostStatuses = (
+  { components }: Baseline,
+  facts: MachineFacts | undefined,
+): ChangeProblem | undefined =>
+  facts?.podStatusesStale === true && API_SERVER in components ? { message: STALE_STATUSES } : undefined;
 
 /** Whether Talos has no status of any control-plane pod, as when the kubelet has no serving certificate. */
 export const lacksPodStatuses = (facts: MachineFacts | undefined): boolean =>

@@ -6,6 +6,7 @@ import { describeCertificateFault } from './describe-certificate';
 import { describeUnready } from './describe-unready';
 import type { MachineFacts } from './machine-facts';
 import type { ConditionType, ConditionReason } from '../shared/condition-names';
+import { STALE_STATUSES } from './stale-statuses';
 
 export type MachineRole = 'control-plane' | 'worker';
 
@@ -64,11 +65,12 @@ const checkAs = (role: MachineRole): ((facts: MachineFacts) => readonly Conditio
 
 const CHECKS_BY_ROLE = { worker: checkAs('worker'), 'control-plane': checkAs('control-plane') } as const;
 
-/** A machine's health is its first False condition, or else its first Unknown one. */
+/** A machine's health is its first False condition, or else its first Unknown one. Stale statuses call for no repair. */
 export function evaluateMachineHealth(facts: MachineFacts, role: MachineRole): HealthVerdict {
   const conditions = evaluateMachineConditions(facts, role);
   const worst =
-    conditions.find((c) => c.status === 'False') ?? conditions.find((c) => c.status === 'Unknown');
+    conditions.find((c) => c.status === 'False') ??
+    conditions.find((c) => c.status === 'Unknown' && c.reason !== 'PodStatusesStale');
   return worst === undefined
     ? verdict('True', 'Healthy', 'the machine is healthy')
     : verdict(worst.status, worst.reason, worst.message);
@@ -174,6 +176,9 @@ function evaluateMember({ contact, stage, etcd }: MachineFacts): HealthVerdict {
 }
 
 function evaluateStaticPods(facts: MachineFacts): HealthVerdict {
+  if (facts.podStatusesStale === true) {
+    return verdict('Unknown', 'PodStatusesStale', STALE_STATUSES);
+  }
   const pods = Object.entries(facts.staticPods ?? {});
   const failed = pods.filter(([, isReady]) => !isReady).map(([name]) => name);
   if (failed.length > 0) {

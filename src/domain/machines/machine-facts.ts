@@ -116,6 +116,10 @@ export const MachineFacts = z.object({
   /** The board overlay in the image's schematic. */
   overlay: Overlay.optional(),
   bootId: z.string().optional(),
+  /** Only of a control-plane machine. */
+  uptimeSeconds: z.number().optional(),
+  /** The kubelet's certificate has expired, so Talos cannot refresh its pod statuses. Read only of an old machine. */
+  podStatusesStale: z.boolean().optional(),
   hostname: z.string().optional(),
   /** The name of the machine's Kubernetes Node. */
   nodeName: z.string().optional(),
@@ -144,7 +148,7 @@ export const MachineFacts = z.object({
   staticPods: z.record(z.string(), z.boolean()).optional(),
   /** The containers of the static pods. Talos refreshes them every 15 seconds. */
   containers: z.record(z.string(), ContainerFact).optional(),
-  /** The IDs of each static pod's containers that run now. Read only while components are being restarted. */
+  /** The IDs of each static pod's containers that run now. Read only during restarts, or if the statuses are stale. */
   runningContainers: z.record(z.string(), z.array(z.string())).optional(),
   /** Digests of the pod specs that Talos offers to the kubelet. The running pods follow later. */
   staticPodSpecs: z.record(z.string(), z.string()).optional(),

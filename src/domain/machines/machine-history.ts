@@ -1,6 +1,7 @@
 /** Machine state kept between probes. Stored as `machines.history`; only probes write it. */
 import { z } from 'zod';
 import { Overlay } from '../schematic/schematic';
+import { BootAge, trackBootAge } from './boot-age';
 import { waitsForExtension } from './boot-waits';
 import {
   ComponentRuns,
@@ -32,6 +33,7 @@ import { advanceStartup, StartupProgress } from './startup-progress';
 import { word, type Stored } from '../shared/stored';
 
 export const MachineHistory = StartupProgress.extend({
+  ...BootAge.shape,
   /** The last reported etcd member ID (16 hex digits), which identifies the member while the machine is unreachable. */
   memberId: z.string().optional(),
   /** The last reported boot ID, which shows whether an unreachable machine has restarted when it returns. */
@@ -200,6 +202,7 @@ export function remember(
     ...(overlay && { overlay }),
     ...longProbe,
     ...rememberBoot(history, facts, outages),
+    ...trackBootAge(history, facts, at),
     ...rememberBreak(history, factsAt, timing),
     ...rememberApiReturn(history, outages, at),
     ...rememberOverload(history, facts, outages, at),

@@ -49,8 +49,9 @@ const CHECKS = {
     role === 'control-plane' && kubernetesReady !== true && kubernetesAnswers !== true,
   /** The API server is not ready and the memory is full. A machine can thrash like this without killing anything. */
   memory: ({ kubernetesReady, memoryRatio = 0 }) => kubernetesReady === false && memoryRatio >= FULL_MEMORY,
-  /** A static pod that Talos has specified is not known to be ready. */
-  pods: (facts, role) => role === 'control-plane' && findUnreadyPod(facts) !== undefined,
+  /** A static pod that Talos has specified is not known to be ready. Stale statuses show no outage. */
+  pods: (facts, role) =>
+    role === 'control-plane' && facts.podStatusesStale !== true && findUnreadyPod(facts) !== undefined,
   /** The etcd member is not a voter with a leader and intact data. */
   etcd: (facts, role) => role === 'control-plane' && !isSoundVoter(facts),
   /** The etcd member has no leader, and its machine knows no other machine. */

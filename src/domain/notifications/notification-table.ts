@@ -11,6 +11,7 @@ import { KEYS_EXPOSED, MACHINES_ABANDONED } from '../rotation/exposed-keys';
 import { ROLE_BOUND } from './role-bound';
 import { TOKEN_EXPIRING } from './token-warning';
 import type { RolloutKind } from '../fleet-upgrades/rollout';
+import { RENEWAL_ANNOUNCED } from '../maintenance/planned-renewal';
 import { SIZE_ADVISED } from '../monitoring/advise-size';
 import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
 import { PROVIDER_EVENTS } from '../providers/provider-alerts';
@@ -121,6 +122,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'RestoreDrillFailed', subject: 'cluster', type: 'backup.unreadable', summary: 'has a backup that failed its restore drill' },
   { reason: 'BackupNotDeleted', subject: 'cluster', type: 'backup.not_deleted', summary: 'has an expired backup that could not be deleted from its bucket', only: 'tenant', despiteDeletion: true },
   { reason: 'BackupWhole', subject: 'cluster', type: 'backup.readable', summary: 'has a backup that can be read again' },
+  { reason: RENEWAL_ANNOUNCED, subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
   { reason: 'UpgradePlanned', topic: 'drain', subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
   { reason: 'UpgradePlanned', topic: 'conversion', subject: 'cluster', type: 'upgrade.planned', summary: 'has maintenance planned' },
   { reason: 'UpgradePlanned', subject: 'cluster', type: 'upgrade.planned', summary: 'has an upgrade planned' },

@@ -50,6 +50,7 @@ const SHOWN_REASONS: Readonly<Record<ConditionType, 'all' | readonly ConditionRe
   APIServerAvailable: 'all',
   ControlPlaneReady: 'all',
   ControlPlaneSized: 'all',
+  ControlPlaneRenewed: 'all',
   WorkersReady: 'all',
   WorkersHaveDiskSpace: 'all',
   Autoscaling: ['AutoscalerRunning', 'AutoscalerNotRunning', 'QuotaExceeded', 'NoCapacity'],

@@ -40,6 +40,8 @@ import { withoutWaitingRestore } from './observe/etcd/waiting-restore';
 import { planPredecessorReboot } from './remediation/plan-predecessor-reboot';
 import { planReleaseReplacement } from './remediation/plan-release-replacement';
 import { afterReplacementChecks } from './upgrades/recheck-replacement';
+import { afterRenewal } from './upgrades/await-renewal';
+import { holdForRenewal, planRenewal } from './upgrades/plan-renewal';
 
 /** A repair goes on while a person's restore waits, by the same rules as without one. */
 const asRepair =
@@ -71,7 +73,7 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
   { name: 'UnwipedMachine', decide: asRepair(planUnwipedMachines) },
   { name: 'WaitingRestore', decide: holdForRestore },
   { name: 'LeaseMove', decide: planLeaseMoves },
-  { name: 'ConfigRollout', decide: planConfigRollout },
+  { name: 'ConfigRollout', decide: afterRenewal(planConfigRollout) },
   {
     name: 'ImageRollback',
     decide: afterHealthChecks('Talos', unlessHeld(planImageRollback, imageRollbackHoldOf)),
@@ -83,12 +85,18 @@ export const DISRUPTIONS: readonly DisruptionRow[] = [
       afterHealthChecks('Talos', unlessHeld(afterPatchBackup(planTalosUpgrade), talosHoldOf)),
     ),
   },
+  { name: 'RenewalReplacement', decide: holdForRenewal },
   { name: 'ConfigReboot', decide: afterHealthChecks('reboot', unlessHeld(planConfigReboots, rebootHoldOf)) },
+  // It follows the other reboots, which renew a machine too.
+  { name: 'Renewal', decide: afterHealthChecks('reboot', planRenewal) },
   {
     name: 'KubernetesUpgrade',
     decide: afterMinorBackup(
       'Kubernetes',
-      afterHealthChecks('Kubernetes', unlessHeld(afterPatchBackup(planKubernetesUpgrade), kubernetesHoldOf)),
+      afterHealthChecks(
+        'Kubernetes',
+        unlessHeld(afterPatchBackup(afterRenewal(planKubernetesUpgrade)), kubernetesHoldOf),
+      ),
     ),
   },
   { name: 'EtcdDefragmentation', decide: planDefragmentation },

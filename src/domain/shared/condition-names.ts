@@ -26,6 +26,7 @@ type ClusterConditionType =
   | 'APIServerAvailable'
   | 'ControlPlaneReady'
   | 'ControlPlaneSized'
+  | 'ControlPlaneRenewed'
   | 'WorkersReady'
   | 'WorkersHaveDiskSpace'
   | 'Autoscaling'
@@ -148,6 +149,10 @@ type UpgradeReason =
   | 'ComponentTimedOut'
   | 'ComponentRefused'
   | 'ImagesMissing'
+  | 'RenewalNotDue'
+  | 'RenewalPlanned'
+  | 'RenewalDue'
+  | 'RenewalBlocked'
   | 'DroppedApisInUse';
 
 type BackupReason =
@@ -204,6 +209,7 @@ type MachineReason =
   | 'Returning'
   | 'StaticPodsReady'
   | 'StaticPodsNotReady'
+  | 'PodStatusesStale'
   | 'Overloaded'
   | 'NodeReady'
   | 'NodeNotReady'

@@ -88,6 +88,8 @@ const FACTS = {
   schematicId: SCHEMATIC,
   overlay: OVERLAY,
   bootId: NAME,
+  uptimeSeconds: VALUE,
+  podStatusesStale: VALUE,
   hostname: NAME,
   nodeName: NAME,
   uuid: NAME,
@@ -165,6 +167,9 @@ const FACTS = {
 const HISTORY = {
   memberId: NAME,
   bootId: NAME,
+  bootedAt: VALUE,
+  oldSince: VALUE,
+  hasStaleStatuses: VALUE,
   schematicId: SCHEMATIC,
   bootedSchematicId: SCHEMATIC,
   isBootBlocked: VALUE,
@@ -307,7 +312,7 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
     outcome: WORD,
     endedAt: VALUE,
   },
-  upgradeReplacement: { state: WORD, target: VERSION, at: VALUE },
+  upgradeReplacement: { state: WORD, target: VERSION, at: VALUE, isRenewal: VALUE },
   kubernetes: {
     versions: VERSIONS,
     images: { version: VERSION, at: VALUE, failure: MESSAGE, dropped: { names: NAME, since: VALUE } },

@@ -91,6 +91,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     },
     resize: FAILED_ATTEMPTS,
     move: FAILED_ATTEMPTS,
+    renewal: FAILURE,
   },
   workingRelease: VERSION,
   isTalosWithdrawn: VALUE,

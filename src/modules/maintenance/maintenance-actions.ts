@@ -3,9 +3,11 @@ import { formatTime } from '../../domain/shared/format-time';
 import type { ClusterMaintenance } from './get-maintenance.query';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
 import type { Refusal } from '../../domain/shared/refusal';
+import { nextRenewalOf } from '../../domain/maintenance/planned-renewal';
 
 export function refuseStart({ cluster, planned, waiting }: ClusterMaintenance): Refusal | undefined {
-  if (waiting.length > 0 || planned.some(({ onHold }) => !onHold)) {
+  const hasRenewal = nextRenewalOf(cluster.conditions)?.planned === true;
+  if (hasRenewal || waiting.length > 0 || planned.some(({ onHold }) => !onHold)) {
     return refuseWhileDeleting(cluster);
   }
   const reason =

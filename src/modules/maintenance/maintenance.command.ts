@@ -67,7 +67,9 @@ export class StartMaintenanceHandler implements ICommandHandler<StartMaintenance
       };
       await this.commands.execute(new StartUpgrade(invocation, name, versions, { ...NO_TERMS, platform }));
     }
-    const isBlocked = cluster.conditions.some(({ reason }) => reason === DISRUPTION_BUDGET);
+    const isBlocked = cluster.conditions.some(
+      ({ reason }) => reason === DISRUPTION_BUDGET || reason === 'RenewalBlocked',
+    );
     const budgetReason = isBlocked ? override?.reason : undefined;
     await this.work.run(invocation.tenantId, async (tx) => {
       if (override !== undefined && planned.length === 0) {

@@ -14,6 +14,7 @@ import { supportWarningsOf } from './support-warnings';
 import { awaitingWindow } from '../clusters/upgrade-run';
 import { visibleOverview } from '../clusters/visible-rows';
 import { WithReason } from '../../platform/http/reason.schemas';
+import { nextRenewalOf } from '../../domain/maintenance/planned-renewal';
 
 const ACTIONS = ['start-upgrade', 'postpone-upgrade'] as const;
 
@@ -60,6 +61,15 @@ export const MaintenanceView = z
       }),
     ),
     waiting: z.array(z.string()).describe('Unfinished upgrades and config changes that wait for the window.'),
+    renewal: z
+      .strictObject({
+        planned: z.boolean().describe('It has been announced, so starting the maintenance starts it.'),
+        message: z.string(),
+      })
+      .nullable()
+      .describe(
+        "The next renewal of the control plane's certificates. Null until a machine has reported its uptime.",
+      ),
     warnings: z.array(z.string()).describe('Minor versions whose support ends within 60 days, or has ended.'),
     postponedUntil: Time.nullable(),
     override: z
@@ -111,6 +121,7 @@ export function presentMaintenance(maintenance: ClusterMaintenance, viewer: View
         (one.onHold ? '; it is on hold' : ''),
     })),
     waiting: awaitingWindow(visibleOverview(cluster, viewer.principal)),
+    renewal: nextRenewalOf(cluster.conditions) ?? null,
     warnings: supportWarningsOf(cluster, context, planned).map(({ message }) => message),
     postponedUntil: cluster.maintenance.postponedUntil ?? null,
     override: cluster.maintenance.override ?? null,

@@ -8,6 +8,7 @@ import { isUpgradeOpen, upgradeKinds } from '../clusters/upgrade-run';
 import { OperationRepository, type OperationRow } from '../operations/operation.repository';
 import type { ChangeTerms } from './ports/template-compiler';
 import type { SyncPlan } from './sync-plan';
+import { nextRenewalOf } from '../../domain/maintenance/planned-renewal';
 
 /** Ties `allowUnprotected` to an operation, so that it ends with it. */
 @Injectable()
@@ -41,7 +42,7 @@ export class BackupWaivers {
     return operation;
   }
 
-  /** For a sync without changes: waives the backup for the upgrade, rollout or CA rotation that is under way. */
+  /** For a sync without changes: waives the backup for the upgrade, rollout, renewal or CA rotation that is under way. */
   async waiveOpenWork(tx: TenantTx, invocation: Invocation, cluster: ClusterRow): Promise<void> {
     if (await this.repository.isBackupWaived(tx, cluster.id)) {
       return;
@@ -64,11 +65,12 @@ export class BackupWaivers {
     actor: string,
   ): Promise<OperationRow | undefined> {
     const rotation = await this.repository.findUnfinished(tx, cluster.id, 'rotate-ca');
-    if (rotation !== undefined || !isUpgradeOpen(cluster)) {
+    const hasWork = isUpgradeOpen(cluster) || nextRenewalOf(cluster.conditions)?.planned === true;
+    if (rotation !== undefined || !hasWork) {
       return rotation;
     }
     const newest = await this.repository.findNewest(tx, cluster.id);
-    // A rollout of the platform's config has no operation yet.
+    // A rollout of the platform's config, or a renewal, has no operation yet.
     return newest?.finishedAt === null ? newest : this.operations.start(tx, cluster, 'update', actor);
   }
 }

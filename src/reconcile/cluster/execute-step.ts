@@ -87,6 +87,7 @@ import {
   recordFailedChanges,
 } from './upgrades/execute-upgrade-replacement';
 import { endTalosRollback, rebootAfterRollback, rollBackTalos } from './upgrades/execute-talos-rollback';
+import { rebootForRenewal } from './upgrades/execute-renewal';
 
 export async function executeStep(
   ports: StepTools,
@@ -294,6 +295,8 @@ export async function executeStep(
     case 'GiveUpSuccessor':
     case 'RecordFailedChanges':
       return recordFailedChanges(tools, step, lease);
+    case 'RebootForRenewal':
+      return rebootForRenewal(tools, step, rows, lease);
     case 'RebootIntoConfig':
       return rebootIntoConfig(tools, step, rows, lease);
     case 'EndUpgrade':

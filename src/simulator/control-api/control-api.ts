@@ -6,6 +6,7 @@ import { FAULT_KINDS, RELEASE_FAULTS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
 import { POWER_SWITCHES } from './control-api-types';
 import { UnsupportedMachineError, type DataCenter } from './data-center';
+import { DAY_MS } from '../units';
 
 const MAX_BODY = 64 * 1024;
 export const FACTORY_PATH = '/image-factory/';
@@ -57,6 +58,7 @@ const FaultBody = z.strictObject({
   kind: z.enum(FAULT_KINDS),
   delayMs: z.number().int().min(0).max(600_000).optional(),
 });
+const AgeBody = z.strictObject({ machine: text, days: z.number().min(0).max(3_650) });
 const ReleaseFaultBody = z.strictObject({
   talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
   kind: z.enum([...RELEASE_FAULTS, 'none']),
@@ -143,6 +145,12 @@ function cutOff({ partition }: DataCenter, site: string | undefined): ControlRes
     : { code: 204 };
 }
 
+function ageMachine(dataCenter: DataCenter, { machine, days }: z.output<typeof AgeBody>): ControlResponse {
+  return dataCenter.age(machine, days * DAY_MS)
+    ? { code: 204 }
+    : problem(404, `there is no machine ${machine}`);
+}
+
 /** It applies to the components that start afterwards, until the simulator restarts. */
 function breakRelease(
   { brokenReleases }: DataCenter,
@@ -175,6 +183,9 @@ async function route(
       fault.delayMs === undefined ? { kind: fault.kind } : { kind: fault.kind, delayMs: fault.delayMs },
     );
     return found ? { code: 204 } : problem(404, `there is no machine ${machine}`);
+  }
+  if (call === 'POST /age') {
+    return ageMachine(dataCenter, AgeBody.parse(await body()));
   }
   if (call === 'PUT /release-faults') {
     return breakRelease(dataCenter, ReleaseFaultBody.parse(await body()));

@@ -23,6 +23,7 @@ export interface DataCenter {
   switchPower(ref: string, action: PowerSwitch): Promise<void>;
   remove(ref: string, terms: RemovalTerms): Promise<boolean>;
   setFault(ref: string | undefined, fault: Fault): Promise<boolean>;
+  age(ref: string, ms: number): boolean;
 }
 
 export class UnsupportedMachineError extends Error {}

@@ -7,6 +7,7 @@ import { DAY_MS } from '../units';
 x509.cryptoProvider.set(webcrypto as never);
 
 const ED25519 = { name: 'Ed25519' };
+const SELF_SIGNED_MS = 365 * DAY_MS;
 
 export interface KeyPairPem {
   readonly certPem: string;
@@ -19,17 +20,24 @@ export function relabel(pem: string): string {
 }
 
 /** Creates the self-signed certificate that Talos generates at each boot into maintenance mode. */
-export async function maintenanceCertificate(names: readonly string[]): Promise<KeyPairPem> {
+export const maintenanceCertificate = (names: readonly string[]): Promise<KeyPairPem> =>
+  selfSigned('O=simulated talos maintenance', names, new Date(Date.now() - 60_000));
+
+/** Creates the serving certificate that a kubelet signs for itself. */
+export const kubeletCertificate = (hostname: string, leftMs: number): Promise<KeyPairPem> =>
+  selfSigned(`CN=${hostname}`, [hostname], new Date(Date.now() + leftMs - SELF_SIGNED_MS));
+
+async function selfSigned(subject: string, names: readonly string[], notBefore: Date): Promise<KeyPairPem> {
   const keys = (await webcrypto.subtle.generateKey(ED25519, true, [
     'sign',
     'verify',
   ])) as webcrypto.CryptoKeyPair;
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: randomBytes(15).toString('hex'),
-    subject: 'O=simulated talos maintenance',
-    issuer: 'O=simulated talos maintenance',
-    notBefore: new Date(Date.now() - 60_000),
-    notAfter: new Date(Date.now() + 365 * DAY_MS),
+    subject,
+    issuer: subject,
+    notBefore,
+    notAfter: new Date(notBefore.getTime() + SELF_SIGNED_MS),
     publicKey: keys.publicKey as never,
     signingKey: keys.privateKey as never,
     signingAlgorithm: ED25519,

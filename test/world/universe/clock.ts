@@ -61,6 +61,14 @@ export class Clock {
     }
   }
 
+  /** Lets time pass without events, as if every actor were suspended. */
+  skip(ms: number): void {
+    this.now += ms;
+    for (const event of this.events) {
+      event.at += ms;
+    }
+  }
+
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.after(ms, resolve));
   }

@@ -176,6 +176,7 @@ export class DataCenter {
     if (config === undefined || machine.isStalled) {
       return;
     }
+    machine.runTimers();
     const affiliates = this.affiliates.get(config.discoveryId) ?? new Map<string, string>();
     if (!machine.isRefused) {
       this.affiliates.set(config.discoveryId, affiliates.set(`node-${id}`, config.hostname));

@@ -17,6 +17,9 @@ const UNKNOWN_HEALTH_MS = 2_000;
 /** A kubelet of another minor version starts new pods at once, and stops the old ones this much later. */
 const ORPHAN_MS = 8_000;
 const BACK_OFF_MS = 10_000;
+/** Talos renews the pods' secrets at this interval from its boot on, which replaces them. */
+export const SECRETS_RENEWAL_MS = 182.5 * 86_400_000;
+const KUBELET_CERTIFICATE_MS = 365 * 86_400_000 - 3_600_000;
 export const STATIC_PODS = ['apiServer', 'controllerManager', 'scheduler'] as const;
 export type StaticPod = (typeof STATIC_PODS)[number];
 
@@ -38,6 +41,12 @@ export interface Period {
   readonly until: number;
 }
 
+interface Listed {
+  readonly name: StaticPod;
+  readonly pod: Pod;
+  readonly isReady: boolean;
+}
+
 type PodFacts = Pick<
   MachineFacts,
   'kubernetesVersions' | 'staticPods' | 'kubeletSpec' | 'staticPodSpecs' | 'containers'
@@ -50,6 +59,11 @@ export class KubernetesParts {
   private cas = '';
   private kubeletStoppedAt = 0;
   private kubeletHealthyAt = 0;
+  private secretsVersion = 0;
+  /** A boot and a change of the kubelet's config or CAs give it a new certificate. A restart does not. */
+  certificateExpiresAt = Infinity;
+  /** The statuses that Talos read last before that certificate expired. */
+  private frozen: readonly Listed[] | undefined;
 
   /** What the config that it has taken breaks. */
   breakage: Breakage | undefined;
@@ -70,6 +84,7 @@ export class KubernetesParts {
     const { kubelet = '', scheduler } = this.versions;
     if (kubelet !== before || cas !== this.cas) {
       this.kubeletStoppedAt = now;
+      this.renewCertificate(now);
       // A kubelet starts faster than an API server.
       this.kubeletHealthyAt = now + startMs() / 2;
     }
@@ -102,6 +117,32 @@ export class KubernetesParts {
     return apiServer && { from: apiServer.startsAt, until: apiServer.readyAt };
   }
 
+  renewCertificate(now: number): void {
+    this.certificateExpiresAt = now + KUBELET_CERTIFICATE_MS;
+    this.frozen = undefined;
+  }
+
+  /** Call it regularly. */
+  checkCertificate(now: number): void {
+    if (now >= this.certificateExpiresAt) {
+      this.frozen ??= this.listed(now);
+    }
+  }
+
+  /** Talos has issued new secrets, so the kubelet replaces every pod. */
+  renewSecrets(now: number): void {
+    this.secretsVersion += 1;
+    for (const name of STATIC_PODS) {
+      const last = this.pods[name].at(-1);
+      const startsAt = this.nextSync(now);
+      if (last !== undefined) {
+        const readyAt = last.readyAt === Infinity ? Infinity : startsAt + BACK_OFF_MS;
+        const next = { id: `${++this.created}`, listedAt: startsAt, startsAt, readyAt, restarts: 0 };
+        this.pods[name] = [...this.pods[name].slice(-2), { ...last, ...next }];
+      }
+    }
+  }
+
   areReady(now: number): boolean {
     return now >= this.kubeletHealthyAt && STATIC_PODS.every((name) => this.isReady(name, now));
   }
@@ -118,17 +159,13 @@ export class KubernetesParts {
   /** The facts that Talos reports. The kubelet's version is the desired one, and kube-proxy has none. */
   facts(now: number): PodFacts {
     const { kubelet = '' } = this.versions;
-    const readAt = now - (now % STATUS_POLL_MS);
     const offered = STATIC_PODS.flatMap((name) => {
       const spec = this.pods[name].at(-1)?.spec;
-      return spec === undefined ? [] : [[COMPONENT_NAMES[name], spec] as const];
+      return spec === undefined ? [] : [[COMPONENT_NAMES[name], `${spec},${this.secretsVersion}`] as const];
     });
-    const listed = STATIC_PODS.flatMap((name) => {
-      const pod = this.podsOf(name).findLast(({ listedAt }) => listedAt <= readAt);
-      return pod === undefined || readAt < this.kubeletHealthyAt ? [] : [{ name, pod }];
-    });
-    const byPod = <T>(value: (pod: Pod) => T): Record<string, T> =>
-      Object.fromEntries(listed.map(({ name, pod }) => [COMPONENT_NAMES[name], value(pod)]));
+    const listed = this.frozen ?? this.listed(now);
+    const byPod = <T>(value: (one: Listed) => T): Record<string, T> =>
+      Object.fromEntries(listed.map((one) => [COMPONENT_NAMES[one.name], value(one)]));
     return {
       kubernetesVersions: {
         kubelet,
@@ -137,9 +174,8 @@ export class KubernetesParts {
       kubeletSpec: kubelet,
       ...(offered.length > 0 && { staticPodSpecs: Object.fromEntries(offered) }),
       ...(listed.length > 0 && {
-        // Until the old pod stops, it answers the probes of the new one.
-        staticPods: byPod(({ startsAt, readyAt }) => readAt < startsAt || readAt >= readyAt),
-        containers: byPod(containerOf),
+        staticPods: byPod(({ isReady }) => isReady),
+        containers: byPod(({ pod }) => containerOf(pod)),
       }),
     };
   }
@@ -177,6 +213,7 @@ export class KubernetesParts {
   }
 
   restartKubelet(now: number): void {
+    this.frozen &&= [];
     this.kubeletStoppedAt = now;
     this.kubeletHealthyAt = Math.max(now, this.kubeletHealthyAt);
   }
@@ -189,6 +226,17 @@ export class KubernetesParts {
     return now < this.kubeletHealthyAt
       ? { state: 'Running', healthy: 'unknown', since: `${startedAt}` }
       : { state: 'Running', healthy: true, since: `${this.kubeletHealthyAt}` };
+  }
+
+  private listed(now: number): Listed[] {
+    const readAt = now - (now % STATUS_POLL_MS);
+    return STATIC_PODS.flatMap((name) => {
+      const pod = this.podsOf(name).findLast(({ listedAt }) => listedAt <= readAt);
+      // Until the old pod stops, it answers the probes of the new one.
+      return pod === undefined || readAt < this.kubeletHealthyAt
+        ? []
+        : [{ name, pod, isReady: readAt < pod.startsAt || readAt >= pod.readyAt }];
+    });
   }
 
   private podsOf(name: StaticPod): readonly Pod[] {

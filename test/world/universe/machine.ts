@@ -6,7 +6,7 @@ import type { ClaimedRequest } from '../../../src/modules/providers/machines/mac
 import { BootSlots } from './boot-slots';
 import type { Clock } from './clock';
 import type { Etcd } from './etcd';
-import { KubernetesParts, type Period } from './kubernetes-parts';
+import { KubernetesParts, SECRETS_RENEWAL_MS, type Period } from './kubernetes-parts';
 import { identityIn } from './world-secrets';
 import { breakageOfRelease, type Breakage } from './breakages';
 import { Service } from './service';
@@ -103,6 +103,10 @@ export class Machine {
   /** When it went down, if it has not reached discovery since. Talos keeps no peers across boots. */
   lostPeersAt: number | undefined;
   boots = 1;
+  private bootedAt: number;
+  private secretsRenewals = 0;
+  /** When Talos last restarted its control-plane components by itself. */
+  restartedByTalosAt: number | undefined;
   readonly slots = new BootSlots();
   /** When it last got a config or a release. */
   changedAt = 0;
@@ -146,6 +150,7 @@ export class Machine {
     this.clusterId = clusterId;
     this.hasDataDisk = shape.dataDiskBytes !== undefined;
     this.talosVersion = talosVersion;
+    this.bootedAt = clock.now;
   }
 
   get isUp(): boolean {
@@ -223,9 +228,31 @@ export class Machine {
     this.crashed = undefined;
     this.talosHangsUntil = 0;
     this.boots += 1;
+    this.bootedAt = this.clock.now;
+    this.secretsRenewals = 0;
+    this.kubernetes.renewCertificate(this.clock.now);
     this.talosVersion = this.slots.boot(this.talosVersion);
     this.startKubelet();
     this.etcdEnded = this.etcdEnded === 'removed' ? 'removed' : undefined;
+  }
+
+  /** Makes its boot that much older. */
+  age(ms: number): void {
+    this.bootedAt -= ms;
+    this.kubernetes.certificateExpiresAt -= ms;
+    this.runTimers();
+  }
+
+  /** Does what Talos does by itself after months. Call it regularly. */
+  runTimers(): void {
+    const { now } = this.clock;
+    const renewals = Math.floor((now - this.bootedAt) / SECRETS_RENEWAL_MS);
+    this.kubernetes.checkCertificate(now);
+    if (this.isControlPlane && renewals > this.secretsRenewals) {
+      this.secretsRenewals = renewals;
+      this.restartedByTalosAt = now;
+      this.kubernetes.renewSecrets(now);
+    }
   }
 
   startKubelet(): void {
@@ -340,6 +367,10 @@ export class Machine {
     if (config.role === 'worker') {
       return { ...base, ...this.boot(isWarm), ...this.readiness(hasKubernetes), services: { kubelet } };
     }
+    const age = {
+      uptimeSeconds: Math.floor((now - this.bootedAt) / 1000),
+      podStatusesStale: now >= this.kubernetes.certificateExpiresAt,
+    };
     const own = etcd?.members.find((m) => m.id === this.memberId);
     const services = {
       etcd: { state: own === undefined ? 'Preparing' : 'Running', healthy: own !== undefined },
@@ -347,7 +378,7 @@ export class Machine {
     };
     const discovery = this.lostPeersAt === undefined ? {} : { seesOnlyItself: true as const };
     if (etcd === undefined || own === undefined || this.isStalled) {
-      const waits = { ...base, ready: false, unmetConditions: ['services'] };
+      const waits = { ...base, ...age, ready: false, unmetConditions: ['services'] };
       return {
         ...waits,
         ...discovery,
@@ -361,6 +392,7 @@ export class Machine {
     const hasEtcd = leaderId !== undefined && !own.isLearner;
     return {
       ...base,
+      ...age,
       ...this.boot(isWarm),
       ...this.readiness(hasEtcd && hasKubernetes),
       services,

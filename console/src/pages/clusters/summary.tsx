@@ -16,6 +16,7 @@ import { Moment } from '../../ui/time';
 import { LastBackup } from '../backups/last-backup';
 import { useSupportEnds } from '../releases/support-ends';
 import { useCluster } from './cluster-context';
+import { plannedWork } from '../maintenance/planned-work';
 
 export function Summary() {
   const context = useCluster();
@@ -61,8 +62,9 @@ function Capacity({ machines }: { machines: readonly ClusterMachine[] }) {
   return `${counted(ready.length, 'ready worker')}${shapes.length === 0 ? '' : `, ${size}`}`;
 }
 
-function NextMaintenance({ planned, waiting, window }: Schemas['Maintenance']) {
-  const work = [...planned.map(({ message }) => message), ...waiting];
+function NextMaintenance(maintenance: Schemas['Maintenance']) {
+  const { window } = maintenance;
+  const work = plannedWork(maintenance);
   return (
     <>
       {work.length === 0 ? 'Nothing is planned' : work.map((text) => <div key={text}>{sentence(text)}</div>)}

@@ -14,6 +14,7 @@ import { useCluster } from '../clusters/cluster-context';
 import { windowText } from './window-text';
 import pageClasses from '../../ui/page.module.css';
 import classes from '../clusters/cluster.module.css';
+import { plannedWork } from './planned-work';
 
 type View = Schemas['Maintenance'];
 
@@ -32,23 +33,24 @@ export function Maintenance() {
   if (data === undefined) {
     return error === null ? null : <ProblemNotice error={error} retry={refetch} />;
   }
+  const work = plannedWork(data);
   return (
     <Section
       title="Maintenance"
       aside={<Link to={`/t/${tenant}/clusters/${cluster}/settings`}>Edit the window</Link>}
     >
       <Schedule maintenance={data} />
-      {data.planned.length + data.waiting.length + data.warnings.length > 0 && (
+      {work.length + data.warnings.length > 0 && (
         <div className={classes.summary}>
           {data.warnings.map((text) => (
             <Notice key={text} tone="warn">
               {sentence(text)}
             </Notice>
           ))}
-          {[...data.planned.map(({ message }) => message), ...data.waiting].map((text) => (
+          {work.map((text) => (
             <p key={text}>{sentence(text)}</p>
           ))}
-          {data.planned.length + data.waiting.length > 0 && (
+          {work.length > 0 && (
             <div className={pageClasses.actions}>
               {(['start', 'postpone'] as const).map((action) => (
                 <ConfirmButton

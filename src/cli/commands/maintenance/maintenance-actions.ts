@@ -32,13 +32,15 @@ function maintenanceText(found: Maintenance): string {
     ...maintenanceLines(found),
     ...found.waiting.map((message) => `Waiting: ${message}`),
     ...found.warnings.map((message) => `Warning: ${message}`),
-    ...(found.planned.length + found.waiting.length === 0 ? ['Nothing is planned.'] : []),
+    ...(found.planned.length + found.waiting.length === 0 && found.renewal?.planned !== true
+      ? ['Nothing is planned.']
+      : []),
   ];
   return lines.map((line) => `${plain(line)}\n`).join('');
 }
 
 /** Describes a cluster's window and planned upgrades. */
-export function maintenanceLines({ window, planned, override }: Maintenance): string[] {
+export function maintenanceLines({ window, planned, renewal, override }: Maintenance): string[] {
   const now = window?.isOpen === true ? `open until ${window.closesAt}` : `next opens at ${window?.opensAt}`;
   return [
     ...(window === null
@@ -47,6 +49,7 @@ export function maintenanceLines({ window, planned, override }: Maintenance): st
           `Window: ${window.days.join(', ')} at ${window.start} ${window.timeZone} for ${+(window.durationSeconds / 3600).toFixed(2)}h; ${now}`,
         ]),
     ...planned.map(({ message }) => `Planned: ${message}`),
+    ...(renewal ? [`Renewal: ${renewal.message}`] : []),
     ...(override === null ? [] : [`An operator overrode the window at ${override.at}: ${override.reason}`]),
   ];
 }

@@ -33,6 +33,7 @@ import { removalRecordedAt } from '../observe/supply/read-departure';
 import type { BlockedDrain } from '../model/stored/rollout';
 import type { NodeDrain } from '../model/stored/machine-removal';
 import { rollbackOfImage } from '../observe/changes/observe-rollback';
+import { machinesToRenew } from '../observe/changes/observe-renewal';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -202,7 +203,10 @@ function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
     removalRecordedAt(snapshot, machine) !== undefined ||
     isDropped ||
     (!machine.locked &&
-      (isNextToReboot || isNextToUpgrade(snapshot, machine) || isNextToRollBack(snapshot, machine))) ||
+      (isNextToReboot ||
+        machinesToRenew(snapshot).includes(machine) ||
+        isNextToUpgrade(snapshot, machine) ||
+        isNextToRollBack(snapshot, machine))) ||
     (isUpgrading(machine) && !hasReturned(machine))
   );
 }

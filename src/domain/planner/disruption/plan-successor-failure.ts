@@ -62,7 +62,9 @@ function handleFailure(snapshot: ClusterSnapshot, failure: SuccessorFailure): re
   // Only its owner wipes a listed machine.
   if (failed.request === undefined || (failed.machine && mustStay(snapshot, failed.machine))) {
     const isRecorded =
-      change !== 'upgrade' && (!bringsRelease || haltedRelease(snapshot.cluster) !== undefined);
+      change !== 'upgrade' &&
+      change !== 'renewal' &&
+      (!bringsRelease || haltedRelease(snapshot.cluster) !== undefined);
     return isRecorded ? [] : [step('RecordFailedChanges', failed.name, message, recordOf(snapshot, failure))];
   }
   const giveUp = giveUpSuccessor(snapshot, failure);
@@ -104,7 +106,12 @@ function recordOf(snapshot: ClusterSnapshot, failure: SuccessorFailure): Failure
     : withFailedReturn(snapshot, failure);
   const attempts =
     change === 'resize' || change === 'move' ? { [change]: countAttempt(snapshot, failure, evidence) } : {};
-  const failedChanges: FailedChanges = { ...cluster.failedChanges, ...(release && { release }), ...attempts };
+  const failedChanges: FailedChanges = {
+    ...cluster.failedChanges,
+    ...(release && { release }),
+    ...attempts,
+    ...(change === 'renewal' && { renewal: evidence }),
+  };
   const halted = change === 'resize' && failedChanges.resize?.halt ? 'ResizeHalted' : undefined;
   return {
     failedChanges,

@@ -50,6 +50,15 @@ interface Successor {
   readonly name: string;
 }
 
+function describeOutdated(snapshot: ClusterSnapshot, hasSuccessor: boolean): string {
+  if (!hasSuccessor) {
+    return "the machine no longer matches its set's machine spec";
+  }
+  return runningReplacement(snapshot)?.isRenewal === true
+    ? 'a new machine has taken over'
+    : 'a machine with another Talos version has taken over';
+}
+
 function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membership: Membership): Decision {
   const alive = aliveRequests(snapshot, set.id);
   const count = alive.length - set.replicas;
@@ -60,10 +69,7 @@ function planRequested(snapshot: ClusterSnapshot, set: MachineSetView, membershi
   const upgraded = (runningReplacement(snapshot) ?? findReleaseReplacement(snapshot))?.old.requestId;
   const partner = findReleaseReplacement(snapshot)?.partner?.requestId;
   const outdated = alive.filter((r) => r.outdated || r.id === upgraded || r.id === partner);
-  const replaced =
-    upgraded === undefined
-      ? "the machine no longer matches its set's machine spec"
-      : 'a machine with another Talos version has taken over';
+  const replaced = describeOutdated(snapshot, upgraded !== undefined);
   const because =
     outdated.length > 0
       ? replaced

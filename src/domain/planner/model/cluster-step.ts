@@ -367,7 +367,10 @@ export type ClusterStep =
       { readonly machineId: string; readonly outcome: NonNullable<TalosRollback['outcome']> }
     >
   /** Lets a new machine with the Talos version `to` replace the only control-plane machine. */
-  | Of<'BeginUpgradeReplacement', { readonly machineId: string; readonly from: string; readonly to: string }>
+  | Of<
+      'BeginUpgradeReplacement',
+      { readonly machineId: string; readonly from: string; readonly to: string; readonly isRenewal?: true }
+    >
   /** Keeps that machine after all. Its upgrade is then planned again, or done with a reboot. */
   | Of<
       'EndUpgradeReplacement',
@@ -375,6 +378,7 @@ export type ClusterStep =
         readonly machineId: string;
         readonly to: string;
         readonly outcome: 'withdrawn' | 'in-place';
+        readonly isRenewal?: true;
       }
     >
   | Of<
@@ -386,7 +390,16 @@ export type ClusterStep =
         readonly forfeitLeadership: boolean;
       }
     >
-  /** Records the outcome of a Talos upgrade or a config reboot. `failure` is null on success. */
+  | Of<
+      'RebootForRenewal',
+      {
+        readonly machineId: string;
+        readonly version: string;
+        readonly bootId: string;
+        readonly forfeitLeadership: boolean;
+      }
+    >
+  /** Records the outcome of a Talos upgrade or another reboot. `failure` is null on success. */
   | Of<
       'EndUpgrade',
       { readonly machineId: string; readonly failure: 'RolledBack' | 'UpgradeTimedOut' | null }

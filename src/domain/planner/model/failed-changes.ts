@@ -53,5 +53,6 @@ export const FailedChanges = z.object({
   release: FailedRelease.optional(),
   resize: FailedAttempts.optional(),
   move: FailedAttempts.optional(),
+  renewal: Failure.optional(),
 });
 export type FailedChanges = Stored<typeof FailedChanges>;

@@ -112,6 +112,7 @@ export const STEP_RULES = {
   EndUpgradeReplacement: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
   // The machine pulls the installer image before it answers.
   UpgradeTalos: { ...ROLLS_OUT, deadlineMs: 15 * MINUTE_MS, isParallel: false },
+  RebootForRenewal: { ...ROLLS_OUT, deadlineMs: 4 * MINUTE_MS, isParallel: false },
   EndUpgrade: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: true },
   RollBackTalos: { ...ROLLS_OUT, deadlineMs: 4 * MINUTE_MS, isParallel: false },
   RebootAfterRollback: { ...UNGUARDED, deadlineMs: 4 * MINUTE_MS, isParallel: false },

@@ -29,6 +29,7 @@ export type Wait = {
   | RotationWait
   | AddonWait
   | UpgradeWait
+  | RenewalWait
   | HaltWait
   | MachineWait
   | RepairWait
@@ -171,7 +172,7 @@ export type UpgradeWait = Readonly<
   | { cause: 'RollingBackTalos' | 'ReplacingForRelease'; to: string }
   | { cause: 'UpgradeWithdrawn'; version: string }
   | { cause: 'UpgradingComponents'; machine: MachineView; why: string }
-  | { cause: 'UpgradeByReplacement'; target: string; hasRoom: boolean }
+  | { cause: 'UpgradeByReplacement'; target: string; hasRoom: boolean; isRenewal?: true }
   | { cause: 'PoolQueue'; work: string; pool: string }
   | { cause: 'InterruptionUnsafe' | 'BackupRequired'; work: string; refusal: QuorumRefusal }
   | { cause: 'TalosFirst'; isHalted: boolean }
@@ -188,6 +189,16 @@ export type UpgradeWait = Readonly<
       machine: MachineView;
       retryAt: Date;
     }
+>;
+
+/** `platform` is a freeze, or the hold after a platform restore. */
+export type RenewalHold = 'platform' | 'pause' | 'rollout' | 'lock' | 'window';
+
+export type RenewalWait = Readonly<
+  | { cause: 'AwaitsRenewal'; hostnames: readonly string[] }
+  | { cause: 'RenewalUnsafe' }
+  | { cause: 'RenewalHeld'; machine: MachineView; hold: RenewalHold; expiry: string }
+  | { cause: 'RenewalOverdue'; machine: MachineView; expiry: string }
 >;
 
 export type HaltWait = Readonly<

@@ -41,6 +41,7 @@ import { volumeConditions } from './volume-status';
 import { isBeingRemoved } from '../observe/supply/read-departure';
 import { judgeTalos } from '../observe/changes/judge-talos';
 import { describeInstalledImage } from './describe-installed-image';
+import { renewalConditions } from './renewal-condition';
 
 const draft = (
   type: ConditionType,
@@ -84,6 +85,7 @@ export function clusterConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
     ...[talosCondition(snapshot), configUpToDate(snapshot), kubernetesUpgradeCondition(snapshot)].map(ifSeen),
     ...bootstrapManifestConditions(snapshot),
     sizeCondition(snapshot),
+    ...renewalConditions(snapshot),
     ifSeen(machinesCondition(snapshot)),
     ...volumeConditions(snapshot),
     ...diskSpaceConditions(snapshot),

@@ -18,6 +18,7 @@ import { isTrue, isDone, UPGRADES, hasStopped } from './condition-queries';
 import { leavingMembers } from '../observe/supply/member-machines';
 import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
 import { CONFIG_HALTS } from '../config/config-conditions';
+import { machinesToRenew } from '../observe/changes/observe-renewal';
 
 /** Whether a Kubernetes component is restarting on a machine, whose API server may then be briefly unavailable. */
 export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
@@ -57,7 +58,7 @@ export function stateOf(snapshot: ClusterSnapshot, conditions: readonly Conditio
   const { cluster, requests, machines } = snapshot;
   const isRolling = conditions.some(({ type, reason }) => UPGRADES.includes(type) && reason === 'Upgrading');
   const upgrading = machines.find(isUpgrading);
-  if (upgrading?.upgrade?.kind === 'config') {
+  if (upgrading?.upgrade?.kind === 'config' || upgrading?.upgrade?.kind === 'renewal') {
     return 'Updating';
   }
   if (upgrading !== undefined || isRestarting(snapshot) || (isTrue(conditions, 'Ready') && isRolling)) {
@@ -100,6 +101,8 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     UPGRADES.every((type) => isDone(conditions, type)) &&
     (areManifestsHeld(conditions) || !awaitsManifests(snapshot)) &&
     isSized(snapshot) &&
+    // The waiver of a backup ends with its operation.
+    !(snapshot.cluster.unprotectedUpgrade && machinesToRenew(snapshot).length > 0) &&
     areManifestsDone(snapshot)
   );
 }

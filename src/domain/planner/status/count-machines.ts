@@ -30,10 +30,12 @@ function countRollout(snapshot: ClusterSnapshot, isLeft: MachineTest): Count {
 
 /** Whether a new machine brings a Talos upgrade, and the old one has not left yet. */
 export const isUpgradingByReplacement = (snapshot: ClusterSnapshot): boolean =>
-  runningReplacement(snapshot) !== undefined ||
-  controlPlaneRemovals(snapshot).some(
-    ({ machine, handedOver }) => !handedOver && machine.upgradeReplacement?.state === 'running',
-  );
+  [
+    runningReplacement(snapshot),
+    ...controlPlaneRemovals(snapshot).map(({ machine, handedOver }) =>
+      handedOver ? undefined : machine.upgradeReplacement,
+    ),
+  ].some((replacement) => replacement?.state === 'running' && replacement.isRenewal !== true);
 
 export function countTalos(snapshot: ClusterSnapshot): Count {
   const isReplacing = isUpgradingByReplacement(snapshot);

@@ -15,6 +15,7 @@ import { blockedWork } from '../observe/changes/platform-work';
 import { currentInstallFailure } from '../observe/health/observe-installation';
 import { heldRemovals } from './stuck-drains';
 import { overloadedMachines } from '../observe/health/observe-overload';
+import { lateRenewal } from './stuck-renewal';
 import { failedRollouts } from './stuck-rollouts';
 import { heldRotation } from './stuck-rotation';
 import { failedSuccessors } from './stuck-successors';
@@ -32,6 +33,7 @@ export function findLastingWaits(snapshot: ClusterSnapshot, conditions: readonly
     ...failedRollouts(snapshot),
     ...failedSuccessors(snapshot),
     ...blocked(snapshot),
+    ...lateRenewal(snapshot),
     ...heldRotation(snapshot),
     ...outdatedAgents(snapshot, conditions),
     ...failedInstallations(snapshot),

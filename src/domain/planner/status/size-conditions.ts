@@ -56,8 +56,10 @@ function compareSize(snapshot: ClusterSnapshot): ConditionDraft {
   if (aliveRequests(snapshot, set.id).some((r) => r.outdated)) {
     return draft(SIZED, 'False', 'Replacing', 'replacing machines with an outdated spec');
   }
-  if (runningReplacement(snapshot)?.request !== undefined) {
-    return draft(SIZED, 'False', 'Replacing', 'replacing the machine to upgrade Talos');
+  const { request, isRenewal } = runningReplacement(snapshot) ?? {};
+  if (request !== undefined) {
+    const purpose = isRenewal ? 'renew the control plane' : 'upgrade Talos';
+    return draft(SIZED, 'False', 'Replacing', `replacing the machine to ${purpose}`);
   }
   const leaving = controlPlaneRemovals(snapshot).filter((one) => !one.handedOver);
   return voters > set.replicas || leaving.length > 0 || surplusOf(snapshot, set) > 0

@@ -7,10 +7,11 @@ import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { isMachineReady } from '../observe/health/machine-health';
 
-/** These begin an upgrade, before the cluster's state shows it. */
+/** These begin an upgrade or a renewal, before the cluster's state shows it. */
 const UPGRADE_STEPS: readonly ClusterStep['type'][] = [
   'BeginUpgradeReplacement',
   'PullImages',
+  'RebootForRenewal',
   'UpgradeComponent',
   'UpgradeTalos',
 ];

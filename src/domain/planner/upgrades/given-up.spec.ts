@@ -13,7 +13,7 @@ import {
 import { ago, LATE, stepsOf, word } from '../../../../test/support/a-running-control-plane';
 import { MINUTE_MS } from '../../shared/units';
 import type { ClusterView } from '../model/cluster-snapshot';
-import { configRebootOf } from '../observe/changes/config-reboot';
+import { recordOfReboot } from '../observe/changes/config-reboot';
 import { releaseInForce } from '../observe/changes/release-in-force';
 import { planCluster } from '../plan-cluster';
 
@@ -66,20 +66,19 @@ test('the halt does not call a member late that came back with a broken componen
 });
 
 describe('a reboot for a config', () => {
-  const REBOOT = { target: GOOD, bootId: 'boot', sentAt: LATE };
+  const REBOOT = { kind: 'config', target: GOOD, bootId: 'boot', sentAt: LATE } as const;
   const running = (talosVersion: string) => ({ contact: 'configured', talosVersion }) as const;
 
   test('keeps the halt that only its machine has recorded', () => {
-    const first = configRebootOf({ upgrade: TIMED_OUT, facts: running(GOOD) }, REBOOT);
-    const upgrade = configRebootOf({ upgrade: first, facts: running(GOOD) }, REBOOT);
+    const first = recordOfReboot({ upgrade: TIMED_OUT, facts: running(GOOD) }, REBOOT);
+    const upgrade = recordOfReboot({ upgrade: first, facts: running(GOOD) }, REBOOT);
     const given = wanting(3).seen('a', { talosVersion: BAD }).marked('b', { upgrade });
     expect(reasonOf(given, 'TalosUpToDate')).toBe('UpgradeTimedOut');
     expect(planCluster(given.build()).stuck).toMatchObject([{ name: 'b', cause: 'TalosUpgradeFailed' }]);
   });
 
   test('may cure a machine that has the release, so it halts nothing', () => {
-    expect(configRebootOf({ upgrade: TIMED_OUT, facts: running(BAD) }, REBOOT)).toEqual({
-      kind: 'config',
+    expect(recordOfReboot({ upgrade: TIMED_OUT, facts: running(BAD) }, REBOOT)).toEqual({
       ...REBOOT,
     });
   });

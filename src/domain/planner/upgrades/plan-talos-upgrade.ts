@@ -67,7 +67,11 @@ export function planTalosUpgrade(snapshot: ClusterSnapshot): Decision {
 }
 
 export const describeReboot = ({ kind, target }: SentUpgrade): string =>
-  kind === 'upgrade' ? `upgrading to Talos ${target}` : 'rebooting to apply the config';
+  ({
+    upgrade: `upgrading to Talos ${target}`,
+    config: 'rebooting to apply the config',
+    renewal: 'rebooting to renew its certificates',
+  })[kind];
 
 function followUp(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
   const { id: machineId, hostname, upgrade, facts } = machine;

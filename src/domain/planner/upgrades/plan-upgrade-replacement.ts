@@ -1,6 +1,6 @@
 /**
  * Gives a one-machine managed control plane a Talos patch release on a new machine, so that its API stays available.
- * This file only begins and ends that. In between, the planners in `membership` replace the machine as in a resize.
+ * A renewal replaces it in the same way. This file only begins and ends that. In between, the planners in `membership` replace the machine as in a resize.
  */
 import { MINUTE_MS } from '../../shared/units';
 import { findReplacementObstacle, isPatchUpgrade } from '../../clusters/upgrade-by-replacement';
@@ -40,21 +40,22 @@ export function awaitSuccessor(snapshot: ClusterSnapshot, machine: MachineView):
       ? waitFor({ on: machine.hostname, cause: 'UpgradeAwaitsResize' })
       : undefined;
   }
-  const { old, target, request } = running;
+  const { old, target, request, isRenewal } = running;
   const wait: WaitOf<'UpgradeByReplacement'> = {
     on: old.hostname,
     cause: 'UpgradeByReplacement',
     target,
     hasRoom: request !== undefined,
+    ...(isRenewal && { isRenewal }),
   };
   return { ...waitFor(wait), holds: `${old.hostname} is ${describeReplacement(wait)}` };
 }
 
-export const describeReplacement = ({ target, hasRoom }: WaitOf<'UpgradeByReplacement'>): string =>
-  `${hasRoom ? 'being replaced by' : 'waiting for room for'} a new machine with Talos ${target}`;
+export const describeReplacement = ({ target, hasRoom, isRenewal }: WaitOf<'UpgradeByReplacement'>): string =>
+  `${hasRoom ? 'being replaced by' : 'waiting for room for'} a new machine ${isRenewal ? 'for its renewal' : `with Talos ${target}`}`;
 
 /** Whether a resize or a move is under way, and has not been waiting too long for its provider. */
-function isResizing(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+export function isResizing(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const requests = controlPlaneRequests(snapshot);
   const isComing = (request: MachineRequestView): boolean =>
     !request.outdated && !hasTimedOut(snapshot, leftQueueAt(snapshot, request), ROOM_LIMIT_MS);
@@ -77,15 +78,31 @@ export function beginReplacement(
     const obstacle = whyNotReplaceable(snapshot, machine) ?? whyUnprotected(snapshot);
 
     return (
-      (obstacle === undefined ? begin(snapshot, machine, from, target) : undefined) ??
+      (obstacle === undefined ? begin(snapshot, machine, { from, to: target }) : undefined) ??
       waitFor({ on: hostname, cause: 'NewMachine', machine, target, obstacle: obstacle ?? MAY_HOLD_VOLUME })
     );
   }
   const isPatch = isPatchUpgrade(from, target);
-  if (!isPatch || earlier?.target === target || whyNotReplaceable(snapshot, machine) !== undefined) {
+  const hasTried = earlier?.target === target && earlier.isRenewal !== true;
+  if (!isPatch || hasTried || whyNotReplaceable(snapshot, machine) !== undefined) {
     return undefined;
   }
-  return hasFreshBackup(snapshot) ? begin(snapshot, machine, from, target) : awaitWaivedBackup(snapshot);
+  return hasFreshBackup(snapshot)
+    ? begin(snapshot, machine, { from, to: target })
+    : awaitWaivedBackup(snapshot);
+}
+
+/** Undefined if the machine is to reboot instead. */
+export function beginRenewalReplacement(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+): Decision | undefined {
+  const { upgradeReplacement: earlier, history } = machine;
+  const hasTried = earlier?.isRenewal === true && earlier.at >= (history.oldSince ?? earlier.at);
+  const version = snapshot.cluster.spec.talosVersion;
+  return hasTried || (whyNotReplaceable(snapshot, machine) ?? whyUnprotected(snapshot)) !== undefined
+    ? undefined
+    : begin(snapshot, machine, { from: version, to: version, isRenewal: true });
 }
 
 /**
@@ -129,14 +146,13 @@ export function mayHoldVolume(snapshot: ClusterSnapshot, { hostname }: MachineVi
 function begin(
   snapshot: ClusterSnapshot,
   machine: MachineView,
-  from: string,
-  to: string,
+  terms: Pick<StepOf<'BeginUpgradeReplacement'>, 'from' | 'to' | 'isRenewal'>,
 ): Decision | undefined {
-  const because = 'a new machine brings the release, so that the Kubernetes API stays available';
+  const purpose = terms.isRenewal ? 'renews the control plane' : 'brings the release';
+  const because = `a new machine ${purpose}, so that the Kubernetes API stays available`;
   const first = step('BeginUpgradeReplacement', machine.hostname, because, {
     machineId: machine.id,
-    from,
-    to,
+    ...terms,
   });
   const beginning = { steps: [{ ...first, disruptive: true }], waiting: [] };
   return snapshot.cluster.hiddenNodes ? beginning : unlessHoldingVolumes(snapshot, machine, beginning);
@@ -175,9 +191,14 @@ export function planReplacementEnd(snapshot: ClusterSnapshot): Decision {
 }
 
 function planEnding(snapshot: ClusterSnapshot, running: RunningReplacement): ClusterStep[] | undefined {
-  const { old, target } = running;
+  const { old, target, isRenewal } = running;
   const end = (outcome: StepOf<'EndUpgradeReplacement'>['outcome'], because: string): ClusterStep[] => [
-    step('EndUpgradeReplacement', old.hostname, because, { machineId: old.id, to: target, outcome }),
+    step('EndUpgradeReplacement', old.hostname, because, {
+      machineId: old.id,
+      to: target,
+      outcome,
+      ...(isRenewal && { isRenewal }),
+    }),
     ...returnSuccessor(snapshot, running, because),
   ];
   const unwanted = whyUnwanted(snapshot, running);
@@ -195,7 +216,7 @@ function planEnding(snapshot: ClusterSnapshot, running: RunningReplacement): Clu
   const [failed] = succession?.successors ?? [];
   const halts = obstacle.symptom === 'NotInstalled' || mustNotReboot(snapshot);
   return halts && succession && failed
-    ? [giveUpSuccessor(snapshot, { ...succession, ...obstacle, failed, bringsRelease: true })]
+    ? [giveUpSuccessor(snapshot, { ...succession, ...obstacle, failed, bringsRelease: isRenewal !== true })]
     : end('in-place', obstacle.message);
 }
 

@@ -16,12 +16,14 @@ import {
 import type { TalosTarget } from '../../../reconcile/ports/talos-machines';
 import { kubeletSpec, staticPods } from './gather-components';
 import { inspectBootPartition } from './inspect-boot-partition';
+import { readBootAge } from './read-boot-age';
 import { readDiskSpace } from './read-disk-space';
 import { readNetwork } from './read-network';
 import { failedVolumes, waitingServices } from './read-waits';
 import { listResources, parseSpec, readResource } from '../read-resource';
 import { schematicFacts } from '../read-running-image';
-import { collect, unary, type TalosConnection } from '../connection/talos-connection';
+import { readFile } from '../read-file';
+import { unary, type TalosConnection } from '../connection/talos-connection';
 import { isKonnectivityKilled, withoutExcusedPods } from './excuse-static-pods';
 
 const MachineStatus = z.object({
@@ -82,6 +84,7 @@ export async function gatherMachineFacts(
         ? [
             listed.then((facts) => (isEtcdStopped(facts) ? {} : etcdFacts(connection, deadline))),
             staticPods(connection, deadline),
+            readBootAge(connection, deadline),
           ]
         : [readDiskSpace(connection, deadline)]),
     ].map((part) => part.catch((): Gathered => ({}))),
@@ -180,12 +183,8 @@ async function identity(connection: TalosConnection, deadline: number): Promise<
 }
 
 /** The kernel's boot ID, which changes on every reboot. */
-export async function bootId({ machine }: TalosConnection, deadline: number): Promise<Gathered> {
-  const request = { path: '/proc/sys/kernel/random/boot_id' };
-  const parts = await collect(machine, MachineServiceService.read, request, { deadline });
-  const text = Buffer.concat(parts.map(({ bytes }) => bytes))
-    .toString('utf8')
-    .trim();
+export async function bootId(connection: TalosConnection, deadline: number): Promise<Gathered> {
+  const text = (await readFile(connection, '/proc/sys/kernel/random/boot_id', deadline)).trim();
   return text === '' ? {} : { bootId: text };
 }
 

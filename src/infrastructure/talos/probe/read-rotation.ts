@@ -1,15 +1,13 @@
 /** Reads what a machine shows of a CA rotation: the file of its serving chain, and its discovery identity. */
-import { status } from '@grpc/grpc-js';
 import { X509Certificate } from 'node:crypto';
 import { isIPv6 } from 'node:net';
 import { z } from 'zod';
 import { CHAIN_DIRECTORY, PUBLIC_FILE } from '../../../domain/konnectivity/serving-chain';
 import { newestKubernetesCa } from '../../../domain/machine-config/secrets/rotate-cas';
 import type { MachineFacts, ServingChainFact } from '../../../domain/machines/machine-facts';
-import { MachineServiceService } from '../../../generated/proto/talos/machine/machine';
 import type { ConfiguredTarget } from '../../../reconcile/ports/talos-machines';
-import { isServiceError } from '../connection/call-failures';
-import { collect, type TalosConnection } from '../connection/talos-connection';
+import type { TalosConnection } from '../connection/talos-connection';
+import { isMissingFile, readFile } from '../read-file';
 import { readResource } from '../read-resource';
 
 type Facts = Pick<MachineFacts, 'servingChain' | 'hasRetiringIdentity'>;
@@ -45,22 +43,16 @@ async function readClusterId(connection: TalosConnection, deadline: number): Pro
 }
 
 async function readChain(
-  { machine }: TalosConnection,
+  connection: TalosConnection,
   newestCa: string,
   deadline: number,
 ): Promise<Facts['servingChain']> {
   try {
-    const request = { path: `${CHAIN_DIRECTORY}/${PUBLIC_FILE}` };
-    const parts = await collect(machine, MachineServiceService.read, request, { deadline });
-    return describeChain(Buffer.concat(parts.map(({ bytes }) => bytes)).toString(), newestCa);
+    return describeChain(await readFile(connection, `${CHAIN_DIRECTORY}/${PUBLIC_FILE}`, deadline), newestCa);
   } catch (error) {
     return isMissingFile(error) ? 'missing' : undefined;
   }
 }
-
-/** Older Talos reports a missing file with no code of its own. */
-const isMissingFile = (error: unknown): boolean =>
-  isServiceError(error) && (error.code === status.NOT_FOUND || error.details.includes('no such file'));
 
 function describeChain(text: string, newestCa: string): ServingChainFact {
   const [own = '', served = ''] = text.split(/(?=-----BEGIN )/, 2);

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { baselineOf, type ConfigChange } from '../../../domain/machines/config-change';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { isRetried } from '../../../domain/planner/observe/changes/config-status';
-import { configRebootOf } from '../../../domain/planner/observe/changes/config-reboot';
+import { recordOfReboot } from '../../../domain/planner/observe/changes/config-reboot';
 import { awaitsUpgradeConfig } from '../../../domain/planner/observe/changes/upgrade-config';
 import type { ConfigVerdict } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
@@ -76,7 +76,7 @@ export async function rebootIntoConfig(
   }
   await beginChange(tools, lease, machine, config);
   await store.changeMachine(lease, machineId, {
-    upgrade: configRebootOf(machine, { target: version, bootId, sentAt: now() }),
+    upgrade: recordOfReboot(machine, { kind: 'config', target: version, bootId, sentAt: now() }),
   });
   const verdict = await sendConfig(tools, lease, config, 'reboot');
   if (verdict.outcome !== 'applied') {

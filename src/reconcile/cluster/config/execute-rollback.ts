@@ -5,7 +5,7 @@ import { lacksPodStatuses, NO_POD_STATUSES } from '../../../domain/machines/conf
 import { hasKilledServer } from '../../../domain/machines/machine-history';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import { configRebootOf } from '../../../domain/planner/observe/changes/config-reboot';
+import { recordOfReboot } from '../../../domain/planner/observe/changes/config-reboot';
 import type { ConfiguredTarget, TalosMachines } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
@@ -69,7 +69,7 @@ export async function rollBackConfig(
     const { talosVersion = rows.cluster.spec.talosVersion, bootId = '' } = facts ?? {};
     await warnOfInstalledImage(tools, step, rows, lease);
     await store.changeMachine(lease, id, {
-      upgrade: configRebootOf(machine, { target: talosVersion, bootId, sentAt: now() }),
+      upgrade: recordOfReboot(machine, { kind: 'config', target: talosVersion, bootId, sentAt: now() }),
     });
     verdict = await sendConfig(tools, lease, config, 'reboot');
   }

@@ -5,6 +5,7 @@ import { afterUnplannedTime, remember, type HistoryLimits } from '../../../domai
 import { isTalosDown } from '../../../domain/machines/machine-outages';
 import { isGone } from '../../../domain/machines/machine-presence';
 import { refuseImpostor } from '../../../domain/machines/refuse-impostor';
+import { discardStaleStatuses } from '../../../domain/machines/stale-statuses';
 import type { MachineView } from '../../../domain/planner/model/cluster-snapshot';
 import { isSteady, limitFactsAge } from '../../../domain/planner/observe/health/limit-facts-age';
 import { doMembersDisagree } from '../../../domain/planner/observe/etcd/observe-membership';
@@ -128,7 +129,7 @@ class Probes {
         return;
       }
       const { role } = target;
-      const facts = refuseImpostor(machine.id, found);
+      const facts = discardStaleStatuses(machine.history, refuseImpostor(machine.id, found));
       const at = now();
       const history = afterUnplannedTime(remember(machine, facts, role, at, this.terms), this.terms, at);
       this.missed.delete(machine.id);

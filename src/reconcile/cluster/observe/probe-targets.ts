@@ -54,7 +54,8 @@ export function probeTargetsOf(rows: ClusterRows): (machine: MachineRow, now: Da
       ...(awaitsSlowApi(machine, members) && { awaitsSlowApi: true }),
       ...(cluster.managed && role === 'control-plane' && { hasOnlySystemVolumes: true }),
       ...(observers.includes(machine.id) && { watchesPeers: true }),
-      ...(role === 'control-plane' && restartsComponents(machine) && { watchesContainers: true }),
+      ...(role === 'control-plane' &&
+        (restartsComponents(machine) || machine.history.hasStaleStatuses) && { watchesContainers: true }),
       ...memoryTerms(machine, now),
     };
   };

@@ -15,6 +15,8 @@ import { talosVersionsOf } from './talos-versions';
 import { recordActions } from '../../../domain/planner/status/verdict/record-actions';
 import { endConfigWait } from '../../../domain/planner/status/verdict/end-config-wait';
 import type { HeldPeriod, StoredVerdict } from '../../../domain/planner/model/verdict';
+import { announceRenewal, RENEWAL_ANNOUNCED } from '../../../domain/maintenance/planned-renewal';
+import { normal } from '../step-events';
 
 export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
   const { cluster } = rows;
@@ -153,8 +155,10 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
 }
 
 function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+  const renewal = announceRenewal(cluster.conditions, conditions);
   return [
     ...turns(cluster, plan, conditions),
+    ...(renewal === undefined ? [] : [normal(RENEWAL_ANNOUNCED, renewal)]),
     ...conditionIncidentEvents(cluster.conditions, conditions),
     ...summary(cluster, plan, conditions),
   ];

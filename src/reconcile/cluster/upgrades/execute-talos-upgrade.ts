@@ -6,7 +6,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import type { Lease } from '../../runtime/lease';
 import { buildSnapshot } from '../observe/build-snapshot';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
-import { normal, oneLine } from '../step-events';
+import { normal, oneLine, warning } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { machineConfigInput } from '../config/machine-config-inputs';
 import { stageTuning } from '../config/stage-tuning';
@@ -160,6 +160,12 @@ export async function endUpgrade(
 ): Promise<void> {
   const machine = findMachine(rows, step.machineId);
   await keepUnrecordedRun(tools, lease, machine);
+  // A renewal changes nothing that a halt could protect or a rollback undo, so the repairs take over.
+  if (machine.upgrade?.kind === 'renewal' && step.failure !== null) {
+    return tools.store
+      .withEvent(warning('RenewalFailed', `${machine.hostname}: ${step.because}`))
+      .recordUpgradeEnd(lease, step.machineId, null);
+  }
   return tools.store
     .withEvent({
       type: step.failure === null ? 'Normal' : 'Warning',

@@ -1,4 +1,4 @@
-/** Records the beginning and the early end of a Talos upgrade by a new machine, and the failure of any such machine. */
+/** Records the beginning and the early end of a Talos upgrade or a renewal by a new machine, and the failure of any such machine. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import { normal, warning } from '../step-events';
@@ -6,29 +6,38 @@ import type { StepTools } from '../step-tools';
 
 export function beginUpgradeReplacement(
   { store, now }: StepTools,
-  { machineId, target: hostname, from, to }: StepOf<'BeginUpgradeReplacement'>,
+  { machineId, target: hostname, from, to, isRenewal }: StepOf<'BeginUpgradeReplacement'>,
   lease: Lease,
 ): Promise<void> {
-  return store
-    .withEvent(normal('UpgradeStarted', `${hostname}: Talos ${from} to ${to}, by a new machine`))
-    .changeMachine(lease, machineId, { upgradeReplacement: { state: 'running', target: to, at: now() } });
+  const event = isRenewal
+    ? normal('RenewalStarted', `${hostname}: a new machine takes over`)
+    : normal('UpgradeStarted', `${hostname}: Talos ${from} to ${to}, by a new machine`);
+  return store.withEvent(event).changeMachine(lease, machineId, {
+    upgradeReplacement: { state: 'running', target: to, at: now(), ...(isRenewal && { isRenewal }) },
+  });
 }
 
 export function endUpgradeReplacement(
   { store, now }: StepTools,
-  { machineId, target: hostname, to, outcome, because }: StepOf<'EndUpgradeReplacement'>,
+  { machineId, target: hostname, to, outcome, because, isRenewal }: StepOf<'EndUpgradeReplacement'>,
   lease: Lease,
 ): Promise<void> {
+  const work = isRenewal ? 'the renewal' : 'the upgrade';
   switch (outcome) {
     case 'withdrawn':
       return store
-        .withEvent(normal('ReplacementWithdrawn', `${hostname}: the upgrade stopped, because ${because}`))
+        .withEvent(normal('ReplacementWithdrawn', `${hostname}: ${work} stopped, because ${because}`))
         .changeMachine(lease, machineId, { upgradeReplacement: null });
     case 'in-place':
       return store
-        .withEvent(warning('UpgradingInPlace', `${hostname}: the upgrade reboots it, because ${because}`))
+        .withEvent(
+          warning(
+            isRenewal ? 'RenewingInPlace' : 'UpgradingInPlace',
+            `${hostname}: ${work} reboots it, because ${because}`,
+          ),
+        )
         .changeMachine(lease, machineId, {
-          upgradeReplacement: { state: 'in-place', target: to, at: now() },
+          upgradeReplacement: { state: 'in-place', target: to, at: now(), ...(isRenewal && { isRenewal }) },
         });
   }
 }

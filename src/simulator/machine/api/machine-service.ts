@@ -21,6 +21,7 @@ import { statusEvents } from './status-events';
 import { upgradeMachine } from '../lifecycle/upgrade-machine';
 import { usageCalls } from './usage-calls';
 import { flipDefaultSlot } from '../lifecycle/boot-slots';
+import { kubeletCertificate } from '../../pki/certificates';
 
 export function machineService(server: Server, machine: Machine): void {
   const implementation: MachineServiceServer = {
@@ -78,10 +79,17 @@ export function machineService(server: Server, machine: Machine): void {
   server.addService(MachineServiceService, implementation);
 }
 
-/** Serves only the boot ID, the one file that Quorate reads. */
+/** Serves only the files that Quorate reads. */
 async function readFile(machine: Machine, path: string): Promise<string> {
   if (path === '/proc/sys/kernel/random/boot_id') {
     return `${machine.bootId}\n`;
+  }
+  const lifetimes = machine.kube?.lifetimes;
+  if (path === '/proc/uptime') {
+    return `${((lifetimes?.uptimeMs ?? 0) / 1000).toFixed(2)} 0.00\n`;
+  }
+  if (path === '/var/lib/kubelet/pki/kubelet.crt' && lifetimes !== undefined) {
+    return (await kubeletCertificate(machine.hostname, lifetimes.certificateLeftMs)).certPem;
   }
   const content = path === PUBLIC_FILE ? await readPublicChain(machine) : undefined;
   if (content === undefined) {

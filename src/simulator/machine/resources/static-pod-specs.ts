@@ -13,6 +13,8 @@ export interface StaticPodSpec {
 }
 
 export class StaticPodSpecs {
+  /** How often Talos has renewed the pods' secrets by itself. */
+  secretsRenewals = 0;
   private readonly versions = new Map<string, { content: unknown; version: number }>();
 
   render(
@@ -39,6 +41,7 @@ export class StaticPodSpecs {
         cluster.aescbcEncryptionSecret,
         cluster.controlPlane,
         config.apiServerSans,
+        this.secretsRenewals,
       ]),
       ...(name === 'kube-apiserver' && { 'talos.dev/config-file-version': this.configFileVersion(config) }),
     };

@@ -5,6 +5,7 @@ import { STATIC_PODS, versionOfImage, type NodeConfig } from '../../config/node-
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import type { StopMode } from '../../../platform/supervised-process';
 import { chooseBackend } from '../backends/choose-backend';
+import { BootLifetimes } from './boot-lifetimes';
 import { describeNode, nodeStateOf } from './describe-node';
 import { konnectivityPods } from './killed-konnectivity';
 import type { NodeState } from './machine-services';
@@ -17,7 +18,10 @@ import { StaticPodRunner, type PodContainer, type StaticPodState } from './stati
 import { StaticPodSpecs, type StaticPodSpec } from '../resources/static-pod-specs';
 import { TalosError } from '../api/talos-error';
 
+const LIFETIME_CHECK_MS = 3_600_000;
+
 export class KubeServices {
+  readonly lifetimes = new BootLifetimes();
   /** The backend is unknown until the cluster's etcd is up. */
   backend: KubeBackend | undefined;
   /** The static pods that the config asks for. The kubelet applies them later. */
@@ -37,6 +41,7 @@ export class KubeServices {
   private statusesFrom = Infinity;
   private lastStatuses: StaticPodState[] = [];
   private unauthorizedSince: number | undefined;
+  private lifetimeTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly world: MachineEnvironment,
@@ -60,6 +65,15 @@ export class KubeServices {
     this.renderPods();
     await this.syncPods(signal);
     this.startKubelet();
+    this.lifetimeTimer = setInterval(() => this.age(0), LIFETIME_CHECK_MS).unref();
+  }
+
+  /** Lets time pass for this machine alone, and replaces the pods if Talos has renewed their secrets. */
+  age(ms: number): void {
+    // Talos has polled the statuses until now.
+    this.staticPods();
+    this.lifetimes.pass(ms);
+    this.configure(this.config);
   }
 
   /** Applies a config and returns at once. Components whose settings changed restart later. */
@@ -74,6 +88,7 @@ export class KubeServices {
       if (!isDeepStrictEqual(kubeletSettings(before), kubeletSettings(next))) {
         // A kubelet of another minor version computes other pod UIDs, so it replaces every static pod.
         this.orphans = new Set(kubeletMinor(before) === kubeletMinor(next) ? [] : this.pods.values());
+        this.lifetimes.renewCertificate();
         await this.restartKubelet(signal);
       }
       if (this.outdatedPods().length > 0) {
@@ -89,11 +104,11 @@ export class KubeServices {
     });
   }
 
-  /** If the kubelet refuses Talos's request, Talos keeps the statuses that it read last. */
+  /** If the kubelet refuses Talos's request, or its certificate has expired, Talos keeps the statuses that it read last. */
   staticPods(): StaticPodState[] {
     if (Date.now() < this.statusesFrom || this.orphans.size > 0) {
       this.lastStatuses = [];
-    } else if (this.authorizesTalos()) {
+    } else if (this.lifetimes.certificateLeftMs > 0 && this.authorizesTalos()) {
       const components = [...this.pods.values()].map((pod) => pod.state());
       this.lastStatuses = [...components, ...konnectivityPods(this.machine)];
     }
@@ -140,6 +155,7 @@ export class KubeServices {
   async restartKubelet(signal: AbortSignal): Promise<void> {
     this.setKubeletHealth(false);
     this.statusesFrom = Infinity;
+    this.lastStatuses = [];
     await this.kubelet?.stop();
     this.setKubeletHealth('unknown');
     await pause(this.world.latencyMs, signal);
@@ -171,6 +187,7 @@ export class KubeServices {
   async stop(how: StopMode): Promise<void> {
     const { kubelet } = this;
     this.kubelet = undefined;
+    clearInterval(this.lifetimeTimer);
     await Promise.all([kubelet?.stop(), ...[...this.pods.values()].map((pod) => pod.stop(how))]);
   }
 
@@ -181,6 +198,7 @@ export class KubeServices {
 
   private renderPods(): void {
     const names = this.config.role === 'controlplane' ? STATIC_PODS : [];
+    this.specs.secretsRenewals = this.lifetimes.secretsRenewals;
     this.wantedPods = names.map((name) =>
       this.specs.render(name, this.config, this.machine.talosMinor, this.backend?.controllerFlags),
     );

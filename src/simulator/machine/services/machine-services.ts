@@ -1,6 +1,7 @@
 import type { RunningEtcdMember } from '../../etcd/etcd-engine';
 import type { KubeBackend, Manifests } from '../backends/kube-backend';
 import type { StaticPodSpec } from '../resources/static-pod-specs';
+import type { BootLifetimes } from './boot-lifetimes';
 import type { PodContainer, StaticPodState } from './static-pod';
 
 export type EtcdState = 'Waiting' | 'Preparing' | 'Running' | 'Finished' | 'Failed';
@@ -28,6 +29,7 @@ export interface MachineKubernetes {
   readonly kubeletHealthy: boolean | 'unknown';
   readonly kubeletSince: Date;
   readonly isApiServerReady: boolean;
+  readonly lifetimes: Pick<BootLifetimes, 'uptimeMs' | 'certificateLeftMs'>;
   staticPods(): StaticPodState[];
   containers(): PodContainer[];
   manifests(): Manifests;

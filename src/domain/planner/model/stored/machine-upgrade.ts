@@ -15,17 +15,19 @@ export const ImageReplacement = z.object({
 });
 export type ImageReplacement = Stored<typeof ImageReplacement>;
 
-/** The decision to bring a Talos patch release to the only control-plane machine by replacing it. */
+/** The decision to bring a Talos patch release to the only control-plane machine, or to renew it, by replacing it. */
 export const UpgradeReplacement = z.object({
   /** `in-place`: no new machine could be had, so this one reboots into the release. */
   state: z.enum(['running', 'in-place']),
   target: z.string(),
   at: z.date(),
+  /** The target is the release that the machine runs. */
+  isRenewal: z.literal(true).optional(),
 });
 export type UpgradeReplacement = Stored<typeof UpgradeReplacement>;
 
 const SentReboot = z.object({
-  kind: z.enum(['upgrade', 'config']),
+  kind: z.enum(['upgrade', 'config', 'renewal']),
   target: z.string(),
   /** The release that the upgrade leaves in the other boot slot. Releases up to 0.8.0 did not record it. */
   from: z.string().optional(),
@@ -40,9 +42,9 @@ const SentReboot = z.object({
   successorFault: z.string().optional(),
 });
 
-/** A Talos upgrade or config reboot in progress. Recorded before the call, and removed when the machine is back. */
+/** A Talos upgrade or another reboot in progress. Recorded before the call, and removed when the machine is back. */
 export const SentUpgrade = SentReboot.extend({
-  /** The failed upgrade whose record a config reboot has taken over. It gets it back afterwards. */
+  /** The failed upgrade whose record another reboot has taken over. It gets it back afterwards. */
   failedUpgrade: SentReboot.optional(),
 });
 export type SentUpgrade = Stored<typeof SentUpgrade>;

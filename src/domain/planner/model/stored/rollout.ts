@@ -19,8 +19,8 @@ export type UpgradeHold = Stored<typeof UpgradeHold>;
 /** The latest drain for the platform's own work that disruption budgets blocked until its time limit. */
 export const BlockedDrain = z.object({
   machineId: z.string(),
-  kind: z.enum(['upgrade', 'config']),
-  /** The Talos version, or the hash of the machine's config, that needs the reboot. */
+  kind: z.enum(['upgrade', 'config', 'renewal']),
+  /** The Talos version or the hash of the machine's config that needs the reboot, or the ID of the boot to renew. */
   goal: z.string(),
   budgets: z.array(z.string()),
   /** The blocked reboot would also apply a config change of the tenant, so that change is blocked too. */

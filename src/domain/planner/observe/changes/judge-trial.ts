@@ -4,6 +4,7 @@ import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot'
 import type { LeaseMoves } from '../../model/stored/machine-upgrade';
 import { hasTimedOut } from '../health/has-timed-out';
 import { testComponents, type Shortfall, type Trial } from '../health/test-components';
+import { containerDespiteStaleStatus } from '../../../machines/stale-statuses';
 
 /** Any standby may win a free lease, so one move is often not enough. */
 export const MAX_LEASE_MOVES = 5;
@@ -107,6 +108,9 @@ function isAdvancing(snapshot: ClusterSnapshot, trial: Trial, shortfall: Shortfa
   );
 }
 
+const containerOf = ({ facts }: MachineView, component: string): string | undefined =>
+  facts?.containers?.[component]?.id ?? containerDespiteStaleStatus(facts, component);
+
 function nextMove(snapshot: ClusterSnapshot, trial: Trial, shortfall: Shortfall): LeaseMove | undefined {
   if (shortfall.state !== 'standby') {
     return undefined;
@@ -115,7 +119,7 @@ function nextMove(snapshot: ClusterSnapshot, trial: Trial, shortfall: Shortfall)
   const { component, holder } = shortfall;
   const { count = 0, process: restarted } = movesOf(machine, component) ?? {};
   const process = machine.facts?.leases?.[component]?.process;
-  const containerId = holder.facts?.containers?.[component]?.id;
+  const containerId = containerOf(holder, component);
   // The lease names a restarted process until it expires.
   const isPending = process === restarted && isMoving(snapshot, machine, component);
   return process === undefined ||

@@ -10,6 +10,7 @@ import {
   type ChangeProblem,
   type ConfigChange,
 } from '../../../machines/config-change';
+import { STALE_STATUSES } from '../../../machines/stale-statuses';
 import { headcount } from '../../../quorum/etcd-membership';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { changedComponents, configTrial } from './change-trials';
@@ -155,7 +156,7 @@ function awaitPodStatuses(
   machine: MachineView,
   change: ConfigChange,
 ): ChangeVerdict {
-  const message = NO_POD_STATUSES;
+  const message = machine.facts?.podStatusesStale === true ? STALE_STATUSES : NO_POD_STATUSES;
   const hadStatuses = change.baseline.components['kube-apiserver']?.ready === true;
   if (hadStatuses && change.previous !== undefined) {
     return judge(snapshot, machine, change, { message });

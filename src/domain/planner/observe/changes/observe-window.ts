@@ -1,5 +1,6 @@
 /** Whether the cluster's maintenance window keeps the platform from beginning a disruption. */
 import { firstOpen } from '../../../clusters/maintenance-window';
+import { RENEWAL_NOTICE_MS } from '../../../machines/boot-age';
 import { formatTime } from '../../../shared/format-time';
 import { oncePer } from '../../../shared/once-per';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
@@ -9,11 +10,15 @@ export interface ClosedWindow {
   readonly opensAt: Date;
 }
 
-const openFrom = oncePer(({ cluster, now }: ClusterSnapshot) =>
-  firstOpen(cluster.spec.maintenanceWindow, now),
-);
+/** Work on a member with stale pod statuses begins with its reboot, so the window stays closed during the notice of that. */
+const openFrom = oncePer(({ cluster, machines, now }: ClusterSnapshot) => {
+  const noticeEnds = machines.flatMap(({ gone, history: { hasStaleStatuses, oldSince } }) =>
+    !gone && hasStaleStatuses && oldSince ? oldSince.getTime() + RENEWAL_NOTICE_MS : [],
+  );
+  return firstOpen(cluster.spec.maintenanceWindow, new Date(Math.max(now.getTime(), ...noticeEnds)));
+});
 
-/** Undefined if the window is open, or the cluster has none or is still being created. It also applies during a restore. */
+/** Undefined if the platform may begin, or the cluster is still being created. It also applies during a restore. */
 export function closedWindow(snapshot: ClusterSnapshot): ClosedWindow | undefined {
   const opensAt = openFrom(snapshot);
   return opensAt > snapshot.now && snapshot.cluster.wasReady ? { kind: 'window', opensAt } : undefined;

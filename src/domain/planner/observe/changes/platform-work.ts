@@ -29,7 +29,11 @@ const awaitsPlatformUpgrade = (snapshot: ClusterSnapshot, machine: MachineView):
     (machine.facts?.schematicId ?? machine.wantedSchematic) === machine.wantedSchematic);
 
 export const goalOf = ({ cluster }: ClusterSnapshot, machine: MachineView, kind: Kind): string =>
-  kind === 'upgrade' ? cluster.spec.talosVersion : machine.desiredConfigHash;
+  ({
+    upgrade: cluster.spec.talosVersion,
+    config: machine.desiredConfigHash,
+    renewal: machine.history.bootId ?? '',
+  })[kind];
 
 /** The recorded block, if it was of work that is still wanted. Its machine may have finished since. */
 export function currentBlock(
@@ -55,8 +59,8 @@ function rebootBlockOf(snapshot: ClusterSnapshot, { setId }: MachineView): Block
  * tenant has added to it.
  */
 export function isPlatformWork(snapshot: ClusterSnapshot, machine: MachineView, kind: Kind): boolean {
-  if (kind === 'upgrade') {
-    return awaitsPlatformUpgrade(snapshot, machine);
+  if (kind !== 'config') {
+    return kind === 'renewal' || awaitsPlatformUpgrade(snapshot, machine);
   }
   const { maintenance, caRotation } = snapshot.cluster;
   const block = rebootBlockOf(snapshot, machine);
@@ -107,7 +111,8 @@ export interface BudgetHold {
 
 /** The blocked work whose machine still has to go down, also while it is being tried again. */
 export function blockedWork(snapshot: ClusterSnapshot): BudgetHold | undefined {
-  const block = currentBlock(snapshot, 'upgrade') ?? currentBlock(snapshot, 'config');
+  const recorded = snapshot.cluster.maintenance?.blockedDrain;
+  const block = recorded && currentBlock(snapshot, recorded.kind);
   if (block === undefined) {
     return undefined;
   }
@@ -115,16 +120,17 @@ export function blockedWork(snapshot: ClusterSnapshot): BudgetHold | undefined {
   const isDue =
     kind === 'upgrade'
       ? awaitsPlatformUpgrade(snapshot, machine)
-      : machine.configHash !== machine.desiredConfigHash;
+      : kind === 'renewal' || machine.configHash !== machine.desiredConfigHash;
   return isDue && !machine.locked
     ? { kind: 'budget', block, machine, retryAt: nextAttempt(snapshot.cluster.spec.maintenanceWindow, at) }
     : undefined;
 }
 
-/** Holds blocked work of that kind, or of either, until its next attempt is due or someone starts it. */
+/** Holds blocked work of that kind, or else an upgrade or a config, until its next attempt is due or someone starts it. */
 export function budgetHoldOf(snapshot: ClusterSnapshot, kind?: Kind): BudgetHold | undefined {
   const hold = blockedWork(snapshot);
-  if (hold === undefined || (kind !== undefined && hold.block.kind !== kind)) {
+  const kinds = kind === undefined ? ['upgrade', 'config'] : [kind];
+  if (hold === undefined || !kinds.includes(hold.block.kind)) {
     return undefined;
   }
   const startedAt = snapshot.cluster.maintenance?.startedAt;

@@ -45,7 +45,7 @@ function findNewerImage(
     const remedy = 'Sync again once it answers, or has been replaced.';
     return { reason: `${hostname} has not reported its release`, remedy };
   }
-  if (isUpgrading(machine) && upgrade?.kind !== 'config') {
+  if (isUpgrading(machine) && (upgrade?.kind ?? 'upgrade') === 'upgrade') {
     return { reason: `the release of ${hostname} is being changed`, remedy: ABORT };
   }
   if (compareVersions(running, version) > 0) {
@@ -64,7 +64,8 @@ function findNewerImage(
 }
 
 function findComingMachine(snapshot: ClusterSnapshot, version: string): Obstacle | undefined {
-  if (runningReplacement(snapshot) !== undefined) {
+  const running = runningReplacement(snapshot);
+  if (running !== undefined && running.isRenewal !== true) {
     return { reason: 'a new machine is bringing the newer release', remedy: ABORT };
   }
   const request = snapshot.requests.find(

@@ -1,4 +1,4 @@
-/** When a Talos upgrade may replace the only control-plane machine, and when that is no longer wanted. */
+/** When a Talos upgrade or a renewal may replace the only control-plane machine, and when that is no longer wanted. */
 import { findReplacementObstacle } from '../../../clusters/upgrade-by-replacement';
 import { hasOutage } from '../../../machines/machine-outages';
 import {
@@ -10,6 +10,7 @@ import {
 import { hasConfig } from '../health/machine-health';
 import type { RunningReplacement } from './observe-upgrade-replacement';
 import { isReleaseProven } from './observe-release';
+import { machinesToRenew, renewalHoldOf } from './observe-renewal';
 import { upgradeHoldOf } from './requested-hold';
 import { observeRollout } from './observe-talos-versions';
 import { isDeferral, talosHoldOf } from './upgrade-hold';
@@ -43,6 +44,12 @@ const CHECKS_COUNT_MS = 10 * MINUTE_MS;
 export const hasOutdatedChecks = ({ now }: ClusterSnapshot, { at, successor }: RunningReplacement): boolean =>
   now.getTime() - at.getTime() >= CHECKS_COUNT_MS && !(successor && hasConfig(successor));
 
+const isHeld = (snapshot: ClusterSnapshot, { old, isRenewal }: RunningReplacement): boolean =>
+  (isRenewal ? renewalHoldOf(snapshot, old) : upgradeHoldOf(snapshot)) !== undefined;
+
+const isDeferred = (snapshot: ClusterSnapshot, { old, isRenewal }: RunningReplacement): boolean =>
+  isRenewal ? !machinesToRenew(snapshot).includes(old) : isDeferral(talosHoldOf(snapshot));
+
 /** A successor that has its config is past the point at which a pause of the rollout stops it, like a rebooting machine. */
 export function whyUnwanted(snapshot: ClusterSnapshot, running: RunningReplacement): string | undefined {
   const { old, successor, target } = running;
@@ -50,10 +57,10 @@ export function whyUnwanted(snapshot: ClusterSnapshot, running: RunningReplaceme
     return 'the template has another Talos version now';
   }
   const { isWithdrawn } = observeRollout(snapshot);
-  if ((isWithdrawn || upgradeHoldOf(snapshot) !== undefined) && !(successor && hasConfig(successor))) {
+  if ((isWithdrawn || isHeld(snapshot, running)) && !(successor && hasConfig(successor))) {
     return isWithdrawn ? 'the release has been withdrawn' : 'upgrades are on hold';
   }
-  if (hasOutdatedChecks(snapshot, running) && isDeferral(talosHoldOf(snapshot))) {
+  if (hasOutdatedChecks(snapshot, running) && isDeferred(snapshot, running)) {
     return 'it may no longer begin now';
   }
   // A machine that is down gets a repair instead of a successor, because only a repair may use the provider's reserve.

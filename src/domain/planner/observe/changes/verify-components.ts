@@ -8,6 +8,7 @@ import {
   runsAlone,
 } from '../../../machines/component-instances';
 import type { MachineFacts } from '../../../machines/machine-facts';
+import { STALE_STATUSES } from '../../../machines/stale-statuses';
 import { sameVersion } from '../../../versions/parse-version';
 import type { MachineView } from '../../model/cluster-snapshot';
 import { isMachineReady } from '../health/machine-health';
@@ -32,6 +33,7 @@ export function whyNotUpgraded(machine: MachineView, sent: SentComponent): strin
     return 'the Talos API is unreachable';
   }
   return (
+    (facts.podStatusesStale === true ? STALE_STATUSES : undefined) ??
     findOldVersion(facts, sent) ??
     findKubeletProblem(facts, sent) ??
     (role === 'worker' ? undefined : findPodProblem(facts, sent)) ??

@@ -16,6 +16,7 @@ import { observeMembership } from '../etcd/observe-membership';
 import { isReadyWorker, maxSurgeOf } from '../supply/observe-turnover';
 import { hasConfig, isMachineReady } from './machine-health';
 import {
+  API_SERVER,
   componentsOf,
   hasWorkingComponents,
   isComponentBroken,
@@ -24,6 +25,7 @@ import {
 import { isWorking } from './observe-node';
 import { isOverloaded } from './observe-overload';
 import { isEtcdGivenUp } from '../etcd/waiting-restore';
+import { containerDespiteStaleStatus } from '../../../machines/stale-statuses';
 
 /**
  * Explains why the machine's set needs it; undefined if it may be given up.
@@ -59,12 +61,17 @@ function whyMemberNeeded(
   const mayWork = (name: string): boolean =>
     isComponentWorking(machine, name) ||
     (machine.history.healthyAt !== undefined && !isComponentBroken(machine, name));
-  const countOthers = (name: string): number => members.filter((m) => isComponentWorking(m, name)).length;
+  const countOthers = (name: string): number => members.filter((m) => providesComponent(m, name)).length;
   const needed = componentsOf(machine).find((name) => mayWork(name) && countOthers(name) < floor);
   return (
     needed && `${needed} works on ${counted(countOthers(needed), 'other machine')}, and must on ${floor}`
   );
 }
+
+/** Members with stale pod statuses would otherwise keep each other from being replaced. */
+const providesComponent = (machine: MachineView, name: string): boolean =>
+  isComponentWorking(machine, name) ||
+  (isComponentWorking(machine, API_SERVER) && containerDespiteStaleStatus(machine.facts, name) !== undefined);
 
 function mayBeMember(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const membership = observeMembership(snapshot);

@@ -30,7 +30,7 @@ export interface Succession {
    * In a `join`, machines are added to a control plane that grows or is repaired, and wait for no old one. In a `return`,
    * one with the working release replaces a member that another release has broken.
    */
-  readonly change: 'upgrade' | 'return' | 'resize' | 'move' | 'listing' | 'join';
+  readonly change: 'upgrade' | 'renewal' | 'return' | 'resize' | 'move' | 'listing' | 'join';
   /** It includes those whose removal has begun and can still be taken back. */
   readonly olds: readonly MachineView[];
   /** From the newest to the oldest. */
@@ -88,7 +88,8 @@ function ofRequested(snapshot: ClusterSnapshot): Succession {
     .reverse()
     .map((request) => ({ name: request.name, request, machine: machines.get(request.id) }));
   if (olds.some(isUpgraded)) {
-    return { change: 'upgrade', olds: olds.filter(isUpgraded), successors };
+    const isRenewal = olds.some((old) => isUpgraded(old) && old.upgradeReplacement?.isRenewal === true);
+    return { change: isRenewal ? 'renewal' : 'upgrade', olds: olds.filter(isUpgraded), successors };
   }
   const replacing = isMoving(snapshot) ? 'move' : 'resize';
   return { change: olds.length > 0 ? replacing : 'join', olds, successors };

@@ -168,12 +168,13 @@ function isOnTrial(
 
 function findFault(
   snapshot: ClusterSnapshot,
-  { olds }: Succession,
+  { change, olds }: Succession,
   { request, machine }: Successor,
   bringsRelease: boolean,
 ): Fault | undefined {
   if (machine === undefined) {
-    return bringsRelease && request !== undefined ? whyNoMachine(snapshot, request) : undefined;
+    const isOptional = bringsRelease || change === 'renewal';
+    return isOptional && request !== undefined ? whyNoMachine(snapshot, request) : undefined;
   }
   return whyNotInstalled(machine) ?? whyLost(snapshot, machine) ?? whyNotRunning(snapshot, machine, olds);
 }

@@ -8,6 +8,7 @@ import { RESTORE_CAUSES } from './restore-causes';
 import { ADDON_CAUSES } from './addon-causes';
 import { CONFIG_CAUSES } from './config-causes';
 import { ROTATION_CAUSES } from './rotation-causes';
+import { RENEWAL_CAUSES } from './renewal-causes';
 import { HALT_CAUSES } from './halt-causes';
 import { UPGRADE_CAUSES } from './upgrade-causes';
 import { MACHINE_CAUSES } from './machine-causes';
@@ -23,6 +24,7 @@ export const WAIT_CAUSES: CauseRules<Wait> = {
   ...ROTATION_CAUSES,
   ...ADDON_CAUSES,
   ...UPGRADE_CAUSES,
+  ...RENEWAL_CAUSES,
   ...HALT_CAUSES,
   ...MACHINE_CAUSES,
   ...REPAIR_CAUSES,

@@ -16,7 +16,7 @@ const BLOCKED = "the platform's maintenance is blocked by a PodDisruptionBudget"
 
 export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   UpgradingTalos: {
-    summary: 'the machine is rebooting for a Talos upgrade or a config',
+    summary: 'the machine is rebooting for a Talos upgrade, a config or its renewal',
     text: ({ machine, upgrade }, snapshot) => describeReboot(upgrade) + describeReturn(snapshot, machine),
     actor: 'nobody',
   },
@@ -41,7 +41,7 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
     actor: 'nobody',
   },
   UpgradeByReplacement: {
-    summary: 'a new machine brings the Talos release',
+    summary: 'a new machine brings the Talos release, or renews the control plane',
     text: describeReplacement,
     actor: 'nobody',
   },
