@@ -7,6 +7,7 @@ import { json } from 'node:stream/consumers';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { parse } from 'yaml';
 import { autoscalerManifest } from '../../src/domain/autoscaling/autoscaler-manifest';
+import { recipe } from '../support/leak-recipes';
 import { AutoscalerClient } from './support/autoscaler-client';
 import {
   BATCH,
@@ -174,7 +175,7 @@ describe('with two workers in the pool', () => {
   });
 
   test('after a CA rotation the old credentials are refused, and the new ones work', async () => {
-    await sh('quorate cluster rotate-ca shop --reason test --confirm shop --wait --timeout 4m');
+    await sh(`${recipe('Autoscaler certificate', { CLUSTER: 'shop' })} --confirm shop --wait --timeout 4m`);
     await eventually('the old certificate is refused', () =>
       expect(autoscaler.call('Refresh')).rejects.toThrow('Code: Unauthenticated'),
     );

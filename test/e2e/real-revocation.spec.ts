@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { EventStream } from '../support/event-stream';
 import { freePort } from '../support/free-port';
+import { recipe } from '../support/leak-recipes';
 import { getLoginCode, startCorp, type TestIssuer } from '../support/oidc-browser';
 import { READY_MS, until, type Installation } from './support/installation';
 import { shell, startRealInstallation, STEP_MS } from './support/real-installation';
@@ -97,7 +98,12 @@ const expire = (condition: string): Promise<unknown> =>
 type Kind = [kind: string, name: string, enter: typeof logIn, end: (token: string) => Promise<unknown>];
 
 const KINDS: Kind[] = [
-  ["a token's revocation", 'revoked', newToken, () => sh('quorate token revoke revoked')],
+  [
+    "a token's revocation",
+    'revoked',
+    newToken,
+    () => sh(recipe('Certificate kubeconfig', { NAME: 'revoked' })),
+  ],
   ["a token's demotion", 'lowered', newToken, () => sh('quorate token set-role lowered viewer')],
   ["a token's rotation", 'rotated', newToken, () => sh('quorate token rotate rotated')],
   ["a token's expiry", 'expired', newToken, () => expire("name = 'expired'")],

@@ -1,4 +1,4 @@
-/** A rotation on real Kubernetes servers, while someone uses a removed worker's credentials and a pod keeps its old CA. */
+/** Rotations on real Kubernetes servers, while someone uses a removed worker's credentials and a pod keeps its old CA. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -6,17 +6,28 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseConfigDocuments, valueAt } from '../../src/domain/machine-config/config-document';
 import type { SecretsBundle } from '../../src/domain/machine-config/secrets/secrets-bundle';
+import { TOKEN_RENEWAL_MS } from '../../src/domain/rotation/signing-key';
+import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
+import { GrpcDiscovery } from '../../src/infrastructure/discovery/grpc-discovery';
+import { ClusterWorkerCertificates } from '../../src/infrastructure/pki/cluster-worker-certificates';
+import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
+import type { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { issueServingCertificate } from '../../src/simulator/pki/kubernetes-certificates';
+import { recipe } from '../support/leak-recipes';
+import { talosAnswers } from '../support/talos-answers';
 import { READY_MS, until, type Installation } from './support/installation';
 import { readSecrets, shell, startRealInstallation, STEP_MS } from './support/real-installation';
 import {
+  asFrontProxy,
   call,
   fetchCertificate,
   isSignedBy,
   requestCertificate,
+  signedAgain,
   type Credential,
   type NodeRequest,
 } from './support/saved-credentials';
+import { readTokenSecret, tokenSecret } from './support/token-secret';
 
 const cluster = (name: string, source = ''): string => `kind: Cluster
 name: ${name}
@@ -42,6 +53,9 @@ let token: Credential;
 let kubelet: Credential;
 /** A certificate that the token got for the living worker's Node. */
 let impostor: Credential;
+/** Service-account tokens from before the rotations. */
+let stored: Credential;
+let requested: string;
 
 const sh = (script: string, files?: Record<string, string>): Promise<string> =>
   shell(installation, script, files);
@@ -104,6 +118,52 @@ async function meanwhile<T>(work: Promise<T>, attempt: () => Promise<void>): Pro
   return ended;
 }
 
+async function messagesOf(reason: string): Promise<string[]> {
+  const query = 'SELECT message FROM events WHERE reason = $1 ORDER BY id';
+  return (await installation.sql<{ message: string }>(query, [reason])).map(({ message }) => message);
+}
+
+async function createTokenSecret(name: string): Promise<Credential> {
+  return {
+    token: await sh(`kubectl apply -f secret >&2\n${readTokenSecret(name)}`, {
+      secret: tokenSecret(name, 'default'),
+    }),
+  };
+}
+
+/** For a token in a Secret, a requested one, and one that the first signing key signs now. */
+const oldTokenStatuses = (): Promise<number[]> =>
+  Promise.all([stored, { token: requested }, signedAgain(requested, before)].map((one) => statusOf(one)));
+
+/** What the holder of these secrets can do with certificates that it signs now, and with the trustd token. */
+async function accessWith(
+  held: SecretsBundle,
+): Promise<{ kubernetes: number; frontProxy: number; talos: boolean[]; trustd: string }> {
+  const now = await secrets();
+  const identities = new ClientIdentities(() => new Date());
+  const admin = await identities.kubernetesAdmin(held);
+  const talos = { ...(await identities.talosAdmin(held)), ca: now.certs.os.crt };
+  const machines = [
+    ...(await installation.cloudMachines('platform')),
+    ...(await installation.cloudMachines('workers')),
+  ];
+  // The simulator has no trustd. The link service takes its place for linked workers.
+  const trustd = new ClusterWorkerCertificates({ load: secrets } as unknown as ClusterSecrets);
+  const { certificateRequestPem } = await createCertificateRequest(living);
+  return {
+    kubernetes: await statusOf({ cert: admin.crt, key: admin.key }),
+    frontProxy: await statusOf(await asFrontProxy(held)),
+    talos: await Promise.all(machines.map(({ talosEndpoint }) => talosAnswers(talosEndpoint, talos))),
+    trustd: await trustd
+      .sign(
+        { clusterId: backup.clusterId, address: '192.0.2.1', token: held.trustdToken },
+        certificateRequestPem,
+      )
+      .then(() => 'signs', String),
+  };
+}
+const FULL_ACCESS = { kubernetes: 200, frontProxy: 200, talos: [true, true], trustd: 'signs' };
+
 beforeAll(async () => {
   installation = await startRealInstallation();
   await sh(
@@ -122,6 +182,9 @@ beforeAll(async () => {
   >;
   kubelet = { cert: saved.certPem, key: saved.keyPem };
   before = await secrets();
+  stored = await createTokenSecret('kept');
+  await createTokenSecret('renewed');
+  requested = await sh('kubectl create token default --duration 24h');
   endpoint = await endpointOf('shop');
   await sh(`quorate cluster pool scale shop pool 1 --remove ${removed} --yes --wait
     quorate backup create shop --wait`);
@@ -136,6 +199,13 @@ test("before a rotation, a removed worker renews its certificate and gets anothe
   const renewed = await obtain(kubelet, removed);
   expect([await statusOf(impostor), await statusOf(renewed)]).toEqual([200, 200]);
   await schedulerAnswers(kubelet, 403);
+});
+
+test("before a rotation, the CAs' keys, the trustd token and both kubeconfigs work", async () => {
+  expect(await accessWith(before)).toEqual(FULL_ACCESS);
+  for (const file of ['departed', 'break-glass']) {
+    expect(await sh(`kubectl --kubeconfig ${file} get nodes`)).toContain(living);
+  }
 });
 
 test('during a rotation its credentials get no certificate of the new CA, and clients of either CA connect', async () => {
@@ -161,12 +231,22 @@ test('during a rotation its credentials get no certificate of the new CA, and cl
       requests.push(...(request ? [request] : []));
     }
   };
-  const command =
-    'quorate cluster rotate-ca shop --reason theft --replace-discovery-identity --yes --wait --timeout 12m 2>&1';
-  const output = await meanwhile(sh(command), attempt);
+  const command = recipe(
+    [
+      'Break-glass kubeconfig',
+      'Bootstrap token',
+      'Kubelet certificate',
+      'Talos API certificate',
+      'trustd token',
+      'Keys of the Kubernetes and Talos CAs',
+      'Aggregator CA',
+    ],
+    { CLUSTER: 'shop' },
+  );
+  const output = await meanwhile(sh(`${command} --yes --wait --timeout 12m 2>&1`), attempt);
 
   expect(output).toMatch(
-    /Ended all earlier .* bootstrap tokens; the trustd token; the discovery identity\. Kept /,
+    /Ended all earlier .* bootstrap tokens; the trustd token; the aggregator CA\. Kept /,
   );
   expect(output).not.toContain('Rotate again');
   expect([...(phases.get(1) ?? [])]).toEqual(expect.arrayContaining(['token accepted', 'token refused']));
@@ -200,10 +280,17 @@ async function expectAllRefused(): Promise<void> {
     await expect(sh(`kubectl --kubeconfig ${file} get nodes`)).rejects.toThrow(/must be logged in/);
   }
   await schedulerAnswers(kubelet, 401);
+  expect(await accessWith(await secrets())).toEqual(FULL_ACCESS);
+  expect(await accessWith(before)).toEqual({
+    kubernetes: 401,
+    frontProxy: 401,
+    talos: [false, false],
+    trustd: expect.stringContaining('the machine token does not belong'),
+  });
 }
 
 test(
-  "afterwards the worker's credentials and the admin's kubeconfig are refused, also by the scheduler",
+  "afterwards the worker's credentials, the admin's kubeconfigs and the CAs' keys are refused, also by the scheduler",
   expectAllRefused,
 );
 
@@ -234,13 +321,67 @@ test('a client with the new CA refuses a server certificate from the old key, wh
   }
 });
 
-test('the restore of an earlier backup never accepts the old token, and the wiped machine serves the chain again', async () => {
+describe('a second rotation, of the signing key and the discovery identity', () => {
+  const command = recipe(['Service-account signing key', 'Discovery identity'], { CLUSTER: 'shop' });
+  const peersOf = ({ cluster: { id, secret } }: SecretsBundle): Promise<readonly unknown[]> =>
+    new GrpcDiscovery({ url: `http://127.0.0.1:${installation.port + 4}/` }).list(id, secret);
+  let renewed: Credential;
+
+  test('is needed, because the first has kept both, and its preview lists the token Secrets', async () => {
+    expect(await oldTokenStatuses()).toEqual([200, 200, 200]);
+    expect(await peersOf(before)).not.toHaveLength(0);
+    const preview = await sh(`${command} --dry-run 2>&1`);
+    expect(preview.replace(/\s+/g, ' ')).toContain('These Secrets stop working: default/kept');
+    expect(preview).toContain('default/renewed');
+  });
+
+  test('accepts the old tokens after the switch, beside that of a Secret that is created again', async () => {
+    await sh(`${command} --yes`);
+    await until(
+      'the signing key is switched',
+      STEP_MS,
+      async () => (await messagesOf('SigningKeySwitched'))[0],
+    );
+    await sh('quorate cluster kubeconfig shop > kubeconfig; kubectl delete secret renewed');
+    renewed = await createTokenSecret('renewed');
+    expect([await statusOf(renewed), ...(await oldTokenStatuses())]).toEqual([200, 200, 200, 200]);
+  });
+
+  test('an hour later ends the old tokens, the old key and the old identity, and keeps the new token', async () => {
+    await installation.sql(
+      `UPDATE clusters SET ca_rotation = ca_rotation || jsonb_build_object('switchedAt', $1::text)`,
+      [new Date(Date.now() - TOKEN_RENEWAL_MS).toISOString()],
+    );
+    const result = await until(
+      'the rotation ends',
+      STEP_MS,
+      async () => (await messagesOf('AuthoritiesReplaced'))[1],
+    );
+    expect(result).toMatch(/^Ended .*; the discovery identity; .*the signing key .*\. Kept /);
+    expect([await statusOf(renewed), ...(await oldTokenStatuses())]).toEqual([200, 401, 401, 401]);
+    expect(await peersOf(await secrets())).toHaveLength(2);
+    await until('the old identity is refused', READY_MS, () =>
+      peersOf(before).then(
+        () => false,
+        (error: unknown) => String(error).includes('discovery'),
+      ),
+    );
+  });
+});
+
+test('the restore of an earlier backup never accepts an old token or key, and the wiped machine serves the chain again', async () => {
   const answers = new Set<number>();
   const restore = sh(
     `quorate backup restore shop ${backup.id} --reason test --confirm shop --wait --timeout 12m`,
   );
-  await meanwhile(restore, async () => void answers.add(await statusOf(token)));
+  await meanwhile(restore, async () => {
+    const others = [await statusOf(token), await statusOf(await asFrontProxy(before))];
+    [...others, ...(await oldTokenStatuses())].forEach((status) => answers.add(status));
+  });
   expect([...answers]).toEqual([401]);
+  expect(await oldTokenStatuses()).toEqual([401, 401, 401]);
+  await sh('quorate cluster kubeconfig shop > kubeconfig; kubectl delete secret renewed');
+  expect(await statusOf(await createTokenSecret('renewed'))).toBe(200);
   await expectAllRefused();
   const { bootstrapToken } = await secrets();
   const joined = await obtain({ token: bootstrapToken }, living);

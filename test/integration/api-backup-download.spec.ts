@@ -14,6 +14,8 @@ import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { followRecipe } from '../support/follow-recipe';
+import { recipe } from '../support/leak-recipes';
 
 const BUNDLE = {
   certs: { k8sServiceAccountKey: 'key' },
@@ -72,8 +74,8 @@ async function stored({ managed = false, blocks = 8 } = {}): Promise<Stored> {
 
 const ask = (id: string, token = admin, tenant = 'acme'): Promise<Answered> =>
   api.send('POST', `tenants/${tenant}/backups/${id}:download`, { token, body: {} });
-const linkTo = async ({ id }: Stored): Promise<string> =>
-  new URL((await ask(id)).body.url as string).pathname;
+const linkTo = async ({ id }: Stored, token = admin): Promise<string> =>
+  new URL((await ask(id, token)).body.url as string).pathname;
 const followed = async (link: string): Promise<unknown> => {
   const { status, body } = await api.send('GET', link);
   return status === 200 ? 'sent' : body.code;
@@ -149,13 +151,21 @@ test('managed backups cannot be downloaded, even by operators', async () => {
 
 test.each([
   ['it expires', `UPDATE backup_downloads SET expires_at = now()`],
-  ['the token that created it is revoked', `UPDATE api_tokens SET revoked_at = now() WHERE role = 'admin'`],
   ['its backup is retired', `UPDATE etcd_backups SET retired_at = now()`],
 ])('a link stops working when %s', async (_, end) => {
   const link = await linkTo(await stored());
   await api.sql.query(end);
   expect(await followed(link)).toBe('BACKUP_DOWNLOAD_OVER');
-  await api.sql.query(`UPDATE api_tokens SET revoked_at = NULL`);
+});
+
+test('a link stops working when the token that created it is revoked', async () => {
+  const body = { name: 'linker', role: 'admin' };
+  const { token } = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body;
+  const backup = await stored();
+  expect(await followed(await linkTo(backup, token))).toBe('sent');
+  const link = await linkTo(backup, token);
+  await followRecipe(api, recipe('Download link', { NAME: 'linker' }));
+  expect(await followed(link)).toBe('BACKUP_DOWNLOAD_OVER');
 });
 
 test('a damaged backup is refused, or its download is aborted before the end', async () => {

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { HANDSHAKE_LIMIT_MS } from '../../src/domain/link/link-state';
 import { WireGuardOverGRPCServiceService } from '../../src/generated/proto/talos/link/link';
 import { LinkPeers } from '../../src/modules/link/link-peers';
+import { followRecipe } from '../support/follow-recipe';
+import { recipe } from '../support/leak-recipes';
 import {
   booted,
   createLinkFixture,
@@ -59,12 +61,13 @@ it('shows a joined machine with its hardware and labels', async () => {
 it('keeps the address of a rebooted machine after its token is revoked, until the machine is removed', async () => {
   const own = await world.token();
   const machine = await world.join(booted(own.token));
-  await world.send('DELETE', `machine-join-tokens/${own.id}`);
+  await followRecipe(world.api, recipe('Machine join token', { ID: own.id }));
+  await expect(world.provision(booted(own.token))).rejects.toThrow('PERMISSION_DENIED');
   const rebooted = { ...machine, nodePublicKey: newKey() };
   expect((await world.provision(rebooted)).nodeAddressPrefix).toBe(`${machine.address}/64`);
   expect([machine, rebooted].map((m) => world.device.peers.has(m.nodePublicKey))).toEqual([false, true]);
 
-  expect((await world.send('DELETE', `machines/${machine.nodeUuid}`)).status).toBe(204);
+  await followRecipe(world.api, recipe('Machine identity token', { ID: machine.nodeUuid }));
   await world.peers.sync();
   expect(world.device.peers.has(rebooted.nodePublicKey)).toBe(false);
   await expect(world.provision(rebooted)).rejects.toThrow('PERMISSION_DENIED');

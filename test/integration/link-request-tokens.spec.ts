@@ -1,6 +1,8 @@
 /** The token of a machine request, whether Quorate or the provider has signed it, admits one machine. */
 import { createHmac, randomUUID } from 'node:crypto';
 import { HANDSHAKE_LIMIT_MS } from '../../src/domain/link/link-state';
+import { followRecipe } from '../support/follow-recipe';
+import { recipe } from '../support/leak-recipes';
 import { booted, createLinkFixture, type LinkFixture } from '../support/link-fixture';
 
 const TAKEN = 'another machine has already joined with this token';
@@ -100,7 +102,7 @@ it("refuses a provider's unused tokens once one of its agents is revoked, and ke
     `INSERT INTO provider_agents (id, tenant_id, provider_id, name, software_version) VALUES ($1, $2, $3, 'a', '1')`,
     [randomUUID(), world.api.tenantIds.acme, providers.rack],
   );
-  expect((await world.send('DELETE', 'providers/rack/agents/a')).status).toBe(204);
+  await followRecipe(world.api, recipe('Provider signing secret', { PROVIDER: 'rack', AGENT: 'a' }));
   await expect(world.provision(booted(unused))).rejects.toThrow(INVALID);
   await world.provision(joined);
 });

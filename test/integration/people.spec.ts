@@ -11,6 +11,8 @@ import { hashToken } from '../../src/platform/api-token';
 import { OidcIssuers } from '../../src/platform/config/oidc-issuers';
 import { FakeTerminal } from '../fakes/terminal';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { followRecipe } from '../support/follow-recipe';
+import { recipe } from '../support/leak-recipes';
 
 const OIDC_ISSUERS = JSON.stringify([
   { name: 'corp', url: 'https://corp.invalid', clientId: 'quorate' },
@@ -339,6 +341,16 @@ describe('the CLI', () => {
     expect(await terminal.run(...args)).toBe(0);
     expect(terminal.stderr).toContain('Ended the saved login');
     expect([await works(token), await contexts()]).toEqual([false, []]);
+  });
+
+  test('an admin ends a login by its ID in the access list', async () => {
+    const token = await logInByDevice();
+    expect(await works(token)).toBe(true);
+    await asAdmin('access', 'list', '-o', 'wide');
+    const line = terminal.stdout.split('\n').find((one) => /\blogin\b/.test(one)) ?? '';
+    const [id = ''] = /login-\S+/.exec(line) ?? [];
+    await followRecipe(api, recipe('Login', { ID: id }));
+    expect(await works(token)).toBe(false);
   });
 
   test('ends the login of QUORATE_CONTEXT, and not the current one', async () => {

@@ -10,7 +10,7 @@ import { NotificationRepository } from '../../src/modules/notifications/notifica
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { queueNotifications } from '../../src/modules/notifications/queue-notifications';
 import { ClusterReconciler } from '../../src/reconcile/cluster/cluster-reconciler';
-import { WebhookReceiver } from '../fakes/webhook-receiver';
+import { WebhookReceiver, type ReceivedRequest } from '../fakes/webhook-receiver';
 import {
   createTestApi,
   managedTemplate,
@@ -19,7 +19,9 @@ import {
   type TestApi,
   type TestTenant,
 } from '../support/api';
+import { followRecipe } from '../support/follow-recipe';
 import { freePort } from '../support/free-port';
+import { recipe } from '../support/leak-recipes';
 import { queueBackend } from '../support/queue-backend';
 import { eventually, FakeReconciler } from '../support/reconcile-fixture';
 import { startWorker, stopWorker } from '../support/worker';
@@ -304,6 +306,18 @@ describe('delivery', () => {
     expect(() => new Webhook(globex.created.signingSecret).verify(body, headers)).toThrow(
       'No matching signature',
     );
+  });
+
+  test('a webhook that is created again has another secret, with which its receiver refuses the old one', async () => {
+    const leaked = await register('acme');
+    await call('acme', 'POST', 'webhooks/pager:test', {});
+    expect(await leaked.verified(1)).toHaveLength(1);
+    await followRecipe(api, recipe('Webhook signing secret', { NAME: 'pager' }));
+    const { created, verified } = await register('acme');
+    await call('acme', 'POST', 'webhooks/pager:test', {});
+    expect(await verified(1)).toHaveLength(1);
+    const [{ body, headers }] = leaked.receiver.requests as [ReceivedRequest];
+    expect(() => new Webhook(created.signingSecret).verify(body, headers)).toThrow('No matching signature');
   });
 
   test('a header is sent beside the signature, survives the cleanup, and stops when it is removed', async () => {

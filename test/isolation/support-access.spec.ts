@@ -1,6 +1,8 @@
 /** What a support session reaches through the Talos API proxy, and that nobody else gets the same. */
 import { once } from 'node:events';
 import { connect, type IncomingHttpStatusHeader } from 'node:http2';
+import { followRecipe } from '../support/follow-recipe';
+import { recipe } from '../support/leak-recipes';
 import { MACHINE } from '../support/raw-machine';
 import { until } from '../support/simulated-cloud';
 import { contextOf, TalosconfigClient } from '../support/talosconfig-client';
@@ -115,6 +117,18 @@ test('kubectl needs elevation on that cluster, and then only reads', async () =>
   expect(await kubernetes(talosconfig, PODS, 'POST')).toBe(403);
   await elevate('other');
   await becomes(403);
+});
+
+test("a session's token and certificate are refused once the tenant ends it", async () => {
+  const { id, token } = (await post('support-sessions', staff, { reason, clusters: ['shop'] }))
+    .body as typeof session;
+  const issue = (): Promise<Answered> => post('clusters/shop/support/talosconfig', token);
+  const client = world.client((await issue()).body.talosconfig as string);
+  const answer = (): Promise<string> => client.refusal(VERSION, { node: 'shop-cp-1' });
+  expect(await answer()).toBe('OK');
+  await followRecipe(world.api, recipe('Support session', { SESSION: id }));
+  expect((await issue()).status).toBe(401);
+  await until('the certificate is refused', async () => (await answer()).includes('UNAUTHENTICATED'));
 });
 
 test('access ends when the session expires', async () => {

@@ -1,13 +1,12 @@
 /** Tests CA rotation on a running cluster. Certificates from the old CAs must be rejected afterwards. */
-import { Metadata } from '@grpc/grpc-js';
 import { HOUR_MS } from '../../src/domain/shared/units';
 import { GrpcDiscovery } from '../../src/infrastructure/discovery/grpc-discovery';
 import { callKubernetes } from '../../src/infrastructure/kubernetes/kubernetes-call';
 import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { splitEndpoint } from '../../src/platform/network/machine-dialer';
-import { TalosConnection } from '../../src/infrastructure/talos/connection/talos-connection';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { eventually } from '../support/reconcile-fixture';
+import { talosAnswers } from '../support/talos-answers';
 
 let world: ClusterFixture;
 beforeAll(async () => {
@@ -39,12 +38,7 @@ async function credentials(clusterId: string) {
   return async (endpoint: Endpoints): Promise<{ talos: boolean; kubernetes?: number }> => {
     // A client with an old certificate may still trust the new CAs.
     const { os, k8s } = (await world.secrets(clusterId)).certs;
-    const connection = TalosConnection.authenticated(endpoint.talos, { ...talos, ca: os.crt });
-    const answers = await new Promise<boolean>((resolve) => {
-      const deadline = Date.now() + 3_000;
-      connection.machine.version({}, new Metadata(), { deadline }, (error) => resolve(error === null));
-    });
-    connection.close();
+    const answers = await talosAnswers(endpoint.talos, { ...talos, ca: os.crt });
     if (endpoint.role === 'worker') {
       return { talos: answers };
     }

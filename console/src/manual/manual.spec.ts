@@ -167,7 +167,7 @@ const TENANT_QUESTIONS: readonly Question[] = [
   ['cluster autoscaler', 'autoscaling.md'],
   ['add taints to a node group', 'pools.md#label-and-taint-nodes'],
   ['dual stack', '/docs/networking.md#pod-subnets-and-ipv6'],
-  ['our kubeconfig was stolen', 'credentials.md#respond-to-a-leak'],
+  ['our kubeconfig was stolen', 'leaks.md'],
   ['how many clusters can I have', 'usage.md#see-your-quota'],
   ['expose my app to the internet', 'first-application.md', 'add-ons.md#an-ingress-controller'],
   ['where are the api server logs', 'monitoring.md#read-logs'],

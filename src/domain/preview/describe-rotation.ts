@@ -1,4 +1,4 @@
-/** Says what a rotation ends and what it keeps, before it and after it. docs/how-to/credentials.md has the whole table. */
+/** Says what a rotation ends and what it keeps, before it and after it. docs/how-to/leaks.md has the whole table. */
 import type { RotationScope } from '../machine-config/secrets/secrets-bundle';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../planner/model/cluster-snapshot';
 import { isDepartureUnderWay } from '../machines/departure';

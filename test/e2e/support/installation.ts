@@ -37,6 +37,7 @@ export interface CloudMachine {
   readonly state: string;
   readonly hostname: string;
   readonly kubernetesEndpoint: string;
+  readonly talosEndpoint: string;
   /** The machine's Talos stage. */
   readonly stage: string;
 }
@@ -88,7 +89,8 @@ export class Installation {
     return installation;
   }
 
-  async boot(): Promise<void> {
+  /** @param changes settings that differ from those of the first start. */
+  async boot(changes: NodeJS.ProcessEnv = {}): Promise<void> {
     const env = {
       ...process.env,
       ...SAVE_CPU,
@@ -100,6 +102,7 @@ export class Installation {
       KUBE_GATEWAY_CLUSTER_PORTS: clusterPorts(this.port),
       ...NO_DOWNLOADS,
       ...this.env,
+      ...changes,
       QUORATE_DATA_DIR: this.dir,
       QUORATE_PORT: String(this.port),
       NO_COLOR: '1',

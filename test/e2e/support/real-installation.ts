@@ -57,11 +57,15 @@ export function shell(
 }
 
 /** Reads a cluster's secrets from the database, because the API never shows them. */
-export async function readSecrets(installation: Installation, name: string): Promise<SecretsBundle> {
+export async function readSecrets(
+  installation: Installation,
+  name: string,
+  secretsKey = installation.secrets.secretsKey,
+): Promise<SecretsBundle> {
   const prisma = new SystemPrisma({ url: installation.databaseUrl, poolSize: 1 });
   try {
     const { current } = secretKeys({
-      SECRETS_KEY: installation.secrets.secretsKey,
+      SECRETS_KEY: secretsKey,
       SECRETS_KEY_SECOND: undefined,
     });
     const { id } = await prisma.cluster.findFirstOrThrow({ where: { name } });

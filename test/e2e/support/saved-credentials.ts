@@ -1,13 +1,17 @@
-/** A removed worker's credentials, and what its holder can do with them at one API server. */
-import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
+/** A removed machine's credentials, and what their holder can do with them at one API server. */
+import { createPrivateKey, randomUUID, sign, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { request, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
+import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
+import { CertificateAuthority } from '../../../src/infrastructure/pki/certificate-authority';
 import { generateKeyPair, exportKeyPem, signingAlgorithm } from '../../../src/infrastructure/pki/key-pairs';
 import { x509 } from '../../../src/infrastructure/pki/webcrypto';
 import { splitEndpoint } from '../../../src/platform/network/machine-dialer';
 
-export type Credential = { readonly token: string } | { readonly cert: string; readonly key: string };
+export type Credential =
+  | { readonly token: string }
+  | { readonly cert: string; readonly key: string; readonly headers?: Readonly<Record<string, string>> };
 
 const REQUESTS = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 
@@ -76,6 +80,31 @@ export async function fetchCertificate(
   const issued =
     status === 200 && (JSON.parse(body) as { status: { certificate?: string } }).status.certificate;
   return issued ? { cert: atob(issued), key } : undefined;
+}
+
+/** A new certificate of the aggregator CA, with the headers in which a front proxy names its user. */
+export async function asFrontProxy({ certs }: SecretsBundle): Promise<Credential> {
+  const ca = await CertificateAuthority.load(certs.k8sAggregator);
+  const { crt, key } = await ca.issue({
+    commonName: 'front-proxy-client',
+    usage: 'client',
+    now: new Date(),
+    ttlMs: 3_600_000,
+  });
+  return { cert: crt, key, headers: { 'x-remote-user': 'anybody', 'x-remote-group': 'system:masters' } };
+}
+
+/** A token like this one, which no API server has seen, signed with the bundle's signing key. */
+export function signedAgain(token: string, { certs }: SecretsBundle): Credential {
+  const [header = '', payload = ''] = token.split('.');
+  const claims = {
+    ...(JSON.parse(Buffer.from(payload, 'base64url').toString()) as object),
+    jti: randomUUID(),
+  };
+  const signed = `${header}.${Buffer.from(JSON.stringify(claims)).toString('base64url')}`;
+  return {
+    token: `${signed}.${sign('sha256', Buffer.from(signed), certs.k8sServiceAccountKey).toString('base64url')}`,
+  };
 }
 
 export const isSignedBy = (cert: string, ca: string): boolean =>
