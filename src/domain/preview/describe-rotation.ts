@@ -4,12 +4,14 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../plan
 import { isDepartureUnderWay } from '../machines/departure';
 import { memberMachines } from '../planner/observe/supply/member-machines';
 import { departurePhase } from '../planner/observe/supply/observe-turnover';
+import { staleMembers } from '../planner/observe/changes/observe-renewal';
 import { chooseScope } from '../planner/observe/changes/rotation-scope';
 import { offerForce } from '../planner/status/stuck-advice';
 import { LIST_TOKEN_SECRETS, nameTokenSecrets, TOKEN_RENEWAL_MS } from '../rotation/signing-key';
 import { formatTime } from '../shared/format-time';
 import type { CaRotationView, RotationOptions } from '../planner/model/stored/secrets';
 import type { Consequence } from '../shared/consequence';
+import { describeRenewalFirst } from './renewal-first';
 
 const TRUSTD_KEPT = 'the trustd token, because Talos before 1.14 needs a reboot to change it';
 const DISCOVERY_KEPT = 'the discovery identity, which is replaced only on request';
@@ -62,8 +64,7 @@ export function previewRotation(
   const isIdentityAsked = asked.replaceDiscoveryIdentity === true;
   const servesChain = snapshot.cluster.mayServeChain;
   const leaving = memberMachines(snapshot).filter((machine) => departurePhase(snapshot, machine) !== 'None');
-  const reboots =
-    !isIdentityAsked && leaving.some(mayReboot) ? 'No machine that stays reboots.' : 'No machine reboots.';
+  const reboots = describeReboots(snapshot, !isIdentityAsked && leaving.some(mayReboot));
   const restarts =
     (controlPlaneSet(snapshot)?.replicas ?? 1) > 1
       ? `${reboots} The API servers restart several times, one at a time.`
@@ -94,6 +95,14 @@ export function previewRotation(
       ...(isIdentityAsked ? previewRemoval(snapshot, worker) : previewRecipient(worker)),
     })),
   ];
+}
+
+function describeReboots(snapshot: ClusterSnapshot, mayRebootLeaving: boolean): string {
+  const stale = staleMembers(snapshot).map(({ hostname }) => hostname);
+  if (stale.length > 0) {
+    return `${describeRenewalFirst(stale)}.`;
+  }
+  return mayRebootLeaving ? 'No machine that stays reboots.' : 'No machine reboots.';
 }
 
 function previewSigningKey(

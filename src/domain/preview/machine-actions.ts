@@ -15,6 +15,7 @@ export interface PreviewedMachine {
   readonly state: string;
   readonly talosVersion?: string | null;
   readonly kubernetesVersion?: string | null;
+  readonly conditions?: readonly { readonly reason: string }[];
   readonly marks?: readonly { readonly kind: MarkKind }[];
 }
 

@@ -29,7 +29,7 @@ export const rotateCa = declareRoute({
   tag: 'Clusters',
   summary: 'Rotates the cluster CAs and tokens, ending the credentials of kubeconfigs and removed workers',
   description:
-    'Replaces the Kubernetes and Talos API CAs, the bootstrap token and, from Talos 1.14 on, the trustd token and the aggregator CA, one machine at a time. It waits for no upgrade, whether that runs, has halted or was aborted. Only a leaving worker that has missed a config change may reboot. Every kubeconfig with an embedded certificate has to be fetched again. Use dryRun to see what the rotation ends and keeps, and what pods notice. The message of the finished operation says what it ended.',
+    'Replaces the Kubernetes and Talos API CAs, the bootstrap token and, from Talos 1.14 on, the trustd token and the aggregator CA, one machine at a time. It waits for no upgrade, whether that runs, has halted or was aborted. Only a leaving worker that has missed a config change may reboot, or a control-plane machine whose pod statuses are stale. Every kubeconfig with an embedded certificate has to be fetched again. Use dryRun to see what the rotation ends and keeps, and what pods notice. The message of the finished operation says what it ended.',
   access: { resource: 'cluster', verb: 'rotate-ca' },
   params: ClusterParams,
   query: DryRun,

@@ -13,6 +13,7 @@ import {
   type UpgradeAction,
 } from '../../domain/preview/machine-actions';
 import type { ConfigGroup } from '../../domain/preview/preview-configs';
+import { renewalFirst } from '../../domain/preview/renewal-first';
 import type { Effect } from '../../domain/shared/effect';
 import { DomainError } from '../../domain/shared/errors';
 import { startOfChange } from '../../domain/versions/talos-return';
@@ -74,6 +75,7 @@ export function previewSync(
     consequences: [
       ...pendingConsequences(removals),
       ...(existing ? describeFate(fate, existing.spec, spec) : []),
+      ...(change ? renewalFirst(change, actions.groups) : []),
       ...listConsequences(before, spec, groups, machines, traits),
       ...objects,
       ...(refused ? [] : outcome.addresses.consequences),
