@@ -160,7 +160,7 @@ test('the named machines are forgotten and refused, and the cluster gets its nex
   expect(new Set(shop.deletedRecords)).toEqual(new Set(['node-cp-1', 'node-cp-2']));
   const advice = `run: quorate cluster rotate-ca c-${shop.clusterId} --replace-signing-key --replace-discovery-identity`;
   expect(events).toEqual([
-    { reason: 'MachinesAbandoned', message: expect.stringMatching(`^${BECAUSE}.*${advice}`) },
+    { reason: 'KeysExposed', message: expect.stringMatching(`^${BECAUSE}.*${advice}`) },
   ]);
 });
 
@@ -360,4 +360,10 @@ test.each([
   await world.sql('UPDATE clusters SET restore = restore || $2 WHERE id = $1', [shop.clusterId, restore]);
   await shop.execute(step('ForgetRequest', 'cp-1', '', { requestId, forced: false }));
   expect((await shop.stored()).cluster.abandoned).toEqual(abandoned);
+});
+
+test('a request that never got a machine had no keys, so its tenant is not told to replace them', async () => {
+  await prisma.machine.deleteMany({ where: { requestId: shop.ids['cp-1'] } });
+  await abandon(shop.ids['cp-1']);
+  expect((await shop.stored()).events).toEqual([{ reason: 'MachinesAbandoned', message: BECAUSE }]);
 });

@@ -54,7 +54,7 @@ export function declareClusterControlCommands(cluster: Command): void {
       'quorate cluster rotate-ca shop --reason "a break-glass kubeconfig leaked" --wait',
       'quorate cluster rotate-ca shop --reason "once a year" --grace 1d',
       'quorate cluster rotate-ca shop --reason "a worker was stolen" --replace-discovery-identity --dry-run',
-      'quorate cluster rotate-ca shop --reason "a control-plane disk was lost" --replace-signing-key',
+      'quorate cluster rotate-ca shop --reason "an admin has left" --replace-signing-key',
     ],
     options: [
       REASON(),

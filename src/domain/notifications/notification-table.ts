@@ -7,7 +7,8 @@ import {
   type Incident,
   type NotificationType,
 } from './notification';
-import { KEYS_EXPOSED, MACHINES_ABANDONED } from '../rotation/exposed-keys';
+import { KEYS_EXPOSED } from '../rotation/exposed-keys';
+import { SIGNING_KEY_SWITCHED } from '../rotation/signing-key';
 import { ROLE_BOUND } from './role-bound';
 import { TOKEN_EXPIRING } from './token-warning';
 import type { RolloutKind } from '../fleet-upgrades/rollout';
@@ -46,13 +47,6 @@ export interface NotificationRow {
 }
 
 const HALTED = { subject: 'cluster', type: 'upgrade.halted', summary: 'has halted its upgrade' } as const;
-
-const EXPOSED = {
-  subject: 'cluster',
-  type: 'cluster.keys_exposed',
-  summary: 'has keys that its tenant should replace',
-  only: 'tenant',
-} as const;
 
 const ROLLOUTS = [
   { topic: 'drain', name: "A provider's drain" },
@@ -107,8 +101,8 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'RestoreFailed', subject: 'cluster', type: 'cluster.restore_failed', summary: 'was not restored, because the restore could not begin' },
   { reason: 'Restored', subject: 'cluster', type: 'cluster.restored', summary: 'was restored from a backup' },
   { reason: CLUSTER_EXPORTED, subject: 'cluster', type: 'cluster.exported', summary: 'was exported with the key of its Secrets', despiteDeletion: true },
-  { reason: KEYS_EXPOSED, ...EXPOSED },
-  { reason: MACHINES_ABANDONED, ...EXPOSED },
+  { reason: KEYS_EXPOSED, subject: 'cluster', type: 'cluster.keys_exposed', summary: 'has keys that its tenant should replace', only: 'tenant' },
+  { reason: SIGNING_KEY_SWITCHED, subject: 'cluster', type: 'cluster.signing_key_switched', summary: 'has a new signing key, and its earlier service-account tokens end in an hour', only: 'tenant' },
   { reason: SIZE_ADVISED, subject: 'cluster', type: 'cluster.undersized', summary: 'is outgrowing its control plane' },
   { reason: 'RemediationReplaced', subject: 'cluster', type: 'machine.replaced', summary: 'had a machine replaced' },
   { reason: WORKER_EVENTS.lost, subject: 'cluster', type: 'workers.lost', summary: 'has lost workers', opens: 'workers' },

@@ -10,6 +10,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.restored',
   'cluster.exported',
   'cluster.keys_exposed',
+  'cluster.signing_key_switched',
   'cluster.undersized',
   'machine.replaced',
   'workers.lost',

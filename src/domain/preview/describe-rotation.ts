@@ -27,7 +27,7 @@ const ALWAYS_KEPT = 'the etcd CA and the key that encrypts Secrets';
 const TOKEN_LEAK =
   'Anyone who can read Secrets during the rotation can take the new bootstrap token. End that access first, or rotate twice.';
 const KEY_LEAK =
-  'Until the rotation ends, anyone with the old signing key is a cluster-admin, and can get tokens of the new one. Limit the authorized networks first.';
+  'Until the rotation ends, anyone with the old signing key is a cluster-admin, and can get tokens of the new one and the new bootstrap token. Limit the authorized networks first. If a control-plane machine was exposed, replace the discovery identity too.';
 
 const listEnded = ({ trustdToken, discoveryIdentity, aggregatorCa, signingKey }: RotationScope): string =>
   [

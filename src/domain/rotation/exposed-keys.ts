@@ -5,12 +5,14 @@
 import { talosHas } from '../versions/talos-capabilities';
 
 export const KEYS_EXPOSED = 'KeysExposed';
-export const MACHINES_ABANDONED = 'MachinesAbandoned';
 
 export interface KeyOwner {
   readonly name: string;
   readonly spec: { readonly talosVersion: string };
 }
+
+/** A control-plane machine also has the discovery identity, which gets past the authorized networks. */
+const OF_MACHINE = ' --replace-discovery-identity';
 
 function advise({ name, spec }: KeyOwner, flags: string = ''): string {
   const upgrade = talosHas('acceptsSeveralKeys', spec.talosVersion)
@@ -20,10 +22,10 @@ function advise({ name, spec }: KeyOwner, flags: string = ''): string {
 }
 
 export const adviseAfterLoss = (cluster: KeyOwner): string =>
-  `The lost disks hold the cluster's keys. Once the cluster is Ready, ${advise(cluster, ' --replace-discovery-identity')}`;
+  `The lost disks hold the cluster's keys. Once the cluster is Ready, ${advise(cluster, OF_MACHINE)}`;
 
 export const adviseAfterConversion = (cluster: KeyOwner): string =>
-  `The former control-plane machines were exposed to the cluster's workloads, and held its keys. To replace those, ${advise(cluster)}`;
+  `The former control-plane machines were exposed to the cluster's workloads, and held its keys. To replace those, ${advise(cluster, OF_MACHINE)}`;
 
 export const adviseForCopy = (copy: string, source: KeyOwner): string =>
   `An earlier release of Quorate gave this copy the signing key of ${source.name}, so the service-account tokens that it was copied with open both clusters. To end them in the source, ${advise(source)}. Then rotate ${copy} in the same way.`;

@@ -7,6 +7,9 @@ export const ISSUER_CACHE_MS = HOUR_MS;
 /** A pod's token lasts an hour by default, and its kubelet renews it after 80% of that. */
 export const TOKEN_RENEWAL_MS = HOUR_MS;
 
+/** The event with which that hour begins. */
+export const SIGNING_KEY_SWITCHED = 'SigningKeySwitched';
+
 /** Kubernetes does not sign the token in such a Secret again. */
 export const TOKEN_SECRET_TYPE = 'kubernetes.io/service-account-token';
 

@@ -23,6 +23,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'cluster.restored': 'Data was restored',
   'cluster.exported': 'Cluster was exported',
   'cluster.keys_exposed': "A cluster's keys should be replaced",
+  'cluster.signing_key_switched': 'Earlier service-account tokens end in an hour',
   'cluster.undersized': 'A larger control plane is advised',
   'workers.lost': 'Cluster has lost workers',
   'workers.recovered': 'Cluster has its workers again',

@@ -1,5 +1,6 @@
 /** Executes the phases of a CA rotation. */
 import { RESTART_STAGES } from '../../../domain/rotation/restart-stages';
+import { SIGNING_KEY_SWITCHED } from '../../../domain/rotation/signing-key';
 import type { SecretsBundle } from '../../../domain/machine-config/secrets/secrets-bundle';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { describeResult, describeSwitch } from '../../../domain/preview/describe-rotation';
@@ -47,7 +48,7 @@ export function recordKeyMilestone(
 ): Promise<void> {
   const at = now();
   const announcing =
-    milestone === 'switchedAt' ? store.withEvent(normal('SigningKeySwitched', describeSwitch(at))) : store;
+    milestone === 'switchedAt' ? store.withEvent(normal(SIGNING_KEY_SWITCHED, describeSwitch(at))) : store;
   return announcing.recordRotationProgress(lease, { [milestone]: at });
 }
 

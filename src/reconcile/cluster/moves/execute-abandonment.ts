@@ -1,6 +1,6 @@
 /** Leaves the machines of a lost site behind. */
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
-import { adviseAfterLoss, MACHINES_ABANDONED } from '../../../domain/rotation/exposed-keys';
+import { adviseAfterLoss, KEYS_EXPOSED } from '../../../domain/rotation/exposed-keys';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
 import { warning } from '../step-events';
@@ -14,13 +14,17 @@ export async function abandonMachines(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const nodeIds = rows.machines
-    .filter(({ requestId = '' }) => requestIds.includes(requestId))
-    .flatMap(({ history }) => history.nodeId ?? []);
+  const machines = rows.machines.filter(({ requestId = '' }) => requestIds.includes(requestId));
+  const nodeIds = machines.flatMap(({ history }) => history.nodeId ?? []);
+  const neverHadKeys = machines.length === 0 && rows.requests.some(({ id }) => requestIds.includes(id));
+  const event =
+    neverHadKeys || rows.cluster.deleteRequestedAt !== undefined
+      ? warning('MachinesAbandoned', because)
+      : warning(KEYS_EXPOSED, `${because}. ${adviseAfterLoss(rows.cluster)}`);
   // A crash after the write must leave no record, and a machine that returns before the write may publish a new one.
   await deleteRecordsOf(tools, rows, nodeIds);
   await tools.store
-    .withEvent(warning(MACHINES_ABANDONED, `${because}. ${adviseAfterLoss(rows.cluster)}`))
+    .withEvent(event)
     .abandonMachines(lease, rows.cluster, { requestIds, nodeIds, leftRunning, isRecovery, at: tools.now() });
   await deleteRecordsOf(tools, rows, nodeIds);
 }
