@@ -47,6 +47,10 @@ jobs:
             stages: add-workers,add-ons,start-writers,bad-upgrade
           - cluster: bad-upgrade-three
             stages: add-workers,add-ons,start-writers,grow,bad-upgrade
+          - cluster: keys-one
+            stages: add-workers,add-ons,start-writers,rotate-keys
+          - cluster: keys-three
+            stages: add-workers,add-ons,start-writers,grow,rotate-keys
     env:
       HOST: 192.168.122.1
       LIBVIRT_IMAGES_DIR: /mnt/libvirt-images

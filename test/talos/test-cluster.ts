@@ -30,8 +30,14 @@ export class TestCluster {
     this.desired = initialState(options);
   }
 
-  startStage(): void {
-    this.deadline = Date.now() + this.options.stageMinutes * 60_000;
+  /** @param extraMs what the stage must wait for by design. */
+  startStage(extraMs = 0): void {
+    this.deadline = Date.now() + this.options.stageMinutes * 60_000 + extraMs;
+  }
+
+  /** Prints a line of progress. */
+  report(message: string): void {
+    process.stderr.write(`     ${new Date().toISOString().slice(11, 19)} ${message}\n`);
   }
 
   /** Retries until `check` stops throwing or the stage runs out of time. */
@@ -114,7 +120,7 @@ export class TestCluster {
       const message = operation.error?.message ?? operation.message;
       if (message !== shown) {
         shown = message;
-        process.stderr.write(`     ${new Date().toISOString().slice(11, 19)} ${message}\n`);
+        this.report(message);
       }
       assert.ok(isFinal(operation), `Still ${operation.state}: ${message}`);
       return operation;

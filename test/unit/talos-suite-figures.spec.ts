@@ -8,6 +8,7 @@ import {
   type Poll,
 } from '../talos/agent-mode/upgrade-rules';
 import {
+  countUnauthorized,
   findMissing,
   measureGaps,
   parseWrites,
@@ -28,6 +29,10 @@ it.each([
   ['an unfinished last line', '100.0 201 a-1\n101.0 201 a-', [{ name: 'a-1', at: 100_000 }]],
 ])('records with %s give only the complete, acknowledged writes', (_, records, expected) => {
   expect(parseWrites(records)).toEqual(expected);
+});
+
+it('counts only the answers 401 as refused tokens', () => {
+  expect(countUnauthorized('401.1 201 a-401\n402.1 401 b\n403.1 000 c\n404.%N 401 d\n')).toBe(2);
 });
 
 it.each([
@@ -106,6 +111,8 @@ it.each([
   ['rotate-ca', 1, 25_000],
   ['upgrade-kubernetes', 3, 10_000],
   ['rotate-ca', 3, 10_000],
+  ['rotate-keys', 1, 25_000],
+  ['rotate-keys', 3, 10_000],
   ['restore', 3, undefined],
 ] as const)('the stage %s with %d machines limits a gap to %s ms', (name, machines, limitMs) => {
   expect(writeGapLimitMs(name, { machines, isMinorUpgrade: false })).toBe(limitMs);

@@ -37,6 +37,7 @@ it.each([
   [`${AGENT} --stages grow --downloads files`, /needs the stage application/],
   [`${AGENT} --stages grow,resize`, /resize needs a control plane of one machine/],
   [`${AGENT} --stages lose-leader`, /lose-leader needs grow/],
+  [`${AGENT} --stages add-workers,add-ons,rotate-keys`, /rotate-keys needs start-writers/],
   [`${AGENT} --stages upgrade-talos --talos-version 1.14.2`, /Use a version newer/],
   [`${AGENT} --stages grow --baseline`, /instead of the stages/],
   [`${AGENT} --stages grow --install-disk /dev/sdb`, /only with --baseline/],

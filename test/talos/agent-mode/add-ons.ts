@@ -5,6 +5,7 @@ import type { TestCluster } from '../test-cluster';
 import { FORBIDDEN_NAME, POLICY_LOG_LINE, POLICY_PODS, policyWebhook } from './policy-webhook';
 import { WRITERS, type Manifest } from './writer-manifests';
 
+export const NODE_METRICS = '/apis/metrics.k8s.io/v1beta1/nodes';
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps?dryRun=All';
 const METRICS_SERVER = '/apis/apps/v1/namespaces/kube-system/deployments/quorate-metrics-server';
 /** metrics-server scrapes every 15 seconds, and a kubelet's sample can be as old again. */
@@ -53,7 +54,7 @@ export async function waitForAddOns(cluster: TestCluster): Promise<void> {
     }
   });
   await cluster.eventually('new metrics of each worker, as kubectl top reads them', async () => {
-    const nodes = await list<NodeMetrics>(cluster, '/apis/metrics.k8s.io/v1beta1/nodes');
+    const nodes = await list<NodeMetrics>(cluster, NODE_METRICS);
     assert.equal(
       nodes.filter(({ timestamp }) => Date.parse(timestamp) >= since - MAX_METRICS_AGE_MS).length,
       WRITERS,
@@ -72,7 +73,7 @@ export async function readyPods(cluster: TestCluster): Promise<Pod[]> {
   return ready;
 }
 
-async function list<T>(cluster: TestCluster, path: string): Promise<T[]> {
+export async function list<T>(cluster: TestCluster, path: string): Promise<T[]> {
   const { status, body } = await cluster.kubernetes('GET', path);
   assert.equal(status, 200, `GET ${path} returned ${status}.`);
   return (body as { items: T[] }).items;

@@ -5,7 +5,7 @@ import { waitUntilReady } from '../assertions';
 import type { AgentOptions } from '../options';
 import type { TestCluster } from '../test-cluster';
 import type { AgentProcesses } from './agent-processes';
-import { assertEtcdHealthy, reachMachines, type ReachableMachine } from './direct-access';
+import { assertEtcdHealthy, probe, reachMachines, type ReachableMachine } from './direct-access';
 import { assertApiServersReady } from './poll-api-servers';
 import type { Traffic } from './traffic';
 import type { Writers } from './writers';
@@ -52,3 +52,9 @@ export async function waitForControlPlane(
   await waitUntilReady(cluster);
   return found;
 }
+
+export const readBootIds = (cluster: TestCluster): Promise<string[]> =>
+  cluster.eventually('every machine to answer', async () => {
+    const machines = await reachMachines(cluster.installation);
+    return Promise.all(machines.map(async (machine) => `${machine.ref} ${(await probe(machine)).bootId}`));
+  });

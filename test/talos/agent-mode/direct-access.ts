@@ -57,7 +57,7 @@ export async function reachMachines(
     .map((machine) => ({ ...machine, secrets }));
 }
 
-async function loadSecrets(installation: Installation): Promise<SecretsBundle> {
+export async function loadSecrets(installation: Installation): Promise<SecretsBundle> {
   const prisma = new SystemPrisma({ url: installation.databaseUrl, poolSize: 1 });
   try {
     const { id } = await prisma.cluster.findFirstOrThrow({ where: { name: CLUSTER }, select: { id: true } });

@@ -11,6 +11,7 @@ import { move } from './move';
 import { outage } from './outage';
 import { replacePool } from './replace-pool';
 import { rotateCa, rotateIdentity } from './rotate-ca';
+import { rotateKeys } from './rotate-keys';
 import type { StageName } from './stage-names';
 import { judgeOverlaps, judgeTrafficGap, judgeWriteGap, writeGapLimitMs, type Poll } from './upgrade-rules';
 import { waitingExtension } from './waiting-extension';
@@ -47,6 +48,7 @@ const ACTIONS: Readonly<Record<Exclude<StageName, 'application'>, Action>> = {
   'upgrade-kubernetes': changes.upgradeKubernetesWatched,
   'upgrade-talos': ({ cluster }) => changes.upgradeTalosWatched(cluster, cluster.options.upgradeTalos),
   'rotate-ca': rotateCa,
+  'rotate-keys': rotateKeys,
   'rotate-identity': rotateIdentity,
   'patch-talos': changes.patchTalos,
   'bad-upgrade': badUpgrade,

@@ -5,8 +5,7 @@ import type { Cluster } from '../../../src/cli/api/api-types';
 import { DIRECT_ROUTES } from '../../../src/domain/planner/status/direct-routes-condition';
 import { CLUSTER } from '../template';
 import type { TestCluster } from '../test-cluster';
-import { waitForControlPlane, type AgentRun } from './agent-run';
-import { probe, reachMachines } from './direct-access';
+import { readBootIds, waitForControlPlane, type AgentRun } from './agent-run';
 
 /** Talos's discovery client reconnects within 90 seconds, and Quorate confirms a machine's outage in two minutes. */
 const RETURN_MINUTES = 5;
@@ -36,10 +35,4 @@ const waitForDirectRoutes = (cluster: TestCluster): Promise<void> =>
     const { conditions } = await cluster.get<Cluster>(`/clusters/${CLUSTER}`);
     const condition = conditions.find(({ type }) => type === DIRECT_ROUTES);
     assert.equal(condition?.status, 'True', condition?.message);
-  });
-
-const readBootIds = (cluster: TestCluster): Promise<string[]> =>
-  cluster.eventually('every machine to answer', async () => {
-    const machines = await reachMachines(cluster.installation);
-    return Promise.all(machines.map(async (machine) => `${machine.ref} ${(await probe(machine)).bootId}`));
   });

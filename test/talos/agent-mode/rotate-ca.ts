@@ -19,12 +19,12 @@ import { apiServerOf, identities, probe, reachMachines, talos, type ReachableMac
 
 const CALL_MS = 5_000;
 
-export async function rotateCa({ cluster, writers }: AgentRun): Promise<void> {
+export async function rotateCa({ cluster, writers }: AgentRun, ...flags: readonly string[]): Promise<void> {
   const [before] = await waitForControlPlane(cluster);
   assert.ok(before);
   assert.equal(await askTrustd(before, before.secrets.trustdToken), 'accepted');
   const processes = writers.areStarted ? await writers.listProcesses() : [];
-  await rotate(cluster);
+  await rotate(cluster, ...flags);
   for (const machine of await reachMachines(cluster.installation)) {
     await cluster.eventually(`${machine.ref} to accept only the new credentials`, async () => {
       await probe(machine);

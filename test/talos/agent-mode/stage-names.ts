@@ -20,6 +20,7 @@ export const STAGE_NAMES = [
   'upgrade-kubernetes',
   'upgrade-talos',
   'rotate-ca',
+  'rotate-keys',
   'rotate-identity',
   'patch-talos',
   'bad-upgrade',
@@ -31,13 +32,14 @@ export const STAGE_NAMES = [
 export type StageName = (typeof STAGE_NAMES)[number];
 
 /**
- * `outage` takes 40 minutes and `waiting-extension` 25, `application` needs an agent with service addresses, `patch-talos`
- * and `bad-upgrade` each need another release, and `resize` a control plane that has not grown.
+ * `outage` takes 40 minutes, `waiting-extension` 25 and `rotate-keys` up to an hour. `application` needs an agent with
+ * service addresses, `patch-talos` and `bad-upgrade` each need another release, and `resize` a control plane that has not grown.
  */
 const ON_REQUEST: readonly StageName[] = [
   'application',
   'waiting-extension',
   'outage',
+  'rotate-keys',
   'patch-talos',
   'bad-upgrade',
   'resize',
@@ -46,18 +48,19 @@ export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) =>
 
 const ALWAYS: readonly StageName[] = ['create', 'delete'];
 
-const NEEDS: Readonly<Partial<Record<StageName, StageName>>> = {
-  'add-ons': 'add-workers',
-  'replace-pool': 'add-workers',
-  'waiting-extension': 'add-workers',
-  'start-writers': 'add-workers',
-  check: 'add-workers',
-  'lose-leader': 'grow',
-  'reboot-member': 'grow',
-  outage: 'add-workers',
-  move: 'grow',
-  'rotate-identity': 'add-workers',
-  'check-again': 'add-workers',
+const NEEDS: Readonly<Partial<Record<StageName, readonly StageName[]>>> = {
+  'add-ons': ['add-workers'],
+  'replace-pool': ['add-workers'],
+  'waiting-extension': ['add-workers'],
+  'start-writers': ['add-workers'],
+  check: ['add-workers'],
+  'lose-leader': ['grow'],
+  'reboot-member': ['grow'],
+  outage: ['add-workers'],
+  move: ['grow'],
+  'rotate-keys': ['add-ons', 'start-writers'],
+  'rotate-identity': ['add-workers'],
+  'check-again': ['add-workers'],
 };
 
 export const DESTROYING_STAGES: readonly StageName[] = ['lose-only-machine', 'lose-leader'];
@@ -74,8 +77,8 @@ export function selectStages(list: string): readonly StageName[] {
   }
   const selected = STAGE_NAMES.filter((name) => asked.includes(name) || ALWAYS.includes(name));
   for (const name of selected) {
-    const needed = NEEDS[name];
-    if (needed !== undefined && !selected.includes(needed)) {
+    const needed = NEEDS[name]?.find((other) => !selected.includes(other));
+    if (needed !== undefined) {
       throw new Error(`The stage ${name} needs ${needed}. Add it to the list.`);
     }
   }

@@ -29,6 +29,7 @@ export function writeGapLimitMs(
     // An only machine reboots for a minor release.
     'upgrade-talos': machines === 1 && isMinorUpgrade ? undefined : MAX_GAP_MS,
     'rotate-ca': withRestart,
+    'rotate-keys': withRestart,
     'patch-talos': MAX_GAP_MS,
     'bad-upgrade': MAX_GAP_MS,
     resize: MAX_GAP_MS,

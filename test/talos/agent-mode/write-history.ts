@@ -27,6 +27,8 @@ export function parseWrites(records: string): Write[] {
   }));
 }
 
+export const countUnauthorized = (records: string): number => records.match(/^\S+ 401 /gm)?.length ?? 0;
+
 /** Each pod writes about once a second, so a shorter gap is no outage. */
 const MIN_OUTAGE_MS = 2_000;
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { TestCluster } from '../test-cluster';
 import { reachMachines, readFile } from './direct-access';
 import {
+  countUnauthorized,
   findMissing,
   measureGaps,
   parseWrites,
@@ -71,15 +72,13 @@ export class Writers {
 
   /** Returns each worker's acknowledged writes, and saves its records, which include the failed attempts, as a log. */
   async readRecords(): Promise<Write[][]> {
-    const { installation } = this.cluster;
-    const workers = await reachMachines(installation, 'worker');
-    assert.equal(workers.length, WRITERS, `The cluster has ${workers.length} workers.`);
-    return Promise.all(
-      workers.map(async (worker) => {
-        const records = await readFile(worker, RECORDS_FILE);
-        writeFileSync(join(installation.dir, 'logs', `writes-${worker.uuid}.log`), records);
-        return parseWrites(records);
-      }),
+    return (await this.readFiles()).map(parseWrites);
+  }
+
+  /** How often an API server has refused a writer's token so far. */
+  async countRefusals(): Promise<number> {
+    return countUnauthorized(
+      (await this.cluster.eventually("the writers' records", () => this.readFiles())).join('\n'),
     );
   }
 
@@ -87,6 +86,19 @@ export class Writers {
   async listProcesses(): Promise<string[]> {
     await this.waitForWrites();
     return (await this.readRecords()).map((writes) => writes.at(-1)?.name.replace(/-\d+$/, '') ?? '');
+  }
+
+  private async readFiles(): Promise<string[]> {
+    const { installation } = this.cluster;
+    const workers = await reachMachines(installation, 'worker');
+    assert.equal(workers.length, WRITERS, `The cluster has ${workers.length} workers.`);
+    return Promise.all(
+      workers.map(async (worker) => {
+        const records = await readFile(worker, RECORDS_FILE);
+        writeFileSync(join(installation.dir, 'logs', `writes-${worker.uuid}.log`), records);
+        return records;
+      }),
+    );
   }
 
   private async waitForWrites(): Promise<Write[]> {
