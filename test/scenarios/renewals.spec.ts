@@ -35,7 +35,10 @@ test('three members that have run for 400 days are announced, and reboot in turn
   expect(await world.disruptions(id)).not.toContain('RebootForRenewal');
 
   await world.patch(id, 'cluster: {scheduler: {extraArgs: {v: "3"}}}');
-  await world.sql.query('UPDATE clusters SET requested_changes = requested_changes + 1 WHERE id = $1', [id]);
+  await world.sql.query(
+    'UPDATE clusters SET requested_changes = requested_changes + 1, changes_requested_at = now() WHERE id = $1',
+    [id],
+  );
   await world.operate(id, 'update');
   await succeeds(id, 'update');
 

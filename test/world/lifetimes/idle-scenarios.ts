@@ -92,7 +92,7 @@ const CASES: Readonly<Record<string, IdleMonths>> = {
   },
 };
 
-const CHANGES: readonly Change[] = ['upgradeKubernetes', 'upgradeTalos', 'resize', 'rotateCa'];
+const CHANGES: readonly Change[] = ['upgradeKubernetes', 'upgradeTalos', 'resize', 'rotateCa', 'patch'];
 
 /** Each change comes before the renewal is due. */
 const STALE_CASES = CHANGES.map((change): [string, IdleMonths] => [

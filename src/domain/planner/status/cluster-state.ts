@@ -1,7 +1,7 @@
 /** Derives a cluster's state from its snapshot and conditions. */
 import { areManifestsDone } from '../manifests/plan-manifests';
 import type { ClusterState } from '../model/cluster-plan';
-import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import type { ClusterStep } from '../model/cluster-step';
 import { areWorkersComplete } from './cluster-conditions';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
@@ -18,7 +18,7 @@ import { isTrue, isDone, UPGRADES, hasStopped } from './condition-queries';
 import { leavingMembers } from '../observe/supply/member-machines';
 import { PROVIDER_LIMIT_MS } from './causes/supply-causes';
 import { CONFIG_HALTS } from '../config/config-conditions';
-import { machinesToRenew } from '../observe/changes/observe-renewal';
+import { machinesToRenew, mayNotBoot } from '../observe/changes/observe-renewal';
 
 /** Whether a Kubernetes component is restarting on a machine, whose API server may then be briefly unavailable. */
 export const isRestarting = ({ machines }: ClusterSnapshot): boolean =>
@@ -91,6 +91,12 @@ const areManifestsHeld = (conditions: readonly ConditionDraft[]): boolean =>
   hasStopped(conditions, 'KubernetesUpToDate') ||
   conditions.some(({ reason }) => CONFIG_HALTS.includes(reason));
 
+/** The waiver of a backup ends with its operation, and the reboot of an only member needs it. */
+const renewalUsesWaiver = (snapshot: ClusterSnapshot): boolean =>
+  snapshot.cluster.unprotectedUpgrade &&
+  controlPlaneSet(snapshot)?.replicas === 1 &&
+  machinesToRenew(snapshot).some((machine) => !mayNotBoot(machine));
+
 /** Whether all requested changes to the cluster are done, except for those that wait for a user. */
 export function isConverged(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): boolean {
   return (
@@ -101,8 +107,7 @@ export function isConverged(snapshot: ClusterSnapshot, conditions: readonly Cond
     UPGRADES.every((type) => isDone(conditions, type)) &&
     (areManifestsHeld(conditions) || !awaitsManifests(snapshot)) &&
     isSized(snapshot) &&
-    // The waiver of a backup ends with its operation.
-    !(snapshot.cluster.unprotectedUpgrade && machinesToRenew(snapshot).length > 0) &&
+    !renewalUsesWaiver(snapshot) &&
     areManifestsDone(snapshot)
   );
 }

@@ -4,7 +4,12 @@ import type { ConditionDraft } from '../../shared/condition';
 import { formatTime } from '../../shared/format-time';
 import { controlPlaneSet, type ClusterSnapshot } from '../model/cluster-snapshot';
 import type { RenewalHold } from '../model/wait';
-import { failedRenewal, machinesToRenew, renewalHoldOf } from '../observe/changes/observe-renewal';
+import {
+  failedRenewal,
+  machinesToRenew,
+  mayNotBoot,
+  renewalHoldOf,
+} from '../observe/changes/observe-renewal';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { closedWindow, describeWindow } from '../observe/changes/observe-window';
 import { budgetHoldOf } from '../observe/changes/platform-work';
@@ -22,7 +27,10 @@ export const RENEWAL_HOLDS: Readonly<Record<RenewalHold, string>> = {
 
 export function renewalConditions(snapshot: ClusterSnapshot): ConditionDraft[] {
   const renewals = listRenewals(snapshot);
-  const next = renewals.find(({ announcedAt }) => announcedAt !== undefined) ?? renewals[0];
+  const announced = renewals.filter(({ announcedAt }) => announcedAt !== undefined);
+  // A member that is passed over stays due for ever, and would keep the others from being announced.
+  const next =
+    announced.find(({ machine }) => !machine.locked && !mayNotBoot(machine)) ?? announced[0] ?? renewals[0];
   return next === undefined ? [] : [judgeRenewal(snapshot, next)];
 }
 
@@ -48,7 +56,8 @@ function judgeRenewal(snapshot: ClusterSnapshot, renewal: Renewal): ConditionDra
       controlPlaneSet(snapshot)?.replicas === 1
         ? "replace or reboot the control plane's machine"
         : "reboot the control plane's machines, one at a time,";
-    const message = `the platform will ${how} at ${formatTime(start)} at the earliest, to renew certificates; ${expiry}`;
+    const when = machine.history.hasStaleStatuses ? ', or sooner if a change needs it' : ' at the earliest';
+    const message = `the platform will ${how} at ${formatTime(start)}${when}, to renew certificates; ${expiry}`;
     return {
       type,
       status: machine.history.hasStaleStatuses ? 'False' : 'True',

@@ -7,6 +7,7 @@ import type { ClusterView } from '../model/cluster-snapshot';
 import { listRenewals } from '../observe/changes/renewal-dates';
 import { ROOM_LIMIT_MS } from '../observe/supply/successor-failure';
 import { planCluster } from '../plan-cluster';
+import { isConverged } from '../status/cluster-state';
 
 const specOf = (more: Partial<ClusterSpec> = {}): ClusterSpec => ({
   ...A_SPEC,
@@ -24,7 +25,7 @@ const CLOSED = specOf({
 });
 const backup = { failures: 0, newest: { id: 'b1', takenAt: ago(60_000) } };
 const SETTLED = { requested: 0, settled: 0 };
-const REQUESTED = { requested: 1, settled: 0 };
+const REQUESTED = { requested: 1, settled: 0, requestedAt: LATE };
 const HOLD = { ...word, talosVersion: A_SPEC.talosVersion, kubernetesVersion: A_SPEC.kubernetesVersion };
 
 /** All members booted `days` ago, and their renewal was announced `noticeDays` ago. From a year on they are stale. */
@@ -52,6 +53,17 @@ const alertsOf = (given: SnapshotBuilder): string[] =>
 describe('three old members', () => {
   const DUE = ['RebootForRenewal b'];
   const rebooting = { kind: 'renewal', target: '1.13.9', bootId: 'boot', sentAt: LATE } as const;
+  const staticPodSpecs = { 'kube-apiserver': 'spec', 'kube-scheduler': 'spec' };
+  const pods = (hasScheduler: boolean) => ({
+    staticPodSpecs,
+    staticPods: { 'kube-apiserver': true, ...(hasScheduler && { 'kube-scheduler': true }) },
+  });
+  const renewedB = (hasScheduler: boolean, othersHaveIt = true): SnapshotBuilder =>
+    aged(3, 171)
+      .marked('b', { history: { ...healthy, memberId: 'b', bootedAt: ago(HOUR_MS / 2) } })
+      .seen('b', pods(hasScheduler))
+      .seen('a', pods(othersHaveIt))
+      .seen('c', pods(othersHaveIt));
 
   test.each<[string, SnapshotBuilder, string[]]>([
     ['are left alone at 169 days', aged(3, 169), []],
@@ -92,7 +104,14 @@ describe('three old members', () => {
       aged(3, 171).with({ managed: false, hiddenNodes: false }).seen('b', { nodeReady: true }),
       ['DrainNode b'],
     ],
-    ['do not reboot without a boot loader', aged(3, 171).seen('b', { lacksBootLoader: true }), []],
+    [
+      'skip one without a boot loader',
+      aged(3, 171).seen('b', { lacksBootLoader: true }),
+      ['RebootForRenewal c'],
+    ],
+    ['wait while a renewed one lacks its scheduler', renewedB(false), []],
+    ['go on once it has its scheduler', renewedB(true), ['RebootForRenewal c']],
+    ['go on if none has a status of its scheduler', renewedB(false, false), ['RebootForRenewal c']],
     ['are left alone in a standby', aged(3, 171).with({ standby: true }), []],
   ])('%s', (_name, given, expected) => {
     expect(stepsOf(given)).toEqual(expected);
@@ -152,6 +171,11 @@ describe('an old only member', () => {
       aged(1, 171).with({ spec: A_SPEC, backup: undefined, unprotectedUpgrade: true }),
       ['RebootForRenewal a'],
     ],
+    [
+      'does not reboot without a boot loader',
+      aged(1, 171).marked('a', { kept: word }).seen('a', { lacksBootLoader: true }),
+      [],
+    ],
     ['reboots if it is protected', aged(1, 171).marked('a', { kept: word }), ['RebootForRenewal a']],
     [
       'reboots if a new machine would bring an aborted release',
@@ -183,6 +207,11 @@ describe('an old only member', () => {
 describe('a change of a control plane with stale pod statuses', () => {
   const changed = (noticeDays: number): SnapshotBuilder =>
     aged(3, 400, noticeDays).marked('a', { desiredConfigHash: 'new' });
+  const upgraded = (requestedAt: Date): SnapshotBuilder =>
+    aged(3, 400, 0.5).with({
+      spec: specOf({ kubernetesVersion: '1.37.0' }),
+      maintenance: { ...REQUESTED, requestedAt },
+    });
 
   test.each<[string, SnapshotBuilder, string[]]>([
     [
@@ -191,6 +220,32 @@ describe('a change of a control plane with stale pod statuses', () => {
       ['RebootForRenewal b'],
     ],
     ["reboots nothing during the notice, if it is the platform's", changed(0.9), []],
+    [
+      'reboots nothing during the notice for a request from before it',
+      changed(0.5).with({ maintenance: { ...REQUESTED, requestedAt: ago(30 * DAY_MS) } }),
+      [],
+    ],
+    [
+      'reboots nothing outside the window for such a request',
+      changed(2).with({ spec: CLOSED, maintenance: { ...REQUESTED, requestedAt: ago(30 * DAY_MS) } }),
+      [],
+    ],
+    [
+      'reboots nothing during the notice for a CA rotation from before it',
+      changed(0.5).with({ caRotation: { ...word, at: ago(30 * DAY_MS), turnsLeft: 2 } }),
+      [],
+    ],
+    [
+      'reboots nothing during the notice for a Kubernetes upgrade from before it',
+      upgraded(ago(30 * DAY_MS)),
+      [],
+    ],
+    ['starts the renewal for a later Kubernetes upgrade', upgraded(LATE), ['RebootForRenewal b']],
+    [
+      'starts the renewal for a later CA rotation',
+      changed(0.5).with({ caRotation: { ...word, turnsLeft: 2 } }),
+      ['RebootForRenewal b'],
+    ],
     [
       'starts the renewal after the notice',
       changed(1).with({ bootstrappedAt: later(900) }),
@@ -206,7 +261,22 @@ describe('a change of a control plane with stale pod statuses', () => {
     ],
     ['goes to an unhealthy member at once', changed(0).seen('a', { ready: false }), ['ApplyConfig a']],
   ])('%s', (_name, given, expected) => {
-    expect(stepsOf(given)).toEqual(expected);
+    expect(stepsOf(given).filter((one) => !one.startsWith('PullImages'))).toEqual(expected);
+  });
+
+  test('is announced as a reason for an earlier renewal', () => {
+    expect(conditionOf(aged(3, 400, 0))?.message).toContain('or sooner if a change needs it');
+  });
+});
+
+describe('an operation that waives the backup', () => {
+  test.each<[string, SnapshotBuilder, boolean]>([
+    ["stays open for an only member's renewal", aged(1, 171), false],
+    ['ends if that member cannot reboot', aged(1, 171).seen('a', { lacksBootLoader: true }), true],
+    ['does not wait for the renewal of three members', aged(3, 171), true],
+  ])('%s', (_name, given, expected) => {
+    const snapshot = given.with({ spec: A_SPEC, backup: undefined, unprotectedUpgrade: true }).build();
+    expect(isConverged(snapshot, planCluster(snapshot).conditions)).toBe(expected);
   });
 });
 
@@ -222,6 +292,11 @@ describe('the date of a renewal', () => {
     ['a machine that is first seen at 178 days', 178, 0, [1, 2, 2]],
   ])('of %s differs between clusters', (_name, days, noticeDays, expected) => {
     expect([0, 500, 999].map((ms) => daysUntil(aged(1, days, noticeDays), ms))).toEqual(expected);
+  });
+
+  test('is announced although a locked member is overdue', () => {
+    const history = { ...healthy, memberId: 'a', bootedAt: ago(300 * DAY_MS), oldSince: ago(144 * DAY_MS) };
+    expect(conditionOf(aged(3, 157).marked('a', { history, locked: true }))?.reason).toBe('RenewalPlanned');
   });
 
   test('is in the condition', () => {

@@ -8,19 +8,20 @@ import { begunFirst, drainFirst } from '../disruption/plan-drain';
 import { NOTHING, waitFor, type Decision } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step } from '../model/cluster-step';
-import { pendingRun } from '../observe/changes/observe-installed-image';
-import { machinesToRenew } from '../observe/changes/observe-renewal';
+import { machinesToRenew, mayNotBoot } from '../observe/changes/observe-renewal';
 import { isUpgrading, observeRollout, talosVersionState } from '../observe/changes/observe-talos-versions';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { failedRelease } from '../observe/changes/standing-failures';
 import { isLeader, isMachineReady } from '../observe/health/machine-health';
+import { componentsOf, isComponentWorking } from '../observe/health/observe-components';
+import { activeMachines } from '../observe/supply/member-machines';
 import { awaitSuccessor, beginRenewalReplacement, isResizing } from './plan-upgrade-replacement';
 
 export function planRenewal(snapshot: ClusterSnapshot): Decision {
   // An unhealthy machine is left to the repairs.
   const [next] = machinesToRenew(snapshot)
     .filter(isMachineReady)
-    .sort((a, b) => begunFirst(a, b) || leaderLast(a, b));
+    .sort((a, b) => Number(mayNotBoot(a)) - Number(mayNotBoot(b)) || begunFirst(a, b) || leaderLast(a, b));
   const isBusy = runningReplacement(snapshot) !== undefined || snapshot.machines.some(isUpgrading);
   if (next === undefined || isBusy || isResizing(snapshot, next)) {
     return NOTHING;
@@ -29,6 +30,7 @@ export function planRenewal(snapshot: ClusterSnapshot): Decision {
   return (
     (isOnlyMember ? awaitFreshBackup(snapshot) : undefined) ??
     whyNotInterrupt(snapshot, next, { action: 'RebootForRenewal', what: 'its renewal' }) ??
+    awaitComponents(snapshot, next) ??
     (wouldGetSameMachine(snapshot, next) ? beginRenewalReplacement(snapshot, next) : undefined) ??
     reboot(snapshot, next)
   );
@@ -38,6 +40,25 @@ export function planRenewal(snapshot: ClusterSnapshot): Decision {
 export function holdForRenewal(snapshot: ClusterSnapshot): Decision {
   const running = runningReplacement(snapshot);
   return (running?.isRenewal && awaitSuccessor(snapshot, running.old)) ?? NOTHING;
+}
+
+/**
+ * A renewal that fails halts nothing, and Talos calls a machine ready although one of its pods has no status. So a fault
+ * that only a boot brings out could otherwise take that component from every member.
+ */
+function awaitComponents(snapshot: ClusterSnapshot, machine: MachineView): Decision | undefined {
+  const mayWork = (member: MachineView, name: string): boolean =>
+    member.history.hasStaleStatuses === true || isComponentWorking(member, name);
+  const [why] = activeMachines(snapshot)
+    .filter(({ setId }) => setId === machine.setId)
+    .flatMap((peer) =>
+      componentsOf(peer)
+        .filter((name) => mayWork(machine, name) && !mayWork(peer, name))
+        .map((name) => `${name} is not ready on ${peer.hostname}`),
+    );
+  return why === undefined
+    ? undefined
+    : waitFor({ on: machine.hostname, cause: 'ControlPlaneUnhealthy', work: 'its renewal', why });
 }
 
 /** A new machine gets the template's release, and a renewal must try no other than the one that runs. */
@@ -53,8 +74,8 @@ function wouldGetSameMachine(snapshot: ClusterSnapshot, machine: MachineView): b
 
 function reboot(snapshot: ClusterSnapshot, machine: MachineView): Decision {
   const { id: machineId, hostname, facts } = machine;
-  const { bootId, talosVersion: version, lacksBootLoader } = facts ?? {};
-  if (bootId === undefined || version === undefined || lacksBootLoader || pendingRun(machine)) {
+  const { bootId, talosVersion: version } = facts ?? {};
+  if (bootId === undefined || version === undefined || mayNotBoot(machine)) {
     return waitFor({ on: hostname, cause: 'RenewalUnsafe' });
   }
   const waits =

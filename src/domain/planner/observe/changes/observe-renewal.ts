@@ -7,6 +7,7 @@ import type { Failure } from '../../model/failed-changes';
 import type { RenewalHold } from '../../model/wait';
 import { isMoving } from '../supply/observe-move';
 import { haltedRollouts, needsLiveConfig } from './config-status';
+import { pendingRun } from './observe-installed-image';
 import { observeKubernetes } from './observe-kubernetes';
 import { observeRollout } from './observe-talos-versions';
 import { awaitedWindow, closedWindow } from './observe-window';
@@ -32,6 +33,10 @@ export const machinesToRenew = oncePer((snapshot: ClusterSnapshot): readonly Mac
     .filter((machine) => renewalHoldOf(snapshot, machine) === undefined)
     .filter((machine) => !awaitsOtherWork(snapshot, machine) && !awaitsNextAttempt(snapshot, machine)),
 );
+
+/** Whether a reboot might not start the image that the machine runs. */
+export const mayNotBoot = (machine: MachineView): boolean =>
+  machine.facts?.lacksBootLoader === true || pendingRun(machine) !== undefined;
 
 /** The hold that a person must end. An abort concerns only its upgrade, and may stand for ever, so it is none. */
 export function renewalHoldOf(snapshot: ClusterSnapshot, { locked }: MachineView): RenewalHold | undefined {
@@ -61,10 +66,17 @@ function isWanted(snapshot: ClusterSnapshot, { machine, announcedAt, dueAt }: Re
   }
   const { now, cluster } = snapshot;
   const recently = new Date(Math.max(announcedAt.getTime(), now.getTime() - START_COUNTS_MS));
-  const isDue = (now >= dueAt && closedWindow(snapshot) === undefined) || isStartedSince(snapshot, recently);
+  const isOpen = closedWindow(snapshot) === undefined;
+  const isDue = (now >= dueAt && isOpen) || isStartedSince(snapshot, recently);
   const isRotating = cluster.caRotation?.turnsLeft !== undefined;
-  return (isDue && !isRotating) || (machine.history.hasStaleStatuses === true && isChangeDue(snapshot));
+  const mayPrecedeChange =
+    machine.history.hasStaleStatuses === true && (isOpen || isAskedSince(snapshot, announcedAt));
+  return (isDue && !isRotating) || (mayPrecedeChange && isChangeDue(snapshot));
 }
+
+/** A request from before the announcement may have been open for months, and its author knew of no reboot. */
+const isAskedSince = ({ cluster }: ClusterSnapshot, since: Date): boolean =>
+  [cluster.maintenance?.requestedAt, cluster.caRotation?.at].some((at) => at !== undefined && at >= since);
 
 function isStartedSince({ cluster }: ClusterSnapshot, since: Date): boolean {
   const startedAt = cluster.maintenance?.startedAt;
