@@ -142,7 +142,7 @@ function previewTokenSecrets(names: readonly string[] | undefined): string {
 }
 
 export const describeSwitch = (at: Date): string =>
-  `The new key signs service-account tokens, and earlier ones work until ${formatTime(new Date(at.getTime() + TOKEN_RENEWAL_MS))}. Delete your token Secrets and create them again now. To list them: ${LIST_TOKEN_SECRETS}`;
+  `The new key signs service-account tokens, and earlier ones work until at least ${formatTime(new Date(at.getTime() + TOKEN_RENEWAL_MS))}. Delete your token Secrets and create them again now. To list them: ${LIST_TOKEN_SECRETS}`;
 
 const mayReboot = ({ departure, configHash, desiredConfigHash }: MachineView): boolean =>
   isDepartureUnderWay(departure) && configHash !== desiredConfigHash;

@@ -23,7 +23,12 @@ const FORGOTTEN_MS = 30 * 86_400_000;
 export function refusePostponement({ cluster, planned, context }: ClusterMaintenance): Refusal | undefined {
   const { postponedUntil } = cluster.maintenance;
   if (!planned.some(({ rollout }) => rollout.kind === 'patch')) {
-    return { code: 'NOTHING_PLANNED', reason: `no automatic upgrade of cluster ${cluster.name} is planned` };
+    const renewal =
+      nextRenewalOf(cluster.conditions)?.planned === true ? ', and its renewal cannot be postponed' : '';
+    return {
+      code: 'NOTHING_PLANNED',
+      reason: `no automatic upgrade of cluster ${cluster.name} is planned${renewal}`,
+    };
   }
   return postponedUntil === undefined || context.now.getTime() - Date.parse(postponedUntil) >= FORGOTTEN_MS
     ? refuseWhileDeleting(cluster)

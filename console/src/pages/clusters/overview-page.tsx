@@ -25,9 +25,9 @@ export function OverviewPage() {
   const { tenant, cluster, found } = useCluster();
   const operations = useQuery(operationsQuery(tenant, { cluster }));
   const last = operations.data?.items[0];
-  // A restore goes on beside a later change.
+  // A restore and a CA rotation go on beside a later change.
   const shown = (operations.data?.items ?? [])
-    .filter((one) => one === last || (one.kind === 'restore' && one.finishedAt === null))
+    .filter((one) => one === last || (['restore', 'rotate-ca'].includes(one.kind) && one.finishedAt === null))
     .filter(concernsTenant);
   return (
     <div className={classes.columns}>

@@ -75,7 +75,7 @@ function NextMaintenance(maintenance: Schemas['Maintenance']) {
           'The window is open'
         ) : (
           <>
-            The window opens <Moment at={window.opensAt} />
+            The next window opens <Moment at={window.opensAt} />
           </>
         )}
       </Note>

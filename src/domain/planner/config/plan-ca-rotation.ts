@@ -18,7 +18,7 @@ import {
   withoutChain,
 } from '../observe/changes/observe-rotation';
 import { areExtensionCasSettled } from '../observe/changes/observe-extension-cas';
-import { keyWaitOf } from '../observe/changes/observe-signing-key';
+import { describeKeyWait, keyWaitOf } from '../observe/changes/observe-signing-key';
 import { planExtensionCas } from './plan-extension-cas';
 import { areNodeCredentialsSettled, planNodeCredentials } from './plan-node-credentials';
 import { departurePhase } from '../observe/supply/observe-turnover';
@@ -214,6 +214,11 @@ export function caRotationConditions(snapshot: ClusterSnapshot): readonly Condit
   }
   const left = behind(snapshot).length;
   const phase = PHASES[caRotation.turnsLeft ?? PHASES.length - 1] ?? '';
-  const message = `CA rotation: ${phase}${left === 0 ? '' : `; waiting for ${counted(left, 'machine')}`}`;
+  const { cause, until } = keyWaitOf(snapshot) ?? {};
+  const message = [
+    `CA rotation: ${phase}`,
+    ...(left === 0 ? [] : [`waiting for ${counted(left, 'machine')}`]),
+    ...(cause && until ? [describeKeyWait({ cause, until })] : []),
+  ].join('; ');
   return [{ type: CA_ROTATION, status: 'False', reason: 'Replacing', message }];
 }

@@ -1,5 +1,6 @@
 /** A rotation that replaces the aggregator CA and the signing key: when it may, what it waits for, and what it says. */
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
+import { STEP } from '../../operations/operation-step';
 import { describeResult, previewRotation } from '../../preview/describe-rotation';
 import { MINUTE_MS } from '../../shared/units';
 import type { CaRotationView } from '../model/stored/secrets';
@@ -128,8 +129,16 @@ describe('the waits', () => {
   it('say until when old tokens work, and hold up no other operation', () => {
     const plan = planCluster(rotating(6, { turnsLeft: 1, switchedAt: minute(5) }).build());
     expect(plan.explain.waiting).toEqual([
-      { on: 'demo', cause: 'TokenRenewal', message: expect.stringContaining('until 2026-01-01T01:05:00Z') },
+      {
+        on: 'demo',
+        cause: 'TokenRenewal',
+        message: expect.stringContaining('until at least 2026-01-01T01:05:00Z'),
+      },
     ]);
+    // The console and `--wait` show the operation's step.
+    expect(plan.progress.find(({ name }) => name === STEP.rotation)?.message).toMatch(
+      /01:05:00Z.*create token Secrets again/,
+    );
     expect(plan.complete).toBe(true);
   });
 });

@@ -152,7 +152,8 @@ export type RotationWait = Readonly<
       cause: 'CertificateChain' | 'TokenCache' | 'RotationAwaitsRestore' | 'RotationAwaitsMove';
     }
   | { cause: 'RotationAwaitsMachines' | 'RotationAwaitsKept'; hostnames: readonly string[] }
-  | { cause: 'RotationGrace' | 'KeyPublication' | 'TokenRenewal'; until: Date }
+  | { cause: 'RotationGrace'; until: Date }
+  | { cause: 'KeyPublication' | 'TokenRenewal'; until: Date }
   | { cause: 'RotationAwaitsAgents'; why: string }
   | { cause: 'WorkloadRestart'; error: string | undefined; rolling: readonly string[] | undefined }
   | { cause: 'NodeCredentials' | 'ExtensionCas'; error: string }

@@ -103,7 +103,10 @@ function progressOfRotation(plan: ClusterPlan, cluster: ClusterRow): OperationPr
   // A Talos upgrade may wait for a long time, and has its own operation.
   const awaitsOnlyUpgrade = isTrue(plan.conditions, 'Ready') && !isDone(plan.conditions, 'TalosUpToDate');
   const complete = isOver && (plan.complete || awaitsOnlyUpgrade);
-  const summary = (complete ? cluster.credentials?.rotationResult : undefined) ?? plan.explain.summary;
+  const keyWait = plan.explain.waiting.find(
+    ({ cause }) => cause === 'KeyPublication' || cause === 'TokenRenewal',
+  );
+  const summary = (complete ? cluster.credentials?.rotationResult : keyWait?.message) ?? plan.explain.summary;
   // A rotation goes on with the last good patches, so it fails only if a machine cannot take its own config.
   const isBlocked =
     plan.stuck.some(({ cause }) => cause === 'ConfigRejected') &&

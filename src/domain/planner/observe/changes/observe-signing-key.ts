@@ -1,5 +1,6 @@
 /** The two waits that let a rotation replace the service-account signing key without refusing a token that is in use. */
 import { ISSUER_CACHE_MS, TOKEN_RENEWAL_MS } from '../../../rotation/signing-key';
+import { formatTime } from '../../../shared/format-time';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import type { KeyMilestone } from '../../model/stored/secrets';
 
@@ -24,6 +25,17 @@ export function keyWaitOf(snapshot: ClusterSnapshot): KeyWait | undefined {
       return undefined;
   }
 }
+
+export const describeKeyWait = ({
+  cause,
+  until,
+}: {
+  readonly cause: KeyWait['cause'];
+  readonly until: Date;
+}): string =>
+  cause === 'KeyPublication'
+    ? `the new CAs and signing key start signing at ${formatTime(until)}, so that services which cache the issuer's keys know the new one`
+    : `the old CAs and signing key are accepted until at least ${formatTime(until)}, while kubelets renew pods' tokens: create token Secrets again before then`;
 
 function waitAfter(
   { cluster, now }: ClusterSnapshot,

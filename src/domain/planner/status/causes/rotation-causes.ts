@@ -3,6 +3,7 @@ import { EXTENSION_CONFIG_MAP } from '../../../rotation/credential-record';
 import { firstFew } from '../../../shared/first-few';
 import { formatTime } from '../../../shared/format-time';
 import type { RotationWait } from '../../model/wait';
+import { describeKeyWait } from '../../observe/changes/observe-signing-key';
 import { offerForce } from '../stuck-advice';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
 
@@ -48,14 +49,12 @@ export const ROTATION_CAUSES: CauseRules<RotationWait> = {
   KeyPublication: {
     summary:
       'the new signing key signs once the services that trust the cluster have had an hour to fetch it',
-    text: ({ until }) =>
-      `the new CAs and signing key start signing at ${formatTime(until)}, so that services which cache the issuer's keys know the new one`,
+    text: describeKeyWait,
     actor: 'nobody',
   },
   TokenRenewal: {
     summary: "the old signing key is dropped once kubelets have had an hour to renew pods' tokens",
-    text: ({ until }) =>
-      `the old CAs and signing key are accepted until ${formatTime(until)}, while kubelets renew pods' tokens: create token Secrets again before then`,
+    text: describeKeyWait,
     actor: 'nobody',
   },
   CertificateChain: {
