@@ -8,10 +8,15 @@ import { isLocked, type GroupWithAction, type PreviewedChange } from './machine-
 export const describeRenewalFirst = (hostnames: readonly string[]): string =>
   `Control-plane machines with stale pod statuses are first rebooted or replaced, one at a time: ${firstFew(hostnames)}`;
 
+/** `change` is undefined for a new cluster. */
 export function renewalFirst(
-  { before, after, machines }: PreviewedChange,
+  change: PreviewedChange | undefined,
   groups: readonly Pick<GroupWithAction, 'role' | 'action'>[],
 ): Consequence[] {
+  if (change === undefined) {
+    return [];
+  }
+  const { before, after, machines } = change;
   const stale = machines.filter(
     (machine) =>
       machine.conditions?.some(({ reason }) => reason === 'PodStatusesStale') === true &&

@@ -75,7 +75,7 @@ export function previewSync(
     consequences: [
       ...pendingConsequences(removals),
       ...(existing ? describeFate(fate, existing.spec, spec) : []),
-      ...(change ? renewalFirst(change, actions.groups) : []),
+      ...renewalFirst(change, actions.groups),
       ...listConsequences(before, spec, groups, machines, traits),
       ...objects,
       ...(refused ? [] : outcome.addresses.consequences),
