@@ -86,23 +86,26 @@ const MODULES = [
   'events',
   'backups',
   'clusters',
-  'quota',
+  'timeline',
   'service-addresses',
   'providers',
-  'offered-classes',
   'machines',
+  'quota',
   'tenancy',
   'identity',
   'invitations',
+  'tenants',
   'browser-sessions',
   'releases',
   'templates',
   'standbys',
   'upgrades',
   'maintenance',
+  'explain',
   'capacity',
-  'fleet-upgrades',
   'moves',
+  'fleet-upgrades',
+  'sites',
   'autoscaling',
   'exports',
   'fleet',
@@ -121,37 +124,6 @@ const MODULES = [
   'watch',
 ];
 
-/** The files of later modules that a module may still import. Each closes a cycle, so do not add to them. */
-const MODULE_CYCLES = {
-  access: ['tenancy/tenancy.module', 'tenancy/tenant.repository'],
-  events: ['clusters/existing-cluster', 'clusters/machines/admit-to-machine'],
-  backups: ['tenancy/tenancy.module', 'tenancy/tenant.repository'],
-  clusters: [
-    'tenancy/tenancy.module',
-    'tenancy/tenant.repository',
-    'maintenance/get-maintenance.query',
-    'maintenance/maintenance.schemas',
-  ],
-  quota: [
-    'offered-classes/offered-class.repository',
-    'offered-classes/offered-classes.module',
-    'offered-classes/visible-offers',
-  ],
-  'offered-classes': ['machines/machine-class.repository', 'machines/machines.schemas'],
-  tenancy: [
-    'identity/identity-providers',
-    'invitations/invitations.command',
-    'invitations/invitations.schemas',
-  ],
-  templates: ['standbys/standby-claims', 'standbys/standbys.module'],
-  'fleet-upgrades': [
-    'moves/convert.command',
-    'moves/move-targets',
-    'moves/move.command',
-    'moves/moves.module',
-  ],
-};
-
 const PLANNER = '^src/domain/planner/';
 /** The planner's shared layers, lowest first. Features come above them, and `status` above the features. */
 const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
@@ -167,7 +139,7 @@ const GRPC_TLS = '^src/platform/network/grpc-tls\\.ts$';
 const PROXY = '^src/platform/network/proxy/';
 
 /** Each folder of `parent` must be in the list, and may import only those before it. So the folders form no cycle. */
-function orderFolders({ parent, folders, list, advice, exceptions = {} }) {
+function orderFolders({ parent, folders, list, advice }) {
   const anyOf = (names) => `^src/${parent}/(${names.join('|')})/`;
   return [
     {
@@ -182,13 +154,7 @@ function orderFolders({ parent, folders, list, advice, exceptions = {} }) {
       comment: `src/${parent}/${folder} may import only the folders before it in ${list} in .dependency-cruiser.cjs. ${advice}`,
       severity: 'error',
       from: { path: anyOf([folder]), pathNot: TEST },
-      to: {
-        path: `^src/${parent}/`,
-        pathNot: [
-          anyOf(folders.slice(0, index + 1)),
-          ...(exceptions[folder] ?? []).map((file) => `^src/${parent}/${file}\\.ts$`),
-        ],
-      },
+      to: { path: `^src/${parent}/`, pathNot: anyOf(folders.slice(0, index + 1)) },
     })),
   ];
 }
@@ -252,7 +218,6 @@ module.exports = {
       folders: MODULES,
       list: 'MODULES',
       advice: 'Move what both need to src/domain, src/platform or src/database, or reorder the list.',
-      exceptions: MODULE_CYCLES,
     }),
     {
       name: 'modules-declare-ports',

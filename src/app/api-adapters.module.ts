@@ -32,7 +32,7 @@ import { RestTokenSecrets } from '../infrastructure/kubernetes/rest-token-secret
 import { TokenSecrets } from '../modules/clusters/ports/token-secrets';
 import { ClusterVolumes } from '../modules/clusters/ports/cluster-volumes';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
-import { IdentityProviders } from '../modules/identity/identity-providers';
+import { IdentityProviders } from '../modules/access/identity-providers';
 import { PlatformBackups, QueueReader, SecretKeyUse } from '../modules/installation/installation-state';
 import { BootImages } from '../modules/join-tokens/boot-images';
 import { AuditTokens } from '../modules/logs/audit-tokens';

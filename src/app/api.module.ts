@@ -10,7 +10,7 @@ import { ExportsModule } from '../modules/exports/exports.module';
 import { BrowserSessionsModule } from '../modules/browser-sessions/browser-sessions.module';
 import { ChecksModule } from '../modules/checks/checks.module';
 import { ClustersModule } from '../modules/clusters/clusters.module';
-import { EventsModule } from '../modules/events/events.module';
+import { ExplainModule } from '../modules/explain/explain.module';
 import { FleetUpgradesModule } from '../modules/fleet-upgrades/fleet-upgrades.module';
 import { FleetModule } from '../modules/fleet/fleet.module';
 import { FreezeModule } from '../modules/freeze/freeze.module';
@@ -26,7 +26,7 @@ import { MaintenanceModule } from '../modules/maintenance/maintenance.module';
 import { MonitoringModule } from '../modules/monitoring/monitoring.module';
 import { MovesModule } from '../modules/moves/moves.module';
 import { NotificationsModule } from '../modules/notifications/notifications.module';
-import { OfferedClassesModule } from '../modules/offered-classes/offered-classes.module';
+import { OfferedClassesModule } from '../modules/machines/offered-classes/offered-classes.module';
 import { OperationsModule } from '../modules/operations/operations.module';
 import { ClientSetupModule } from '../modules/client-setup/client-setup.module';
 import { OptionsModule } from '../modules/options/options.module';
@@ -35,6 +35,7 @@ import { QuotaModule } from '../modules/quota/quota.module';
 import { ReleasesModule } from '../modules/releases/releases.module';
 import { RemediationModule } from '../modules/remediation/remediation.module';
 import { ServiceAddressesModule } from '../modules/service-addresses/service-addresses.module';
+import { SitesModule } from '../modules/sites/sites.module';
 import { SizesModule } from '../modules/sizes/sizes.module';
 import { StandbysModule } from '../modules/standbys/standbys.module';
 import { StuckModule } from '../modules/stuck/stuck.module';
@@ -43,6 +44,8 @@ import { SupportModule } from '../modules/support/support.module';
 import { TalosAccessModule } from '../modules/talos-access/talos-access.module';
 import { TemplatesModule } from '../modules/templates/templates.module';
 import { TenancyModule } from '../modules/tenancy/tenancy.module';
+import { TenantsModule } from '../modules/tenants/tenants.module';
+import { TimelineModule } from '../modules/timeline/timeline.module';
 import { UpgradesModule } from '../modules/upgrades/upgrades.module';
 import { UsageModule } from '../modules/usage/usage.module';
 import { WatchModule } from '../modules/watch/watch.module';
@@ -58,6 +61,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     HttpModule,
     AccessModule,
     TenancyModule,
+    TenantsModule,
     IdentityModule,
     BrowserSessionsModule,
     InvitationsModule,
@@ -73,7 +77,8 @@ import { ApiAdaptersModule } from './api-adapters.module';
     ExportsModule,
     TalosAccessModule,
     OperationsModule,
-    EventsModule,
+    ExplainModule,
+    TimelineModule,
     MonitoringModule,
     LogsModule,
     NotificationsModule,
@@ -85,6 +90,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     CapacityModule,
     FleetUpgradesModule,
     MovesModule,
+    SitesModule,
     MaintenanceModule,
     FreezeModule,
     RemediationModule,

@@ -6,7 +6,7 @@ import { ManagedMachineNames } from '../../src/modules/talos-access/talos-cluste
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { until } from '../support/simulated-cloud';
-import { OfferedClassRepository } from '../../src/modules/offered-classes/offered-class.repository';
+import { OfferedClassRepository } from '../../src/modules/machines/offered-classes/offered-class.repository';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { GatewayPortRepository } from '../../src/modules/templates/gateway-port.repository';
 

@@ -6,7 +6,7 @@ import { readConfigFile, writeConfigFile } from '../../src/cli/config/config-fil
 import { personOf } from '../../src/infrastructure/oidc/person-of';
 import { repeatRevocations } from '../../src/infrastructure/prisma/platform-backups/repeat-revocations';
 import { TokenLookupRepository } from '../../src/modules/access/token-lookup.repository';
-import { IdentityProviders } from '../../src/modules/identity/identity-providers';
+import { IdentityProviders } from '../../src/modules/access/identity-providers';
 import { hashToken } from '../../src/platform/api-token';
 import { OidcIssuers } from '../../src/platform/config/oidc-issuers';
 import { FakeTerminal } from '../fakes/terminal';

@@ -6,7 +6,7 @@ import { STANDBY_TENANT_ID } from '../../src/domain/standbys/standby';
 import { MachineRequestRepository } from '../../src/modules/providers/machines/machine-request.repository';
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { PoolKeeper } from '../../src/modules/standbys/pool-keeper';
-import { StandbyRepository } from '../../src/modules/standbys/standby.repository';
+import { StandbyRepository } from '../../src/modules/templates/standbys/standby.repository';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi } from '../support/api';

@@ -138,7 +138,7 @@ describe('a change', () => {
     ['src/agent/providers/omni/omni-bridge.ts', 'omni'],
     ['src/infrastructure/prisma/provision/abandon-machines.ts', 'long'],
     ['src/infrastructure/prisma/provision/advance-move.ts', 'world'],
-    ['src/modules/moves/lost-site.command.ts', 'long'],
+    ['src/modules/sites/lost-site.command.ts', 'long'],
     ['src/domain/fleet-upgrades/rollout-rules.ts', 'long'],
     ['src/domain/clusters/turnover.ts', 'long'],
     ['package-lock.json', 'long'],

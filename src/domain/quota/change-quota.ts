@@ -1,5 +1,6 @@
 /** A partial update of a quota. Whatever it does not name stays as it is. */
 import { QUOTA_KINDS, type QuotaDefaults, type QuotaKind } from './check-quota';
+import type { SizeLimits } from './size-quotas';
 
 /** Removes a limit, so that its default applies. */
 export const USE_DEFAULT = 'default';
@@ -31,3 +32,10 @@ export function changeLimits<T>(stored: Entries<T>, change: Entries<Changed<T>> 
   const merged = Object.entries({ ...stored, ...change });
   return Object.fromEntries(merged.filter(([, limit]) => limit !== USE_DEFAULT)) as Entries<T>;
 }
+
+export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>> & {
+  /** Replaces the limits for offered classes; absent keeps them. */
+  readonly classes?: Readonly<Record<string, number>> | undefined;
+  /** Likewise for control-plane sizes. */
+  readonly sizes?: SizeLimits | undefined;
+};

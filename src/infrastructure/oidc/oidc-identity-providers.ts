@@ -7,7 +7,7 @@ import {
   type LoginChecks,
   type Person,
   type Unconfirmed,
-} from '../../modules/identity/identity-providers';
+} from '../../modules/access/identity-providers';
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
 import type { HttpProxy } from '../../platform/network/proxy/http-proxy';

@@ -1,6 +1,6 @@
 import { isAddress } from '../../domain/access/person';
 import { DomainError } from '../../domain/shared/errors';
-import type { Person } from '../../modules/identity/identity-providers';
+import type { Person } from '../../modules/access/identity-providers';
 import type { OidcIssuer } from '../../platform/config/oidc-issuers';
 
 /** `xms_edov` is Entra ID's optional claim that the owner of the address's domain is verified. It can be a string. */

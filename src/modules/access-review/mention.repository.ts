@@ -4,7 +4,7 @@ import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { Mention } from '../../domain/access/resolve-person';
 import { Prisma } from '../../generated/prisma/client';
-import { IdentityProviders } from '../identity/identity-providers';
+import { IdentityProviders } from '../access/identity-providers';
 import { bindingHolder } from '../tenancy/access-entry.repository';
 
 /** A creator counts too, because their logins are deleted long before their tokens end. */

@@ -19,7 +19,7 @@ import { DomainError } from '../../domain/shared/errors';
 import type { Invocation } from '../../platform/http/invocation';
 import { AccessChanges, type MarkedEntry } from '../tenancy/access-changes';
 import { AccessEntryRepository } from '../tenancy/access-entry.repository';
-import { TenantRepository } from '../tenancy/tenant.repository';
+import { TenantRepository } from '../access/tenant.repository';
 import { TokenRepository } from '../tenancy/token.repository';
 import { RevocationRepository } from './revocation.repository';
 

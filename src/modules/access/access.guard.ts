@@ -6,7 +6,7 @@ import { roleOn, type Principal, type TenantRef } from '../../domain/access/prin
 import { DomainError } from '../../domain/shared/errors';
 import { actorOf, setRequestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
-import { TenantRepository } from '../tenancy/tenant.repository';
+import { TenantRepository } from './tenant.repository';
 import { AnonymousRates } from './anonymous-rates';
 import { Authenticator } from './authenticator';
 import { RequestCredentials } from './credential';

@@ -5,7 +5,6 @@ import { Lifecycle } from '../../platform/lifecycle/lifecycle';
 import { provide } from '../../platform/provide';
 import { FreezeGuard } from '../freeze/freeze.guard';
 import { FreezeModule } from '../freeze/freeze.module';
-import { TenancyModule } from '../tenancy/tenancy.module';
 import { AccessGuard } from './access.guard';
 import { AnonymousRates } from './anonymous-rates';
 import { Authenticator } from './authenticator';
@@ -21,11 +20,13 @@ import { RequestRates } from './request-rates';
 import { SessionCookie } from './session-cookie';
 import { SupportTrail } from './support-trail';
 import { TenantStateGuard } from './tenant-state.guard';
+import { TenantRepository } from './tenant.repository';
 import { TokenLookupRepository } from './token-lookup.repository';
 
 @Module({
-  imports: [FreezeModule, TenancyModule],
+  imports: [FreezeModule],
   providers: [
+    TenantRepository,
     TokenLookupRepository,
     provide(SessionCookie, [Config], ({ values }) => new SessionCookie(values.PUBLIC_URL)),
     Authenticator,

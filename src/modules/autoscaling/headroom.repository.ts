@@ -3,7 +3,7 @@ import { isOfferSafe } from '../../domain/providers/check-offer';
 import { DEFAULT_QUOTA } from '../../domain/quota/check-quota';
 import { countMachines } from '../../domain/quota/offered-machines';
 import type { Prisma } from '../../generated/prisma/client';
-import { readOffers } from '../offered-classes/offered-class.repository';
+import { readOffers } from '../machines/offered-classes/offered-class.repository';
 
 /** Counts as a sync does, but with the system login. */
 export async function readHeadroom(tx: Prisma.TransactionClient, tenantId: string): Promise<Headroom> {

@@ -12,7 +12,7 @@ import { writeDeparture } from '../../database/statements/write-departure';
 import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clusterChanged, writeOutbox } from '../../database/statements/write-outbox';
 import { readHeadroom } from './headroom.repository';
-import { quotaLock } from '../quota/quota.repository';
+import { quotaLock } from '../../database/quota-lock';
 
 type Tx = Prisma.TransactionClient;
 

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { AccessModule } from '../access/access.module';
 import { ExportGate } from './export-gate';
-import { TenancyModule } from '../tenancy/tenancy.module';
+import { TenantRepository } from '../access/tenant.repository';
 import { BackupBucketRepository } from './backup-bucket.repository';
 import { RemoveBackupBucketHandler, SetBackupBucketHandler } from './backup-buckets.command';
 import { BackupBucketsController } from './backup-buckets.controller';
@@ -14,11 +14,12 @@ import { FollowBackupDownloadHandler } from './follow-backup-download.command';
 import { ListBackupsHandler, SummarizeBackupsHandler } from './list-backups.query';
 
 @Module({
-  imports: [AccessModule, TenancyModule],
+  imports: [AccessModule],
   controllers: [BackupsController, BackupBucketsController],
   providers: [
     BackupBucketRepository,
     BackupRepository,
+    TenantRepository,
     BackupLinks,
     ExportGate,
     ListBackupsHandler,

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { refuseExport } from '../../domain/exports/export-policy';
 import { Config } from '../../platform/config/config';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { TenantRepository } from '../tenancy/tenant.repository';
+import { TenantRepository } from '../access/tenant.repository';
 
 @Injectable()
 export class ExportGate {

@@ -21,11 +21,8 @@ import {
 import { presentClusterSummary, summarizeClusters } from './cluster-summary.schemas';
 import { DeleteCluster } from './commands/delete-cluster.command';
 import { IssueKubeconfig } from './commands/issue-kubeconfig.command';
-import { explainCluster, presentExplain } from './explain.schemas';
-import { callerOf } from './machines/admit-to-machine';
 import {
   CountClusters,
-  ExplainCluster,
   GetCluster,
   GetStoredCluster,
   ListClusterMachines,
@@ -89,14 +86,6 @@ export class ClustersController {
     return new HttpResponse(presentOperation(operation, call.principal), {
       headers: operationHeaders(call.tenant, operation),
     });
-  }
-
-  @Route(explainCluster)
-  async explain(@Checked() call: Call<typeof explainCluster>): Promise<ResponseOf<typeof explainCluster>> {
-    return presentExplain(
-      await this.queries.execute(new ExplainCluster(invocationOf(call), callerOf(call), call.params.cluster)),
-      call,
-    );
   }
 
   @Route(listClusterMachines)

@@ -2,7 +2,7 @@ import { Module } from '@nestjs/common';
 import { BackupRepository } from '../backups/backup.repository';
 import { EventsModule } from '../events/events.module';
 import { OperationsModule } from '../operations/operations.module';
-import { TenancyModule } from '../tenancy/tenancy.module';
+import { TenantRepository } from '../access/tenant.repository';
 import { ClusterBackupController } from './cluster-backup.controller';
 import { ClusterControlController } from './cluster-control.controller';
 import { ClusterOperations } from './cluster-operations';
@@ -23,18 +23,15 @@ import { SetDeletionProtectionHandler } from './commands/set-deletion-protection
 import { TerminateClusterHandler } from './commands/terminate-cluster.command';
 import { ConfigsController } from './configs/configs.controller';
 import { GetMachineConfigsHandler, ListReadOnlyPatchesHandler } from './configs/configs.query';
-import { ControlPlaneController } from './control-plane.controller';
 import { MachineControlController } from './machines/machine-control.controller';
 import { OperatorNotices } from './operator-notices';
 import {
   CountClustersHandler,
-  ExplainClusterHandler,
   GetClusterHandler,
   GetStoredClusterHandler,
   ListClusterMachinesHandler,
   ListClustersHandler,
 } from './queries/clusters.query';
-import { GetControlPlaneHandler } from './queries/control-plane.query';
 import {
   PreviewDefragmentationHandler,
   PreviewMachineActionHandler,
@@ -50,18 +47,18 @@ import { WindowOverrides } from './window-overrides';
 import { CancelRestoreHandler } from './commands/cancel-restore.command';
 
 @Module({
-  imports: [EventsModule, OperationsModule, TenancyModule],
+  imports: [EventsModule, OperationsModule],
   controllers: [
     ClusterBackupController,
     ClustersController,
     ClusterControlController,
     ConfigsController,
-    ControlPlaneController,
     MachineControlController,
   ],
   providers: [
     BackupAvailability,
     BackupRepository,
+    TenantRepository,
     BackupStoreRepository,
     ClusterRepository,
     ClusterMachineRepository,
@@ -85,12 +82,10 @@ import { CancelRestoreHandler } from './commands/cancel-restore.command';
     ListClustersHandler,
     GetClusterHandler,
     GetStoredClusterHandler,
-    ExplainClusterHandler,
     PreviewResumeHandler,
     PreviewMachineActionHandler,
     PreviewProtectionHandler,
     PreviewDefragmentationHandler,
-    GetControlPlaneHandler,
     GetMachineConfigsHandler,
     ListReadOnlyPatchesHandler,
     RepairMachineHandler,

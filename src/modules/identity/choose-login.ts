@@ -1,7 +1,7 @@
 import { chooseGrant } from '../../domain/access/choose-binding';
 import { describeGroups } from '../../domain/access/describe-groups';
 import { DomainError } from '../../domain/shared/errors';
-import type { Person } from './identity-providers';
+import type { Person } from '../access/identity-providers';
 import type { OfferedRole } from './sign-in.repository';
 
 export interface LoginScope {

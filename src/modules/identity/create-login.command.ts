@@ -7,7 +7,7 @@ import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { TenantRepository } from '../tenancy/tenant.repository';
+import { TenantRepository } from '../access/tenant.repository';
 import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
 import { loggingFailure } from './log-failed-login';
 import { loginName } from './login-name';

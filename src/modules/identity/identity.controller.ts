@@ -10,7 +10,7 @@ import { invocationOf } from '../../platform/http/invocation-of';
 import { answerRemoval, type RemovalAnswer } from '../tenancy/access-entry.schemas';
 import { CreateLogin } from './create-login.command';
 import { EndLogin } from './end-login.command';
-import { IdentityProviders } from './identity-providers';
+import { IdentityProviders } from '../access/identity-providers';
 import {
   beginDeviceLogin,
   beginLogin,

@@ -5,7 +5,7 @@ import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names'
 import { declareRoute } from '../../platform/http/route';
 import { REMOVAL_RESPONSES } from '../tenancy/access-entry.schemas';
 import { RoleChangeBody } from '../tenancy/tokens.schemas';
-import type { Issuer } from './identity-providers';
+import type { Issuer } from '../access/identity-providers';
 import type { Member } from './member';
 
 /** A PKCE challenge (RFC 7636): 32 bytes in base64url. */

@@ -8,7 +8,7 @@ import { subjectOf } from '../../domain/access/person';
 import { bindsTo, personalGroup, type SignedInPerson } from '../../domain/access/personal-role';
 import { describeBinding } from '../../domain/notifications/role-bound';
 import { newId } from '../../platform/ids';
-import type { Issuer, Person } from './identity-providers';
+import type { Issuer, Person } from '../access/identity-providers';
 import { RoleBindingRepository } from './role-binding.repository';
 import { SignInRepository, type OfferedRole } from './sign-in.repository';
 

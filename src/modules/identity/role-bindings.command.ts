@@ -17,7 +17,7 @@ import { auditedRole, RoleChanges, type RoleChange } from '../tenancy/role-chang
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
-import { IdentityProviders, type Issuer } from './identity-providers';
+import { IdentityProviders, type Issuer } from '../access/identity-providers';
 import { LoginRoles } from './login-roles';
 import { memberOf, type Member } from './member';
 import { refuseDuringUpgrade } from './refuse-during-upgrade';

@@ -13,7 +13,7 @@ import type { Prisma } from '../../generated/prisma/client';
 import { newId } from '../../platform/ids';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
-import type { Person, Realm } from './identity-providers';
+import type { Person, Realm } from '../access/identity-providers';
 import { BINDING_IN_FORCE, type BindingInForce } from './role-binding.repository';
 
 export interface OfferedRole extends BindingInForce {

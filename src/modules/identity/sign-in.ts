@@ -13,7 +13,7 @@ import {
   type Issuer,
   type Person,
   type Unconfirmed,
-} from './identity-providers';
+} from '../access/identity-providers';
 import { loggingFailure } from './log-failed-login';
 import { People } from './people';
 import { SignInRepository } from './sign-in.repository';

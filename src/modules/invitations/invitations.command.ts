@@ -6,7 +6,7 @@ import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { PublicUrl } from '../identity/admit-redirect';
-import { hasIssuer, IdentityProviders } from '../identity/identity-providers';
+import { hasIssuer, IdentityProviders } from '../access/identity-providers';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';

@@ -5,7 +5,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { hashToken } from '../../platform/api-token';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { InviterRepository } from '../tenancy/inviter.repository';
-import { TenantRepository, type TenantRow } from '../tenancy/tenant.repository';
+import { TenantRepository, type TenantRow } from '../access/tenant.repository';
 import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
 

@@ -1,6 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { DomainError } from '../../domain/shared/errors';
-import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
+import { OfferedClassRepository } from './offered-classes/offered-class.repository';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { Outbox } from '../../database/outbox';

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
+import { OfferedClassesModule } from './offered-classes/offered-classes.module';
 import { CreateMachineClassHandler, DeleteMachineClassHandler } from './machine-class.command';
 import { MachineClassRepository } from './machine-class.repository';
 import { LabelMachineHandler, RemoveMachineHandler } from './machine.command';

@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
-import { visibleOffers } from '../offered-classes/visible-offers';
+import { OfferedClassRepository } from './offered-classes/offered-class.repository';
+import { visibleOffers } from './offered-classes/visible-offers';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { MachineClassRepository } from './machine-class.repository';
 import {

@@ -1,29 +1,15 @@
 import { Controller } from '@nestjs/common';
-import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { callerOf } from '../clusters/machines/admit-to-machine';
-import { presentDryRun } from '../clusters/dry-run.schemas';
-import { presentFleetUpgrade } from '../fleet-upgrades/fleet-upgrades.schemas';
-import { startOrPreview, type Started } from '../fleet-upgrades/start-or-preview';
+import { CommandBus } from '@nestjs/cqrs';
 import { invocationOf } from '../../platform/http/invocation-of';
-import { DeclareProviderLost, WithdrawProviderLoss } from './lost-site.command';
+import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
+import { presentDryRun } from '../clusters/dry-run.schemas';
+import { callerOf } from '../clusters/machines/admit-to-machine';
 import { MoveControlPlane } from './move.command';
-import {
-  declareProviderLost,
-  drainProvider,
-  moveControlPlane,
-  toDrainRequest,
-  withdrawProviderLoss,
-} from './moves.schemas';
-import { PreviewProviderAction } from './provider-preview.query';
-import { previewProviderAction, type ProviderPreview } from './provider-preview.schemas';
+import { moveControlPlane } from './moves.schemas';
 
 @Controller()
 export class MovesController {
-  constructor(
-    private readonly commands: CommandBus,
-    private readonly queries: QueryBus,
-  ) {}
+  constructor(private readonly commands: CommandBus) {}
 
   @Route(moveControlPlane)
   async move(@Checked() call: Call<typeof moveControlPlane>): Promise<ResponseOf<typeof moveControlPlane>> {
@@ -35,28 +21,5 @@ export class MovesController {
       request,
     );
     return presentDryRun(await this.commands.execute(command));
-  }
-
-  @Route(previewProviderAction)
-  preview(@Checked() call: Call<typeof previewProviderAction>): Promise<ProviderPreview> {
-    return this.queries.execute(new PreviewProviderAction(call.tenant.id, call.params.name, call.query));
-  }
-
-  @Route(drainProvider)
-  drain(@Checked() call: Call<typeof drainProvider>): Promise<Started> {
-    return startOrPreview(this.commands, this.queries, call, toDrainRequest(call.params.name, call.body));
-  }
-
-  @Route(declareProviderLost)
-  async declareLost(
-    @Checked() call: Call<typeof declareProviderLost>,
-  ): Promise<ResponseOf<typeof declareProviderLost>> {
-    const command = new DeclareProviderLost(invocationOf(call), call.params.name, call.body);
-    return presentFleetUpgrade(await this.commands.execute(command));
-  }
-
-  @Route(withdrawProviderLoss)
-  async withdrawLoss(@Checked() call: Call<typeof withdrawProviderLoss>): Promise<void> {
-    await this.commands.execute(new WithdrawProviderLoss(invocationOf(call), call.params.name));
   }
 }

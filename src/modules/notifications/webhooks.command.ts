@@ -10,7 +10,7 @@ import {
 import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { TenantRepository } from '../tenancy/tenant.repository';
+import { TenantRepository } from '../access/tenant.repository';
 import { WebhookNetworks } from './webhook-networks';
 import { newSigningSecret } from './webhook-request';
 import { WebhookSecrets } from './webhook-secrets';

@@ -8,7 +8,7 @@ import type { Invocation } from '../../platform/http/invocation';
 import { existingProvider } from './existing-provider';
 import { PlacementRepository } from './placement.repository';
 import { TenantProviderRepository } from './tenant-provider.repository';
-import { lockQuota } from '../quota/quota.repository';
+import { lockQuota } from '../../database/quota-lock';
 
 /** Deletes a tenant's provider that no class or cluster uses. */
 export class DeleteTenantProvider extends Command<void> {

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { QuotaChange } from '../../domain/quota/change-quota';
 import { OTHER_SIZES } from '../../domain/quota/size-quotas';
 import { DomainError } from '../../domain/shared/errors';
-import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
+import { OfferedClassRepository } from '../machines/offered-classes/offered-class.repository';
 import { SizeRepository } from '../sizes/size.repository';
 
 /** Checks that the offered classes and the sizes which a quota names exist. */

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
+import { OfferedClassesModule } from '../machines/offered-classes/offered-classes.module';
 import { SizeRepository } from '../sizes/size.repository';
 import { QuotaController } from './quota.controller';
 import { QuotaNames } from './quota-names';

@@ -9,17 +9,16 @@ import {
 } from '../../domain/quota/check-quota';
 import { DomainError } from '../../domain/shared/errors';
 import { acrossTenant, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
+import { lockQuota } from '../../database/quota-lock';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { Prisma } from '../../generated/prisma/client';
-import { changeAmounts, changeLimits, type QuotaChange } from '../../domain/quota/change-quota';
+import {
+  changeAmounts,
+  changeLimits,
+  type QuotaChange,
+  type QuotaLimits,
+} from '../../domain/quota/change-quota';
 import { NO_SIZE_LIMITS, type SizeLimits } from '../../domain/quota/size-quotas';
-
-export type QuotaLimits = Readonly<Partial<Record<QuotaKind, number | undefined>>> & {
-  /** Replaces the limits for offered classes; absent keeps them. */
-  readonly classes?: Readonly<Record<string, number>> | undefined;
-  /** Likewise for control-plane sizes. */
-  readonly sizes?: SizeLimits | undefined;
-};
 
 @Injectable()
 export class QuotaRepository {
@@ -104,12 +103,4 @@ async function standing(tx: TenantTx): Promise<{ readonly limits: Amounts; reado
   }
   const { limits, ...used } = found;
   return { limits: limitsOf(limits), used };
-}
-
-/** Serializes the tenant's quota checks until the transaction ends. */
-export const quotaLock = (tenantId: string): Prisma.Sql =>
-  Prisma.sql`SELECT pg_advisory_xact_lock(hashtextextended('quota:' || ${tenantId}, 0))`;
-
-export async function lockQuota(tx: TenantTx): Promise<void> {
-  await clientOf(tx).$executeRaw(quotaLock(tx.tenantId));
 }

@@ -1,8 +1,8 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Amounts } from '../../domain/quota/check-quota';
 import { countMachines } from '../../domain/quota/offered-machines';
-import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
-import { visibleOffers } from '../offered-classes/visible-offers';
+import { OfferedClassRepository } from '../machines/offered-classes/offered-class.repository';
+import { visibleOffers } from '../machines/offered-classes/visible-offers';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import {
   countControlPlanes,

@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { admitSize, formerSizesAfterResize, limitOfSize } from '../../domain/quota/size-quotas';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { SizeQuotaRepository } from './size-quota.repository';
-import { lockQuota } from './quota.repository';
+import { lockQuota } from '../../database/quota-lock';
 
 interface SizeChange {
   readonly spec: ClusterSpec;

@@ -4,7 +4,8 @@ import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { changeAmounts, changeLimits, type QuotaChange } from '../../domain/quota/change-quota';
 import { NO_QUOTA_DEFAULTS, type QuotaDefaults } from '../../domain/quota/check-quota';
-import { QuotaRepository, type QuotaLimits } from './quota.repository';
+import { QuotaRepository } from './quota.repository';
+import type { QuotaLimits } from '../../domain/quota/change-quota';
 import { QuotaDefaultsRepository } from './quota-defaults.repository';
 import { QuotaNames } from './quota-names';
 

@@ -9,7 +9,7 @@ import {
 } from '../../domain/service-addresses/plan-addresses';
 import { DomainError } from '../../domain/shared/errors';
 import { ServiceAddressRepository } from './service-address.repository';
-import { lockQuota } from '../quota/quota.repository';
+import { lockQuota } from '../../database/quota-lock';
 
 type Change = Omit<AddressChange, 'tenantId'>;
 

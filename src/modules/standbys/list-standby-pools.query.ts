@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Inventory } from '../../domain/standbys/plan-pools';
-import { StandbyInventory } from './standby-inventory';
-import { StandbyRepository, type PoolRow } from './standby.repository';
+import { StandbyInventory } from '../templates/standbys/standby-inventory';
+import { StandbyRepository, type PoolRow } from '../templates/standbys/standby.repository';
 
 export class ListStandbyPools extends Query<Inventory<PoolRow>> {}
 

@@ -10,9 +10,9 @@ import { DeleteCluster } from '../clusters/commands/delete-cluster.command';
 import { FreezeRepository } from '../freeze/freeze.repository';
 import { SyncTemplate } from '../templates/commands/sync-template.command';
 import type { Invocation } from '../../platform/http/invocation';
-import { StandbyInventory } from './standby-inventory';
+import { StandbyInventory } from '../templates/standbys/standby-inventory';
 import { standbyTemplate, StandbyTemplates } from './standby-templates';
-import { StandbyRepository, type PoolRow } from './standby.repository';
+import { StandbyRepository, type PoolRow } from '../templates/standbys/standby.repository';
 
 const invocation = (): Invocation => ({ tenantId: STANDBY_TENANT_ID, actor: 'platform', requestId: newId() });
 

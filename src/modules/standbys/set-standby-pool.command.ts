@@ -5,7 +5,7 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { StandbyTemplates } from './standby-templates';
-import { StandbyRepository, type PoolKey } from './standby.repository';
+import { StandbyRepository, type PoolKey } from '../templates/standbys/standby.repository';
 
 /** Sets how many standbys a pool keeps. A count of 0 removes the pool. */
 export class SetStandbyPool extends Command<void> {

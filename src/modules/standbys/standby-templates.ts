@@ -8,7 +8,7 @@ import { chooseStarterVersions } from '../../domain/versions/choose-starter-vers
 import { VersionRules } from '../releases/version-rules';
 import type { TemplateSource } from '../templates/ports/template-compiler';
 import { CheckTemplate } from '../templates/queries/check-template.query';
-import type { PoolKey } from './standby.repository';
+import type { PoolKey } from '../templates/standbys/standby.repository';
 import { formatViolation } from '../../domain/shared/display-labels';
 
 /** A standby has no data, so its backups start with the claim. These lines become part of the Cluster document. */

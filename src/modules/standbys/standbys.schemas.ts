@@ -5,7 +5,7 @@ import { resourcesOf } from '../../domain/sizes/size-tiers';
 import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { ForceEndBody } from '../clusters/machines/machine-control.schemas';
-import type { PoolRow } from './standby.repository';
+import type { PoolRow } from '../templates/standbys/standby.repository';
 
 const Version = z.strictObject({
   version: z.string(),

@@ -16,9 +16,9 @@ import type { ReadOnlyPatch } from '../../domain/platform-config/read-only-patch
 import type { ResponseOf } from '../../platform/http/route';
 import type { presentCluster, presentClusterMachine } from '../clusters/clusters.schemas';
 import type { getMachineConfigs } from '../clusters/configs/configs.schemas';
-import type { presentExplain } from '../clusters/explain.schemas';
-import type { presentControlPlane } from '../clusters/present-control-plane';
-import type { presentTimelineEntry } from '../events/timeline.schemas';
+import type { presentExplain } from '../explain/explain.schemas';
+import type { presentControlPlane } from '../explain/present-control-plane';
+import type { presentTimelineEntry } from '../timeline/timeline.schemas';
 import type { presentFleet, presentFleetAgent, presentFleetCluster } from '../fleet/fleet.schemas';
 import type { presentRequestSet } from '../fleet/request-sets.schemas';
 import type { presentFreeze } from '../freeze/freeze.schemas';

@@ -7,8 +7,8 @@ import { countMachines, withWanted, type ClassHolding } from '../../domain/quota
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
 import { TemplateReferencesRepository } from './template-references.repository';
-import { OfferedClassRepository } from '../offered-classes/offered-class.repository';
-import { visibleOffers, type VisibleOffer } from '../offered-classes/visible-offers';
+import { OfferedClassRepository } from '../machines/offered-classes/offered-class.repository';
+import { visibleOffers, type VisibleOffer } from '../machines/offered-classes/visible-offers';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
 import { currentReach } from '../../database/cluster-reach';
 import type { TenantTx } from '../../database/tenant-unit-of-work';

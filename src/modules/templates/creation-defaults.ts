@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { managedDefaults, type ManagedDefaults } from '../../domain/clusters/installation-profile';
 import { Config } from '../../platform/config/config';
 import { PLATFORM_TENANT } from '../tenancy/bootstrap-installation.command';
-import { TenantRepository } from '../tenancy/tenant.repository';
+import { TenantRepository } from '../access/tenant.repository';
 
 /** Reads what a new cluster takes from the installation. */
 @Injectable()

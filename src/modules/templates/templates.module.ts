@@ -5,14 +5,13 @@ import { EventRepository } from '../events/event.repository';
 import { ExportGate } from '../backups/export-gate';
 import { ExportLog } from '../backups/export-log';
 import { EventsModule } from '../events/events.module';
-import { OfferedClassesModule } from '../offered-classes/offered-classes.module';
+import { OfferedClassesModule } from '../machines/offered-classes/offered-classes.module';
 import { OperationsModule } from '../operations/operations.module';
 import { TenantProviderRepository } from '../providers/tenant-provider.repository';
 import { QuotaModule } from '../quota/quota.module';
 import { ReleasesModule } from '../releases/releases.module';
 import { ServiceAddressesModule } from '../service-addresses/service-addresses.module';
 import { SizesModule } from '../sizes/sizes.module';
-import { StandbysModule } from '../standbys/standbys.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
 import { BackupWaivers } from './backup-waivers';
 import { ChangeFacts } from './change-facts';
@@ -47,6 +46,9 @@ import { TemplateReferencesRepository } from './template-references.repository';
 import { RestoreAdmission } from './restore-admission';
 import { ScaleClusterController } from './scale-cluster.controller';
 import { StoredTemplate } from './stored-template';
+import { StandbyClaims } from './standbys/standby-claims';
+import { StandbyInventory } from './standbys/standby-inventory';
+import { StandbyRepository } from './standbys/standby.repository';
 import { TemplatesController } from './templates.controller';
 
 @Module({
@@ -59,7 +61,6 @@ import { TemplatesController } from './templates.controller';
     ReleasesModule,
     ServiceAddressesModule,
     SizesModule,
-    StandbysModule,
     TenancyModule,
   ],
   controllers: [TemplatesController, ScaleClusterController, CreateClusterController],
@@ -89,6 +90,9 @@ import { TemplatesController } from './templates.controller';
     SubnetCheck,
     MachineNetworkRepository,
     RequestedClassRepository,
+    StandbyClaims,
+    StandbyInventory,
+    StandbyRepository,
     StoredTemplate,
     SyncTemplateHandler,
     ScaleClusterHandler,
@@ -100,6 +104,6 @@ import { TemplatesController } from './templates.controller';
     CompileTemplateHandler,
     ListRevisionsHandler,
   ],
-  exports: [ManagedCatalogue, StoredTemplate],
+  exports: [ManagedCatalogue, StandbyInventory, StandbyRepository, StoredTemplate],
 })
 export class TemplatesModule {}

@@ -9,7 +9,7 @@ import { asStaff } from '../../domain/access/staff-actor';
 import type { Invocation } from '../../platform/http/invocation';
 import { AccessEntryRepository } from './access-entry.repository';
 import { InviterRepository, type EndedInvitation } from './inviter.repository';
-import { TenantRepository } from './tenant.repository';
+import { TenantRepository } from '../access/tenant.repository';
 import { TokenRepository } from './token.repository';
 
 export type MarkedEntry = AccessEntry & DeletedClusters;

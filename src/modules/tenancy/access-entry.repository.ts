@@ -5,7 +5,7 @@ import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { ACCESS_KINDS, type AccessEntry } from '../../domain/access/access-entry';
 import { Prisma } from '../../generated/prisma/client';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-import { IdentityProviders } from '../identity/identity-providers';
+import { IdentityProviders } from '../access/identity-providers';
 
 /** The holder of a row of `role_bindings`, as in `resolve-person.ts`. Where groups are addresses, each is one person. */
 export function bindingHolder({ issuers }: IdentityProviders): Prisma.Sql {

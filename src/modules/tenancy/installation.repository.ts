@@ -10,7 +10,7 @@ import { clientOf, inTenant } from '../../database/prisma/prisma-tenant-unit-of-
 import { NEW_PROVIDER_ISOLATION } from '../../domain/shared/isolation-choice';
 import { newId } from '../../platform/ids';
 import type { QuotaDefaults } from '../../domain/quota/check-quota';
-import { createFirstQuota } from '../quota/quota-defaults.repository';
+import { createFirstQuota } from '../../database/statements/first-quota';
 
 export interface TenantSeed {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** An API that has one object of each kind. Every other system is a fake, or the loopback server of the test. */
 import { findAccessRow } from '../../../src/domain/access/access-matrix';
 import { CheckApis, type CheckApi } from '../../../src/modules/checks/check-api';
-import { IdentityProviders } from '../../../src/modules/identity/identity-providers';
+import { IdentityProviders } from '../../../src/modules/access/identity-providers';
 import { newId } from '../../../src/platform/ids';
 import { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
 import { WebhookReceiver } from '../../fakes/webhook-receiver';

@@ -8,7 +8,7 @@ import {
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
-import { TenantRepository } from '../../tenancy/tenant.repository';
+import { TenantRepository } from '../../access/tenant.repository';
 import type { Caller } from '../machines/admit-to-machine';
 import { BackupAvailability } from '../backup-availability';
 import { ClusterOperations } from '../cluster-operations';

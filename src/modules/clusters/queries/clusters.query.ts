@@ -1,8 +1,7 @@
-import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { currentReach } from '../../../database/cluster-reach';
 import { batched } from '../../../platform/batching';
 import type { Page, PageRequest } from '../../../platform/http/paging';
-import { GetMaintenance, type ClusterMaintenance } from '../../maintenance/get-maintenance.query';
 import { TenantUnitOfWork, type TenantReader } from '../../../database/tenant-unit-of-work';
 import type {
   ClusterFilter,
@@ -10,17 +9,12 @@ import type {
   ClusterMachineRow,
   ClusterOverview,
   ClusterRow,
-  ReplacementRow,
 } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing } from '../existing-cluster';
-import { admitToCluster, type Caller } from '../machines/admit-to-machine';
-import { AuditLog } from '../../../database/audit-log';
-import { isPlatformRole } from '../../../domain/access/roles';
-import type { Invocation } from '../../../platform/http/invocation';
 
-const findCluster = async (
+export const findCluster = async (
   clusters: ClusterRepository,
   reader: TenantReader,
   name: string,
@@ -112,54 +106,6 @@ export class GetClusterHandler implements IQueryHandler<GetCluster> {
     return currentReach() === undefined
       ? existing(await this.findInBatch(name, tenantId), name)
       : findCluster(this.clusters, this.work.reader(tenantId), name);
-  }
-}
-
-export interface ExplainedCluster {
-  readonly row: ClusterRow;
-  /** Machine replacements, newest first. */
-  readonly replacements: readonly ReplacementRow[];
-  readonly maintenance: ClusterMaintenance;
-}
-
-export class ExplainCluster extends Query<ExplainedCluster> {
-  constructor(
-    readonly invocation: Invocation,
-    readonly caller: Caller,
-    readonly name: string,
-  ) {
-    super();
-  }
-}
-
-@QueryHandler(ExplainCluster)
-export class ExplainClusterHandler implements IQueryHandler<ExplainCluster> {
-  constructor(
-    private readonly work: TenantUnitOfWork,
-    private readonly clusters: ClusterRepository,
-    private readonly machines: ClusterMachineRepository,
-    private readonly audit: AuditLog,
-    private readonly queries: QueryBus,
-  ) {}
-
-  async execute({ invocation, caller, name }: ExplainCluster): Promise<ExplainedCluster> {
-    const { tenantId } = invocation;
-    if (isPlatformRole(caller.role)) {
-      await this.work.run(tenantId, async (tx) => {
-        admitToCluster(
-          caller,
-          { resource: 'cluster', verb: 'explain' },
-          await findCluster(this.clusters, tx, name),
-        );
-        await this.audit.allowed(tx, invocation, 'cluster.explain', `cluster/${name}`);
-      });
-    }
-    const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
-    return this.work.run(tenantId, async (tx) => ({
-      row: await this.clusters.withCurrentVerdict(tx, maintenance.cluster),
-      replacements: await this.machines.lastReplacements(tx, maintenance.cluster.id),
-      maintenance,
-    }));
   }
 }
 

@@ -26,7 +26,7 @@ import { hasStoppedUpgrade, holdAfterSync, kindsOfSync } from '../../clusters/up
 import { WindowOverrides } from '../../clusters/window-overrides';
 import { ExportLog } from '../../backups/export-log';
 import type { OperationRow } from '../../operations/operation.repository';
-import { StandbyClaims } from '../../standbys/standby-claims';
+import { StandbyClaims } from '../standbys/standby-claims';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';

@@ -7,7 +7,7 @@ import { removalConsequences } from '../../../domain/preview/volume-consequences
 import { DomainError } from '../../../domain/shared/errors';
 import { Config } from '../../../platform/config/config';
 import { BackupContents } from '../../backups/backup-contents';
-import { StandbyClaims } from '../../standbys/standby-claims';
+import { StandbyClaims } from '../standbys/standby-claims';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ChangeFacts, effectsOf, type MachineFacts } from '../change-facts';
 import { GatewayPortRepository } from '../gateway-port.repository';

@@ -18,12 +18,18 @@ import { presentBackup } from '../backups/backups.schemas';
 import type { OperationKind } from '../../domain/operations/step-table';
 import { isVisibleToStaff, type OperationRow } from '../operations/operation.repository';
 import { presentOperation } from '../operations/operations.schemas';
-import type { ClusterMachineRow } from './cluster-rows';
-import { presentCluster, presentClusterMachine } from './clusters.schemas';
+import type { ClusterMachineRow } from '../clusters/cluster-rows';
+import { presentCluster, presentClusterMachine } from '../clusters/clusters.schemas';
 import { PLANE_ACTIONS, PLANE_MACHINE_ACTIONS, type ControlPlaneView } from './control-plane.schemas';
-import { judged, refuseBackup, refuseOthersPause, refuseRole, type Viewer } from './evaluate-cluster-actions';
+import {
+  judged,
+  refuseBackup,
+  refuseOthersPause,
+  refuseRole,
+  type Viewer,
+} from '../clusters/evaluate-cluster-actions';
 import { presentExplain } from './explain.schemas';
-import type { ControlPlaneState } from './queries/control-plane.query';
+import type { ControlPlaneState } from './control-plane.query';
 import { servingMembers } from '../../domain/planner/observe/etcd/observe-etcd-space';
 import { refuseMaintenance, refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
 import { refuseSecondReplacement } from '../../domain/planner/status/refuse-replacement';

@@ -1,9 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { admitOffer } from '../../domain/providers/check-offer';
-import { AuditLog } from '../../database/audit-log';
-import { PlacementRepository } from '../providers/placement.repository';
-import type { Invocation } from '../../platform/http/invocation';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { admitOffer } from '../../../domain/providers/check-offer';
+import { AuditLog } from '../../../database/audit-log';
+import { PlacementRepository } from '../../providers/placement.repository';
+import type { Invocation } from '../../../platform/http/invocation';
+import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { OfferedClassRepository, type NewOfferedClass } from './offered-class.repository';
 
 export class CreateOfferedClass extends Command<void> {

@@ -1,4 +1,4 @@
-import { countMachines } from '../../domain/quota/offered-machines';
+import { countMachines } from '../../../domain/quota/offered-machines';
 import type { TenantOffers } from './offered-class.repository';
 
 export type VisibleOffer = TenantOffers['classes'][number] & { readonly used: number };

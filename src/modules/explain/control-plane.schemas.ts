@@ -7,8 +7,8 @@ import { Count, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { BackupView } from '../backups/backups.schemas';
 import { OperationView } from '../operations/operations.schemas';
-import { actionsOf, ClusterMachineView, ClusterParams, ClusterView } from './clusters.schemas';
-import { DryRun, DryRunView } from './dry-run.schemas';
+import { actionsOf, ClusterMachineView, ClusterParams, ClusterView } from '../clusters/clusters.schemas';
+import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
 import { Explain } from './explain.schemas';
 import { WithReason } from '../../platform/http/reason.schemas';
 

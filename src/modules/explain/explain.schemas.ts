@@ -7,13 +7,13 @@ import { readAsOperator, readAsTenant } from '../../domain/planner/status/remedi
 import { Count, optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { MaintenanceView, presentMaintenance } from '../maintenance/maintenance.schemas';
-import type { ClusterRow, ReplacementRow } from './cluster-rows';
-import { ClusterParams, ConditionView, presentCondition, stateOf } from './clusters.schemas';
-import { refuseRole, seesSuspension, type Viewer } from './evaluate-cluster-actions';
-import type { ExplainedCluster } from './queries/clusters.query';
-import { RemedyFields, Cause } from './remedy.schemas';
-import { presentVerdict, VerdictView } from './verdict.schemas';
-import { visibleCluster, visibleReplacement } from './visible-rows';
+import type { ClusterRow, ReplacementRow } from '../clusters/cluster-rows';
+import { ClusterParams, ConditionView, presentCondition, stateOf } from '../clusters/clusters.schemas';
+import { refuseRole, seesSuspension, type Viewer } from '../clusters/evaluate-cluster-actions';
+import type { ExplainedCluster } from './explain.query';
+import { RemedyFields, Cause } from '../clusters/remedy.schemas';
+import { presentVerdict, VerdictView } from '../clusters/verdict.schemas';
+import { visibleCluster, visibleReplacement } from '../clusters/visible-rows';
 
 const Replacement = z
   .strictObject({

@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
-import { isManaged, type ClusterSpec } from '../../domain/clusters/cluster-spec';
-import { describeOffer, offerStandby, type StandbyOffer } from '../../domain/standbys/offer-standby';
-import { STANDBY_TENANT_ID } from '../../domain/standbys/standby';
-import type { ClusterRow } from '../clusters/cluster-rows';
-import { ClusterRepository, type SpecWrite } from '../clusters/cluster.repository';
-import type { SyncPreview } from '../templates/preview-sync';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { isManaged, type ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { describeOffer, offerStandby, type StandbyOffer } from '../../../domain/standbys/offer-standby';
+import { STANDBY_TENANT_ID } from '../../../domain/standbys/standby';
+import type { ClusterRow } from '../../clusters/cluster-rows';
+import { ClusterRepository, type SpecWrite } from '../../clusters/cluster.repository';
+import type { SyncPreview } from '../preview-sync';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import { StandbyInventory } from './standby-inventory';
 import { StandbyRepository } from './standby.repository';
 

@@ -1,8 +1,8 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { DomainError } from '../../domain/shared/errors';
-import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { invocationOf } from '../../platform/http/invocation-of';
+import { DomainError } from '../../../domain/shared/errors';
+import { Checked, Route, type Call, type ResponseOf } from '../../../platform/http/route';
+import { invocationOf } from '../../../platform/http/invocation-of';
 import { CreateOfferedClass, DeleteOfferedClass, SetOfferedClassQuota } from './offered-classes.command';
 import { ListOfferedClasses } from './offered-classes.query';
 import {

@@ -1,14 +1,14 @@
 import { Injectable } from '@nestjs/common';
-import type { Isolation, OfferedProvider } from '../../domain/providers/check-offer';
-import type { ClassHolding } from '../../domain/quota/offered-machines';
-import { DomainError } from '../../domain/shared/errors';
-import type { MachineShape } from '../../domain/sizes/size-tiers';
-import { Prisma } from '../../generated/prisma/client';
-import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { MachineClassRepository } from '../machines/machine-class.repository';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { lockQuota } from '../quota/quota.repository';
+import type { Isolation, OfferedProvider } from '../../../domain/providers/check-offer';
+import type { ClassHolding } from '../../../domain/quota/offered-machines';
+import { DomainError } from '../../../domain/shared/errors';
+import type { MachineShape } from '../../../domain/sizes/size-tiers';
+import { Prisma } from '../../../generated/prisma/client';
+import { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import { MachineClassRepository } from '../machine-class.repository';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
+import { lockQuota } from '../../../database/quota-lock';
 
 export interface NewOfferedClass {
   readonly name: string;

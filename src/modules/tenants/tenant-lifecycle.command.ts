@@ -9,7 +9,7 @@ import { QuotaRepository } from '../quota/quota.repository';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
-import { TenantRepository, type TenantRow } from './tenant.repository';
+import { TenantRepository, type TenantRow } from '../access/tenant.repository';
 
 interface TenantUpdate {
   readonly verb: 'update';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { ISOLATIONS } from '../../domain/providers/check-offer';
-import { Count, Name, PathName, Time, timeOf } from '../../platform/http/names';
-import { declareRoute } from '../../platform/http/route';
-import { DataDiskView, ShapeFields } from '../machines/machines.schemas';
+import { ISOLATIONS } from '../../../domain/providers/check-offer';
+import { Count, Name, PathName, Time, timeOf } from '../../../platform/http/names';
+import { declareRoute } from '../../../platform/http/route';
+import { DataDiskView, ShapeFields } from '../machines.schemas';
 import type { OfferedClassRow } from './offered-class.repository';
 
 const DefaultQuota = Count.describe(

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { PlacementRepository } from '../providers/placement.repository';
+import { PlacementRepository } from '../../providers/placement.repository';
 import { OfferedClassRepository } from './offered-class.repository';
 import {
   CreateOfferedClassHandler,

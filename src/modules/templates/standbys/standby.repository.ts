@@ -1,14 +1,14 @@
 import { Injectable, Logger } from '@nestjs/common';
-import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
-import type { PoolTarget, ProviderLoad } from '../../domain/standbys/plan-pools';
-import { STANDBY_TENANT_ID, type Standby } from '../../domain/standbys/standby';
-import { json } from '../../database/statements/json-columns';
-import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { afterCommit, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { OPEN } from '../../database/statements/machine-request-statements';
-import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
-import { newId } from '../../platform/ids';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
+import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import type { PoolTarget, ProviderLoad } from '../../../domain/standbys/plan-pools';
+import { STANDBY_TENANT_ID, type Standby } from '../../../domain/standbys/standby';
+import { json } from '../../../database/statements/json-columns';
+import { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { afterCommit, clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
+import { OPEN } from '../../../database/statements/machine-request-statements';
+import { INSERT_OUTBOX } from '../../../database/statements/write-outbox';
+import { newId } from '../../../platform/ids';
+import type { TenantTx } from '../../../database/tenant-unit-of-work';
 
 /** What an operator chose for a pool. An empty version follows the default for new clusters. */
 export interface PoolKey {

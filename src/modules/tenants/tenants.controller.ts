@@ -4,7 +4,7 @@ import { makerOf } from '../../domain/access/admit-token';
 import { chooseMethod } from '../../domain/access/invitation';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { hasIssuer, IdentityProviders } from '../identity/identity-providers';
+import { hasIssuer, IdentityProviders } from '../access/identity-providers';
 import { CreateInvitation } from '../invitations/invitations.command';
 import { presentCreatedInvitation } from '../invitations/invitations.schemas';
 import { CreateTenant } from './create-tenant.command';

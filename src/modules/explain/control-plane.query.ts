@@ -1,21 +1,21 @@
 import { Query, QueryBus, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
-import type { PageRequest } from '../../../platform/http/paging';
-import { BackupRepository, type ListedBackup } from '../../backups/backup.repository';
-import { GetMaintenance } from '../../maintenance/get-maintenance.query';
+import type { PageRequest } from '../../platform/http/paging';
+import { BackupRepository, type ListedBackup } from '../backups/backup.repository';
+import { GetMaintenance } from '../maintenance/get-maintenance.query';
 import {
   MAINTENANCE_KINDS,
   OperationRepository,
   type OperationRow,
-} from '../../operations/operation.repository';
-import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { admitToCluster, type Caller } from '../machines/admit-to-machine';
-import type { ClusterMachineRow } from '../cluster-rows';
-import { ClusterRepository } from '../cluster.repository';
-import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
-import { existing } from '../existing-cluster';
-import { ClusterInspector, type InspectedCluster } from '../ports/cluster-inspector';
-import type { ExplainedCluster } from './clusters.query';
-import type { Replacements } from '../../../domain/planner/status/refuse-replacement';
+} from '../operations/operation.repository';
+import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { admitToCluster, type Caller } from '../clusters/machines/admit-to-machine';
+import type { ClusterMachineRow } from '../clusters/cluster-rows';
+import { ClusterRepository } from '../clusters/cluster.repository';
+import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
+import { existing } from '../clusters/existing-cluster';
+import { ClusterInspector, type InspectedCluster } from '../clusters/ports/cluster-inspector';
+import type { ExplainedCluster } from './explain.query';
+import type { Replacements } from '../../domain/planner/status/refuse-replacement';
 
 const first = (size: number): PageRequest => ({ size, after: undefined });
 

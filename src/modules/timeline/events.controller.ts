@@ -5,7 +5,7 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { isPlatformRole } from '../../domain/access/roles';
 import { belongsToTenant, callerOf } from '../clusters/machines/admit-to-machine';
 import { invocationOf } from '../../platform/http/invocation-of';
-import { listEvents, presentEvent } from './events.schemas';
+import { listEvents, presentEvent } from '../events/events.schemas';
 import { ListEvents } from './list-events.query';
 import { ReadTimeline } from './read-timeline.query';
 import { presentTimelineEntry, readTimeline } from './timeline.schemas';

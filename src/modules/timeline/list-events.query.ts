@@ -1,7 +1,7 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { EventRepository, type EventRow } from './event.repository';
+import { EventRepository, type EventRow } from '../events/event.repository';
 
 export class ListEvents extends Query<Page<EventRow>> {
   constructor(

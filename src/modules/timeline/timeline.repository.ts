@@ -3,7 +3,7 @@ import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { Prisma } from '../../generated/prisma/client';
-import { eventForOperators, OPERATOR_EVENTS, OPERATOR_OPERATIONS } from './operator-events';
+import { eventForOperators, OPERATOR_EVENTS, OPERATOR_OPERATIONS } from '../events/operator-events';
 
 export const TIMELINE_KINDS = ['event', 'operation'] as const;
 

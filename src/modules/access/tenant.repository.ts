@@ -11,9 +11,10 @@ import { translateUnique } from '../../database/prisma/translate-unique';
 import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import { newId } from '../../platform/ids';
-import { type QuotaLimits, lockQuota } from '../quota/quota.repository';
+import type { QuotaLimits } from '../../domain/quota/change-quota';
+import { lockQuota } from '../../database/quota-lock';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { createFirstQuota } from '../quota/quota-defaults.repository';
+import { createFirstQuota } from '../../database/statements/first-quota';
 
 export type TenantLabels = Readonly<Record<string, string>>;
 

@@ -4,8 +4,8 @@ import { decideAccess } from '../../domain/access/decide-access';
 import type { Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantRepository, type ClusterCounts, type TenantRow } from './tenant.repository';
-import { TokenRepository } from './token.repository';
+import { TenantRepository, type ClusterCounts, type TenantRow } from '../access/tenant.repository';
+import { TokenRepository } from '../tenancy/token.repository';
 
 export interface ListedTenant extends TenantRow {
   /** Only for callers who may view the fleet. */

@@ -4,7 +4,7 @@ import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { QuotaNames } from '../quota/quota-names';
-import { TenantRepository, type NewTenant } from './tenant.repository';
+import { TenantRepository, type NewTenant } from '../access/tenant.repository';
 
 export class CreateTenant extends Command<{ readonly id: string }> {
   constructor(

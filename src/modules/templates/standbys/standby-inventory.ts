@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
-import { takeInventory, type Inventory } from '../../domain/standbys/plan-pools';
-import { Config } from '../../platform/config/config';
-import { CreationDefaults } from '../templates/creation-defaults';
+import { takeInventory, type Inventory } from '../../../domain/standbys/plan-pools';
+import { Config } from '../../../platform/config/config';
+import { CreationDefaults } from '../creation-defaults';
 import { StandbyRepository, type PoolRow } from './standby.repository';
 
 /** Reads all standbys, and judges them by the installation's current settings. */

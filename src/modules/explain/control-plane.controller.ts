@@ -5,13 +5,15 @@ import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/
 import { operationHeaders } from '../operations/operation-headers';
 import { presentOperation } from '../operations/operations.schemas';
 import { invocationOf } from '../../platform/http/invocation-of';
-import { callerOf } from './machines/admit-to-machine';
-import { DefragmentEtcd } from './commands/maintenance.command';
+import { callerOf } from '../clusters/machines/admit-to-machine';
+import { DefragmentEtcd } from '../clusters/commands/maintenance.command';
 import { defragmentEtcd, getControlPlane } from './control-plane.schemas';
-import { presentDryRun } from './dry-run.schemas';
+import { presentDryRun } from '../clusters/dry-run.schemas';
+import { ExplainCluster } from './explain.query';
+import { explainCluster, presentExplain } from './explain.schemas';
 import { presentControlPlane } from './present-control-plane';
-import { GetControlPlane } from './queries/control-plane.query';
-import { PreviewDefragmentation } from './queries/preview-change.query';
+import { GetControlPlane } from './control-plane.query';
+import { PreviewDefragmentation } from '../clusters/queries/preview-change.query';
 
 @Controller()
 export class ControlPlaneController {
@@ -19,6 +21,14 @@ export class ControlPlaneController {
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
   ) {}
+
+  @Route(explainCluster)
+  async explain(@Checked() call: Call<typeof explainCluster>): Promise<ResponseOf<typeof explainCluster>> {
+    return presentExplain(
+      await this.queries.execute(new ExplainCluster(invocationOf(call), callerOf(call), call.params.cluster)),
+      call,
+    );
+  }
 
   @Route(getControlPlane)
   async get(@Checked() call: Call<typeof getControlPlane>): Promise<ResponseOf<typeof getControlPlane>> {
