@@ -1,7 +1,7 @@
 /** The worker role: reconciles clusters, relays the outbox and enqueues due work. */
 import { Inject, Module, type OnModuleInit } from '@nestjs/common';
 import { BullmqReconcileQueue } from '../infrastructure/bullmq/bullmq-reconcile-queue';
-import { PeriodicJobs } from '../infrastructure/bullmq/periodic-jobs';
+import { PeriodicJobs, type JobName } from '../infrastructure/bullmq/periodic-jobs';
 import { GrpcDiscovery } from '../infrastructure/discovery/grpc-discovery';
 import { StoredDiscovery } from '../infrastructure/discovery/stored-discovery';
 import { HttpImageFactory } from '../infrastructure/image-factory/http-image-factory';
@@ -15,6 +15,7 @@ import { OutboxRelay } from '../infrastructure/prisma/events/outbox-relay';
 import { pruneOutbox } from '../infrastructure/prisma/events/outbox-relay-statements';
 import { ClockRepair } from '../infrastructure/prisma/clock/clock-repair';
 import { HistoryPruner } from '../infrastructure/prisma/events/prune-history';
+import { OtherReleases } from '../database/other-releases';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
 import { PgStepJournal } from '../infrastructure/prisma/reconcile/pg-step-journal';
@@ -68,6 +69,17 @@ import { imageFactoryOptions } from './image-factory-options';
 
 const now = (): Date => new Date();
 
+/** These jobs change what reconcilers work on, or delete records, so they are left to the release that reconciles. */
+const NOT_ON_STANDBY: readonly JobName[] = [
+  'fleetUpgrades',
+  'patchUpgrades',
+  'configUpgrades',
+  'upgradeResets',
+  'standbys',
+  'prune',
+  'platformBackups',
+];
+
 const providers = [
   PollLimit,
   HistoryPruner,
@@ -77,24 +89,20 @@ const providers = [
       (client) => client.on('error', () => check.suspect()),
     ),
   ),
-  provide(
-    BullmqReconcileQueue,
-    [Config, ReconcilePool, WorkerStandby, ReconcileLog],
-    async (config, pool, standby, log) => {
-      const { DATABASE_POOL, WORKER_CONCURRENCY: concurrency } = config.values;
-      // Each queue's listener keeps one connection.
-      const connection = await connectQueue(config, DATABASE_POOL + WORK_CLASSES.length);
-      return new BullmqReconcileQueue(connection, {
-        concurrency,
-        places: new PgQueuePlaces(pool, standby),
-        log,
-      });
-    },
-  ),
+  provide(BullmqReconcileQueue, [Config, ReconcilePool, ReconcileLog], async (config, pool, log) => {
+    const { DATABASE_POOL, WORKER_CONCURRENCY: concurrency } = config.values;
+    // Each queue's listener keeps one connection.
+    const connection = await connectQueue(config, DATABASE_POOL + WORK_CLASSES.length);
+    return new BullmqReconcileQueue(connection, { concurrency, places: new PgQueuePlaces(pool), log });
+  }),
   provide(BulkLimit, [Config], ({ values }) => new BulkLimit(values.WORKER_CONCURRENCY, EVENT_LOOP)),
   provide(PgLeaseRepository, [ReconcilePool], (pool) => new PgLeaseRepository(pool)),
   provide(PgStepJournal, [ReconcilePool, DatabaseCheck], (pool, check) => new PgStepJournal(pool, check)),
-  provide(WorkerStandby, [ReconcilePool, ReconcileLog], (pool, log) => new WorkerStandby(pool, log)),
+  provide(
+    WorkerStandby,
+    [OtherReleases, ReconcileLeader, ReconcileLog],
+    (others, leader, log) => new WorkerStandby(others, leader, log),
+  ),
   provide(GrpcTalosMachines, [ClientIdentities], (identities) => new GrpcTalosMachines({ identities })),
   provide(
     ClusterReconciler,
@@ -234,6 +242,7 @@ export class WorkerModule implements OnModuleInit {
     private readonly talos: GrpcTalosMachines,
     private readonly leader: ReconcileLeader,
     private readonly standby: WorkerStandby,
+    private readonly others: OtherReleases,
     private readonly worker: ReconcileWorker,
     private readonly bulk: BulkLimit,
     private readonly idle: IdleWatch,
@@ -268,6 +277,7 @@ export class WorkerModule implements OnModuleInit {
 
   private registerJobs(): void {
     const { jobs, releases } = this;
+    jobs.guard(async (name) => !NOT_ON_STANDBY.includes(name) || !(await this.others.haveActiveWorker()));
     jobs.register('sweep', async () => {
       const keys = await dueKeys(this.pool);
       this.metrics.hinted('sweep', keys.length);
@@ -285,6 +295,13 @@ export class WorkerModule implements OnModuleInit {
     }
   }
 
+  private async startReconciling(): Promise<void> {
+    await this.worker.start(this.config.values.WORKER_NAME);
+    this.idle.start();
+    // Do not wait for the next tick: this may be the first worker after an outage.
+    await this.jobs.run('sweep');
+  }
+
   private registerParts(): void {
     const { lifecycle, leader, breakers } = this;
     lifecycle.register({
@@ -298,10 +315,10 @@ export class WorkerModule implements OnModuleInit {
       stage: 'workers',
       start: async () => {
         this.keys.start();
-        await this.standby.start(() => this.worker.start(this.config.values.WORKER_NAME));
-        this.idle.start();
-        // Do not wait for the next tick: this may be the first worker after an outage.
-        await this.jobs.run('sweep');
+        await this.standby.start({
+          start: () => this.startReconciling(),
+          pause: () => this.idle.stop().then(() => this.worker.pause()),
+        });
       },
       stop: async () => {
         await this.standby.stop();

@@ -1,19 +1,38 @@
+/** Finds the processes of other releases by the names of their database sessions, as during a rolling upgrade or a rollback. */
 import { Injectable } from '@nestjs/common';
 import { DomainError } from '../domain/shared/errors';
 import { RELEASE } from '../platform/release';
 import { SystemPrisma } from './prisma/prisma-clients';
 import { refusalOf } from './prisma/prisma-errors';
-import { WORKER_SESSION } from './statements/worker-sessions';
 
-/** The end of the `application_name` of every process of this release. */
+/** The end of the `application_name` of every process and every worker's session of this release. */
 export const RELEASE_SUFFIX = ` release ${RELEASE}`;
 
-/** Tells whether a server of another release still runs, as during a rolling upgrade or a rollback. */
+/**
+ * The names of a worker's own session, which bypasses a pooler. PostgreSQL ends it 30 seconds after the worker dies or
+ * hangs. Every release must keep these beginnings, because other releases look for them.
+ */
+export const WORKER_SESSIONS = {
+  active: `quorate-leader${RELEASE_SUFFIX}`,
+  standby: `quorate-standby${RELEASE_SUFFIX}`,
+} as const;
+
+const hasOtherSession = (pattern: string): string => `EXISTS (
+  SELECT FROM pg_stat_activity
+  WHERE datname = current_database() AND application_name ~ '${pattern}' AND application_name NOT LIKE '%${RELEASE_SUFFIX}')`;
+
+/** An SQL condition: an active worker of another release has a session. */
+export const OTHER_WORKER_IS_ACTIVE = hasOtherSession('^quorate-leader');
+const OTHER_SERVER_RUNS = hasOtherSession('^quorate( [0-9a-f]{8} |-leader|-standby)');
+
 @Injectable()
 export class OtherReleases {
   constructor(private readonly prisma: SystemPrisma) {}
 
-  /** Throws SERVERS_UPGRADING if one runs. `refusal` says what cannot be done. */
+  /**
+   * Guards a request that the previous release would carry out unsafely. Throws SERVERS_UPGRADING while a server of
+   * another release runs. `refusal` says what cannot be done.
+   */
   async refuse(refusal: string): Promise<void> {
     if (await this.areRunning()) {
       throw new DomainError(
@@ -24,17 +43,19 @@ export class OtherReleases {
     }
   }
 
-  /** A transaction pooler can hide a process's name, but not a worker's session, which bypasses the pooler. */
-  async areRunning(): Promise<boolean> {
+  /** A transaction pooler can hide a process that is no worker. */
+  areRunning(): Promise<boolean> {
+    return this.holds(OTHER_SERVER_RUNS);
+  }
+
+  haveActiveWorker(): Promise<boolean> {
+    return this.holds(OTHER_WORKER_IS_ACTIVE);
+  }
+
+  private async holds(condition: string): Promise<boolean> {
     try {
-      const [{ found }] = await this.prisma.$queryRaw<[{ found: boolean }]>`
-        SELECT EXISTS (
-          SELECT FROM pg_stat_activity
-          WHERE datname = current_database() AND (
-            (application_name ~ '^quorate [0-9a-f]{8} ' AND application_name NOT LIKE ${`%${RELEASE_SUFFIX}`})
-            OR (application_name LIKE 'quorate-leader%' AND application_name <> ${WORKER_SESSION}))
-        ) AS found`;
-      return found;
+      const rows = await this.prisma.$queryRawUnsafe<unknown[]>(`SELECT 1 WHERE ${condition}`);
+      return rows.length > 0;
     } catch (error) {
       throw refusalOf(error);
     }

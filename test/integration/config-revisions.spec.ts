@@ -1,5 +1,4 @@
 /** When a cluster gets the config fixes that restart its API server, and what the preview says about it. */
-import { Client } from 'pg';
 import { NEWEST_CONFIG_REVISION } from '../../src/domain/platform-config/config-revisions';
 import { createTestApi, type TestApi } from '../support/api';
 
@@ -78,18 +77,4 @@ test.each([
   expect(await send('preview', template(name, more, kubernetes))).not.toContain('tolerate-lookup-failure');
   await send('sync', template(name, more, kubernetes));
   expect(await revisionOf(name)).toBeNull();
-});
-
-test('a cluster that is created while a worker of 0.3.0 runs gets no fixes', async () => {
-  const worker = new Client({
-    connectionString: api.database.systemUrl,
-    application_name: 'quorate-leader-3',
-  });
-  await worker.connect();
-  try {
-    await send('sync', template('during'));
-    expect(await revisionOf('during')).toBeNull();
-  } finally {
-    await worker.end();
-  }
 });

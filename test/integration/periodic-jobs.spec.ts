@@ -13,7 +13,6 @@ import { HttpImageFactory } from '../../src/infrastructure/image-factory/http-im
 import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { askForBackup } from '../../src/database/statements/write-restore';
 import { HistoryPruner } from '../../src/infrastructure/prisma/events/prune-history';
-import { ExclusiveRuns } from '../../src/infrastructure/prisma/reconcile/exclusive-runs';
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { makePlatformArchive } from '../../src/app/backup-parts';
 import { loadConfig } from '../../src/platform/config/config';
@@ -276,18 +275,27 @@ describe('the jobs of the worker', () => {
     }
   });
 
-  test('a job without a claim does not run beside a worker of release 0.2.0', async () => {
-    const exclusive = new ExclusiveRuns(world.database.systemUrl);
-    const old = new Client({
+  test('the job `prune` is left to an active worker of another release, and runs once that has stopped', async () => {
+    const other = new Client({
       connectionString: world.database.systemUrl,
-      application_name: 'quorate-leader-2',
+      application_name: 'quorate-leader-8',
     });
-    let ran = 0;
-    const work = async (): Promise<void> => void (ran += 1);
-    await old.connect();
-    await exclusive.run('job', work).finally(() => old.end());
-    expect(ran).toBe(0);
-    await eventually('it runs afterwards', () => exclusive.run('job', work).then(() => ran === 1));
+    await other.connect();
+    const prune = jest.spyOn(HistoryPruner.prototype, 'prune').mockClear();
+    const worker = await startOn(only());
+    try {
+      await worker.get(PeriodicJobs).run('prune');
+      expect(prune).not.toHaveBeenCalled();
+      await other.end();
+      await eventually('it runs', async () => {
+        await worker.get(PeriodicJobs).run('prune');
+        return prune.mock.calls.length > 0;
+      });
+    } finally {
+      prune.mockRestore();
+      await other.end();
+      await stopWorker(worker);
+    }
   });
 
   test('two jobs with one interval share a scheduler, which replaces their own, and a stuck one delays no other', async () => {

@@ -19,19 +19,15 @@ beforeAll(async () => {
 afterAll(() => world.close());
 
 test.each([
-  ['bulk-with-checks', false, 'urgent'],
-  ['bulk', false, 'bulk'],
-  ['bulk', true, 'urgent'],
-] as const)(
-  'after a disruptive step of %s work, with standby %s, the key is queued as %s',
-  async (urgency, isOnStandby, workClass) => {
-    const { key } = await world.cluster(tenant);
-    const reconciler = new FakeReconciler();
-    reconciler.plans = [plan({ steps: [step('Upgrade', { disruptive: true })], urgency })];
-    expect(await world.loop({ reconciler }).run(key)).toBe('requeued');
-    expect(await new PgQueuePlaces(world.pool, { isOnStandby }).placeOf(key)).toMatchObject({ workClass });
-  },
-);
+  ['bulk-with-checks', 'urgent'],
+  ['bulk', 'bulk'],
+] as const)('after a disruptive step of %s work, the key is queued as %s', async (urgency, workClass) => {
+  const { key } = await world.cluster(tenant);
+  const reconciler = new FakeReconciler();
+  reconciler.plans = [plan({ steps: [step('Upgrade', { disruptive: true })], urgency })];
+  expect(await world.loop({ reconciler }).run(key)).toBe('requeued');
+  expect(await new PgQueuePlaces(world.pool).placeOf(key)).toMatchObject({ workClass });
+});
 
 test('an upgrade whose disruptive step fails is urgent', async () => {
   const { key } = await world.cluster(tenant);

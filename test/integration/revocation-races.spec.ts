@@ -167,7 +167,14 @@ async function withMember({ id: tenantId }: Tenant): Promise<{ binding: string; 
     [binding, tenantId],
   );
   const logIn: Race['write'] = async () => {
-    const grant = { id: newId(), tenantId, bindingIds: [binding], subject: 'corp:ann', expiresAt: Infinity };
+    const grant = {
+      id: newId(),
+      tenantId,
+      groups: [],
+      bindingIds: [binding],
+      subject: 'corp:ann',
+      expiresAt: Infinity,
+    };
     return works((await api.app.get(CreateLoginHandler).execute(new CreateLogin(grant, newId()))).token);
   };
   return { binding, logIn };
@@ -507,6 +514,7 @@ describe('a demotion', () => {
       const grant = {
         id: newId(),
         tenantId: tenant.id,
+        groups: [],
         bindingIds: [binding],
         subject: 'corp:ann',
         expiresAt: Infinity,

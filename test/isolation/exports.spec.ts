@@ -319,7 +319,7 @@ describe('a new cluster from a backup', () => {
       await worker.connect();
       try {
         expect(outcomeOf(await post('/templates:sync', admin, from(template('early'))))).toBe(
-          'RESTORE_REFUSED',
+          'SERVERS_UPGRADING',
         );
       } finally {
         await worker.end();

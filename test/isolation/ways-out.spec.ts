@@ -1,14 +1,11 @@
 /** Who may override a power cycle or restore a tenant's cluster, and what that records. The probes are given. */
-import { Client } from 'pg';
 import type { AccessRole } from '../../src/domain/access/roles';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
-import { hasOlderWorkers } from '../../src/infrastructure/prisma/reconcile/worker-standby';
 import { ClusterInspector } from '../../src/modules/clusters/ports/cluster-inspector';
 import { NotificationRepository } from '../../src/modules/notifications/notification.repository';
 import { queueNotifications } from '../../src/modules/notifications/queue-notifications';
 import { newId } from '../../src/platform/ids';
 import type { SnapshotBuilder } from '../support/a-cluster';
-import { eventually } from '../support/reconcile-fixture';
 import { ago, failing, living, word } from '../support/a-running-control-plane';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
@@ -153,21 +150,6 @@ test("an operator cannot restore a cluster that serves, another backup or withou
   expect(await column("SELECT restore ? 'onlyIfDown' FROM clusters")).toEqual([false]);
   const followed = await api.send('GET', `tenants/acme/operations/${String(body.id)}`, { token: staff });
   expect(followed.body.code).toBe('OPERATION_NOT_FOUND');
-});
-
-test("while a worker of 0.3.0 runs, an operator's restore is refused and the tenant's is accepted", async () => {
-  probed = destroyed();
-  const worker = new Client({
-    connectionString: api.database.systemUrl,
-    application_name: 'quorate-leader-3',
-  });
-  await worker.connect();
-  try {
-    expect([outcomeOf(await restore()), (await restore(admin)).status]).toEqual(['RESTORE_REFUSED', 202]);
-  } finally {
-    await worker.end();
-    await eventually('its session has ended', async () => !(await hasOlderWorkers(api.sql)));
-  }
 });
 
 async function both(token = staff, hold: object = {}): Promise<unknown[]> {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Client } from 'pg';
 import { doctorChecks } from '../../src/app/admin/doctor-checks';
 import { runChecks } from '../../src/app/admin/doctor-command';
-import { WORKER_SESSION } from '../../src/database/statements/worker-sessions';
+import { WORKER_SESSIONS } from '../../src/database/other-releases';
 import { KUBERNETES_FEED } from '../../src/modules/releases/ports/release-feed';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, type TestApi } from './api';
@@ -56,7 +56,7 @@ export class WorkingInstallation {
   async startWorker(): Promise<void> {
     this.worker = new Client({
       connectionString: this.api.database.systemUrl,
-      application_name: WORKER_SESSION,
+      application_name: WORKER_SESSIONS.active,
     });
     await this.worker.connect();
   }

@@ -76,12 +76,13 @@ export class TenantMembers {
   async logIn(
     subject: string,
     binding: string,
-    person: Pick<Granted, 'groups' | 'address'> = {},
+    person: Partial<Pick<Granted, 'groups' | 'address'>> = {},
   ): Promise<Member> {
     const granted = {
       id: newId(),
       tenantId: this.id,
       bindingIds: [binding],
+      groups: [],
       subject,
       expiresAt: Infinity,
       ...person,

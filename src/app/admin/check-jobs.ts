@@ -1,5 +1,4 @@
 /** The `doctor` check that workers run their periodic jobs, and keep up with the journal and the outbox. */
-import { OLDER_SESSIONS, WORKER_SESSION } from '../../database/statements/worker-sessions';
 import { findStalledJobs } from '../../infrastructure/bullmq/periodic-jobs';
 import { connectQueues } from '../../infrastructure/bullmq/queue-connection';
 import { findFutureSchedules } from '../../infrastructure/prisma/clock/future-schedules';
@@ -17,13 +16,13 @@ interface Progress {
 
 const minutesSince = (column: string): string => `(abs(extract(epoch FROM now() - ${column})) / 60)::int`;
 const PROGRESS = `
-  SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = ANY ($1)) AS "hasWorker",
+  SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name ~ '^quorate-(leader|standby)') AS "hasWorker",
          (SELECT ${minutesSince('changed_at')} FROM journal_outbox ORDER BY id LIMIT 1) AS journal,
          (SELECT ${minutesSince('created_at')} FROM outbox WHERE seq IS NULL ORDER BY id LIMIT 1) AS outbox`;
 
 export async function checkJobs(values: ConfigValues): Promise<void> {
   const { progress, tables } = await withClient(values.DATABASE_SYSTEM_URL, async (client) => ({
-    progress: (await client.query<Progress>(PROGRESS, [[WORKER_SESSION, ...OLDER_SESSIONS]])).rows[0],
+    progress: (await client.query<Progress>(PROGRESS)).rows[0],
     tables: await findFutureSchedules(client),
   }));
   if (progress?.hasWorker !== true) {

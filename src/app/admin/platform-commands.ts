@@ -81,9 +81,7 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
 /** The comparison comes first, so that a backup of an outdated database is marked as such. */
 async function backUp(open: OpenPlatform, say: Say): Promise<void> {
   const parts = open.backups();
-  if (await open.journalChecks.isMigrated()) {
-    await parts.check.compare();
-  }
+  await parts.check.compare();
   say(await backUpPlatform(parts));
 }
 

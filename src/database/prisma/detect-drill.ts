@@ -10,7 +10,7 @@ export async function detectDrill(client: ClientBase): Promise<void> {
       drillMode.enter();
     }
   } catch (error) {
-    // An operator may back up the schema of an older release, which has no drills.
+    // A server may start before the migrations have created `recovery_drill`.
     if (!(error instanceof DatabaseError && error.code === UNDEFINED_TABLE)) {
       throw error;
     }

@@ -103,7 +103,7 @@ export class PeriodicJobs {
   private timer: NodeJS.Timeout | undefined;
   private checking: Promise<void> | undefined;
   private recording: Promise<void> | undefined;
-  private mayRun: (name: JobName) => Promise<boolean> = () => Promise.resolve(true);
+  private readonly guards: ((name: JobName) => Promise<boolean>)[] = [];
 
   constructor(
     private readonly connection: QueueConnection,
@@ -122,7 +122,7 @@ export class PeriodicJobs {
 
   /** Skips each run that `mayRun` refuses. */
   guard(mayRun: (name: JobName) => Promise<boolean>): void {
-    this.mayRun = mayRun;
+    this.guards.push(mayRun);
   }
 
   async start(): Promise<void> {
@@ -194,7 +194,8 @@ export class PeriodicJobs {
       job.runAgain = false;
       job.startedAt = performance.now();
       try {
-        if (await this.mayRun(name)) {
+        const verdicts = await Promise.all(this.guards.map((mayRun) => mayRun(name)));
+        if (!verdicts.includes(false)) {
           await job.work(signal);
           this.runs?.succeeded(name);
         }

@@ -9,7 +9,6 @@ import { handOverManifests } from '../../domain/manifest/hand-over-manifests';
 import { Prisma, type Cluster } from '../../generated/prisma/client';
 import { findOverview, findOverviews, listOverviews } from './cluster-overview.repository';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { OLDER_SESSIONS, OLDER_WORKERS } from '../../database/statements/worker-sessions';
 import {
   keepGoodPatches,
   readSetTargets,
@@ -265,11 +264,6 @@ export class ClusterRepository {
     if (changed !== record) {
       await this.setMaintenance(tx, id, changed);
     }
-  }
-
-  /** Whether the workers of an older release still reconcile the clusters, as during a rolling upgrade. */
-  async hasOlderWorkers(tx: TenantTx): Promise<boolean> {
-    return (await clientOf(tx).$queryRawUnsafe<unknown[]>(OLDER_WORKERS, OLDER_SESSIONS)).length > 0;
   }
 
   async rotateCa(tx: TenantTx, id: string, rotation: StoredCaRotation): Promise<ClusterRow> {

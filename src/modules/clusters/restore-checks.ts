@@ -35,12 +35,6 @@ export class RestoreChecks {
     if (restore !== null && (isOperator || restore.by !== REBUILD_ACTOR)) {
       throw new DomainError('refused', 'RESTORE_RUNNING', `cluster ${name} is already being restored`);
     }
-    // A worker of an older release would wipe the machines even if the cluster recovered first.
-    if (isOperator && (await this.clusters.hasOlderWorkers(tx))) {
-      throw new DomainError('refused', 'RESTORE_REFUSED', 'a worker of an older release is still running', {
-        help: 'Finish the upgrade of Quorate first. The tenant can restore meanwhile.',
-      });
-    }
     const backup = await this.backups.find(tx, backupId);
     if (backup === undefined) {
       throw new DomainError('not-found', 'BACKUP_NOT_FOUND', `there is no backup ${backupId}`);

@@ -18,7 +18,7 @@ import {
 } from '../../domain/moves/preview-conversion';
 import { skipWithoutBackups } from '../../domain/moves/preview-move';
 import { whyDrainSkips } from '../../domain/moves/preview-provider-action';
-import { ClusterRepository } from '../clusters/cluster.repository';
+import { OtherReleases } from '../../database/other-releases';
 import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import { PlacementRepository } from '../providers/placement.repository';
 import { UpgradeChoice } from './choose-upgrades';
@@ -48,7 +48,7 @@ export class ClusterChoice {
     private readonly networks: MachineNetworkRepository,
     private readonly work: TenantUnitOfWork,
     private readonly placements: PlacementRepository,
-    private readonly clusters: ClusterRepository,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
   /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY or FLEET_UPGRADE_REFUSED if the rollout cannot start. */
@@ -63,7 +63,7 @@ export class ClusterChoice {
       return { members, preview: { consequences: describe(members, []) } };
     }
     if (rollout.kind === 'conversion') {
-      const members = await this.toConvert(platformId, tenants);
+      const members = await this.toConvert(tenants);
       const effects = describeConversion(withoutSkipped(members), rollout.overridesWindow);
       return { members, preview: { consequences: describe(members, effects) } };
     }
@@ -97,18 +97,9 @@ export class ClusterChoice {
     return chosen.map(({ spec, ...member }) => ({ ...member, skip: whyDrainSkips(spec, handover) }));
   }
 
-  private async toConvert(platformId: string, tenants: readonly string[]): Promise<ExposedCluster[]> {
-    // A worker of an older release would report every cluster as done, and convert none.
-    if (await this.work.run(platformId, (tx) => this.clusters.hasOlderWorkers(tx))) {
-      throw new DomainError(
-        'refused',
-        'FLEET_UPGRADE_REFUSED',
-        'a worker of an older release is still running',
-        {
-          help: 'Finish the upgrade of Quorate first.',
-        },
-      );
-    }
+  private async toConvert(tenants: readonly string[]): Promise<ExposedCluster[]> {
+    // A worker of 0.8.0 would report every cluster as done, and convert none.
+    await this.otherReleases.refuse('clusters cannot be converted');
     const exposed = await this.repository.exposed(tenants);
     if (exposed.length === 0) {
       const scope = tenants.length === 0 ? '' : ` of ${firstFew(tenants)}`;

@@ -69,7 +69,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         address: granted.address ?? null,
         bindingIds,
         isLimited: granted.cluster !== undefined,
-        groups: [...(granted.groups ?? [])],
+        groups: [...granted.groups],
         ...(clusters && { clusters }),
       });
       await this.outbox.append(tx, { kind: 'Token', objectId: id, change: 'created' });

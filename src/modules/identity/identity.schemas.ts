@@ -11,7 +11,6 @@ import type { Member } from './member';
 /** A PKCE challenge (RFC 7636): 32 bytes in base64url. */
 const Challenge = z.string().regex(/^[\w-]{43}$/);
 
-/** A code from a replica of an earlier release lists every group behind the login, possibly hundreds. */
 export const LoginCode = z.string().min(1).max(12_000);
 
 const scopeFields = {

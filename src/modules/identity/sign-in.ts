@@ -57,11 +57,10 @@ export interface Granted extends Expiring {
   readonly id: string;
   readonly tenantId: string;
   readonly bindingIds: readonly string[];
-  /** Absent in a code from an earlier release. */
-  readonly groups?: readonly string[];
+  readonly groups: readonly string[];
   readonly cluster?: string | undefined;
   readonly subject: string;
-  /** The person's verified address. Absent in a code from an earlier release. */
+  /** The person's verified address. Absent in a code that a server of 0.8.0 issued during the upgrade. */
   readonly address?: string | null;
 }
 
@@ -147,7 +146,7 @@ export class SignIn {
     return this.sealCode('login-code', { ...granted, challenge });
   }
 
-  /** A code that fits is not stored, which saves a write and lets a replica of release 0.6.0 redeem it. */
+  /** A code that fits is not stored, which saves a write. */
   private async sealCode(purpose: string, content: Redeemable): Promise<string> {
     const sealed = this.keys.seal(purpose, JSON.stringify(content));
     if (sealed.length <= MAX_PARAMETER_LENGTH) {

@@ -105,7 +105,7 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
       issuer: { name: issuer },
       subject: name,
       address,
-      groups = [],
+      groups,
       expiresAt,
     } = user;
     const { role, createdBy } = invitation;
@@ -118,7 +118,7 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
       issuer,
       group: personalGroup(name),
       personal: true,
-      // A code from an earlier release does not identify the person, so the next login binds the role.
+      // A code from a server of 0.8.0 does not identify the person, so the next login binds the role.
       subject: address === undefined ? null : subject,
       address: address ?? null,
       role,

@@ -3,7 +3,7 @@ import { decideAccess } from '../../domain/access/decide-access';
 import type { AccessRole } from '../../domain/access/roles';
 import { isExport } from '../../domain/exports/restore-as-export';
 import { DomainError } from '../../domain/shared/errors';
-import { ClusterRepository } from '../clusters/cluster.repository';
+import { OtherReleases } from '../../database/other-releases';
 import type { BackupRow } from '../backups/backup.repository';
 import { ExportGate } from '../backups/export-gate';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -16,7 +16,7 @@ const EXPORT = { resource: 'cluster', verb: 'export' } as const;
 export class RestoreAdmission {
   constructor(
     private readonly gate: ExportGate,
-    private readonly clusters: ClusterRepository,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
   async admit(tx: TenantTx, { source, spec }: SyncPlan, role: AccessRole | undefined): Promise<void> {
@@ -26,12 +26,8 @@ export class RestoreAdmission {
     if (isExport(source, spec)) {
       await this.admitExport(tx, source, role);
     }
-    // A worker of an older release would give the new cluster the source's tokens and signing key.
-    if (await this.clusters.hasOlderWorkers(tx)) {
-      throw new DomainError('refused', 'RESTORE_REFUSED', 'a worker of an older release is still running', {
-        help: 'Try again when the operator has finished upgrading Quorate.',
-      });
-    }
+    // A worker of 0.8.0 would give the new cluster the source's tokens and signing key.
+    await this.otherReleases.refuse('a cluster cannot be created from a backup');
   }
 
   private async admitExport(tx: TenantTx, source: BackupRow, role: AccessRole | undefined): Promise<void> {

@@ -44,11 +44,16 @@ export class ReconcileWorker {
     await queue.forceHint(left);
   }
 
-  /** Waits for running reconciles before closing the queue, because they still send hints. */
-  async stop(): Promise<void> {
+  /** Takes no more keys until the next `start`, and waits for the running reconciles. */
+  async pause(): Promise<void> {
     clearInterval(this.timer);
     await this.parts.queue.stopConsuming();
     await Promise.all(this.running);
+  }
+
+  /** Waits for running reconciles before closing the queue, because they still send hints. */
+  async stop(): Promise<void> {
+    await this.pause();
     await this.parts.queue.stop();
   }
 

@@ -20,13 +20,9 @@ automountServiceAccountToken: false
 {{- if and $role.tlsSecret (not (has $name (list "link" "discovery"))) }}
 {{- fail (printf "roles.%s.tlsSecret: only link and discovery take a certificate; for the API, use ingress.tlsSecret" $name) }}
 {{- end }}
-{{- $rolls := ne $name "link" }}
 {{- if $role.hasStandby }}
 {{- $_ := set $env "LINK_REPLICA_HOST" "$(POD_IP)" }}
 {{- $_ := set $env "LINK_POD_SELECTOR" (printf "app.kubernetes.io/instance=%s,app.kubernetes.io/component=link" $.Release.Name) }}
-{{- /* A pod of chart 0.2.0 takes no lease, so it must stop before another starts. */}}
-{{- $running := lookup "apps/v1" "Deployment" $.Release.Namespace (printf "%s-link" $prefix) }}
-{{- $rolls = or (not $running) (contains "LINK_POD_SELECTOR" (toJson $running.spec)) }}
 {{- end }}
 ---
 apiVersion: apps/v1
@@ -36,7 +32,7 @@ metadata:
 spec:
   replicas: {{ $role.replicas }}
   strategy:
-    {{- if $rolls }}
+    {{- if or (ne $name "link") $role.hasStandby }}
     type: RollingUpdate
     rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
     {{- else }}

@@ -54,7 +54,7 @@ const inUtc = (time: string): string =>
  */
 const MAKE_DURABLE = 'UPDATE journal_check SET id = id';
 const LOSS = '(SELECT loss FROM journal_check)';
-const headWith = (number: string, loss: string): string => `
+const headWith = (number: string): string => `
   SELECT ${inUtc('clock_timestamp()')} AS at,
          ARRAY(SELECT migration_name::text FROM _prisma_migrations WHERE finished_at IS NOT NULL ORDER BY 1) AS migrations,
          (SELECT last_value::text FROM outbox_published_seq) AS published,
@@ -62,7 +62,7 @@ const headWith = (number: string, loss: string): string => `
          (SELECT id FROM tenants WHERE kind = 'platform') AS installation,
          ARRAY(SELECT DISTINCT ${inUtc('changed_at')}
                FROM (SELECT changed_at FROM journal_outbox ORDER BY id DESC LIMIT ${CHANGES_NAMED}) newest) AS transactions,
-         ${loss} AS loss
+         ${LOSS} AS loss
   FROM journal_state`;
 const TABLES = `
   SELECT relname AS name, has_table_privilege(c.oid, 'SELECT') AS readable,
@@ -95,11 +95,10 @@ export class PgPlatformRecords extends PlatformRecords {
   }
 
   async *export(): AsyncGenerator<Uint8Array> {
-    const loss = (await hasJournalCheck(this.prisma)) ? LOSS : 'NULL';
     const client = await this.connect();
     try {
       await client.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SAVEPOINT locked; ${LOCK}`);
-      const head = await readHead(client, '(SELECT last_value FROM journal_number_seq)', loss);
+      const head = await readHead(client, '(SELECT last_value FROM journal_number_seq)');
       // This releases the lock and keeps the snapshot.
       await client.query('ROLLBACK TO locked');
       // The list of tables comes from the database, so that a new table cannot be missed.
@@ -121,7 +120,7 @@ export class PgPlatformRecords extends PlatformRecords {
       await client.query(
         `BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL idle_in_transaction_session_timeout = '${HUNG}'; ${LOCK}`,
       );
-      const position = await readHead(client, `nextval('journal_number_seq')`, LOSS);
+      const position = await readHead(client, `nextval('journal_number_seq')`);
       await this.prisma.$executeRawUnsafe(MAKE_DURABLE);
       const tables = await tablesOf(client, 'relname IN (SELECT table_name FROM journal_outbox)');
       const head = headLine(position, 'journal');
@@ -159,16 +158,8 @@ export class PgPlatformRecords extends PlatformRecords {
   }
 }
 
-/** False for the schema of release 0.6.0, which an operator may back up with this release before migrating it. */
-export async function hasJournalCheck(prisma: SystemPrisma): Promise<boolean> {
-  const [{ has }] = await prisma.$queryRaw<
-    [{ has: boolean }]
-  >`SELECT to_regclass('journal_check') IS NOT NULL AS has`;
-  return has;
-}
-
-async function readHead(client: Client, number: string, loss: string): Promise<Required<RecordsHead>> {
-  const { rows } = await client.query(headWith(number, loss));
+async function readHead(client: Client, number: string): Promise<Required<RecordsHead>> {
+  const { rows } = await client.query(headWith(number));
   return rows[0] as Required<RecordsHead>;
 }
 

@@ -7,7 +7,7 @@ import {
   type FoundLoss,
   type Revocations,
 } from '../../../reconcile/ports/journal-checks';
-import { hasJournalCheck, LOCK } from './export-platform-records';
+import { LOCK } from './export-platform-records';
 import { repeatRevocations } from './repeat-revocations';
 import { LOSS_STEP, startEpoch, type Execute } from './start-epoch';
 
@@ -19,10 +19,6 @@ const BEHIND = 'behind';
 export class PgJournalChecks extends JournalChecks {
   constructor(private readonly prisma: SystemPrisma) {
     super();
-  }
-
-  isMigrated(): Promise<boolean> {
-    return hasJournalCheck(this.prisma);
   }
 
   standing(): Promise<DatabaseStanding> {

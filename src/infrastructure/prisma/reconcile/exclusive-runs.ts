@@ -1,11 +1,10 @@
 import { Client } from 'pg';
 import { KEEP_ALIVE } from '../../../database/prisma/end-silent-connections';
-import { hasOlderWorkers } from './worker-standby';
 
 /** PostgreSQL frees the lock of a hung worker after this time, and that of a dead one when its connection closes. */
 const HUNG_MS = 30 * 60_000;
 
-/** Guards jobs that have no row to claim. While a worker of an older release runs, they are left to it. */
+/** Guards jobs that have no row to claim. */
 export class ExclusiveRuns {
   constructor(private readonly url: string) {}
 
@@ -22,10 +21,7 @@ export class ExclusiveRuns {
     await session.on('error', () => undefined).connect();
     try {
       const lock = 'SELECT WHERE pg_try_advisory_lock(hashtextextended($1, 0))';
-      if (
-        (await session.query(lock, [`quorate:${job}`])).rowCount === 1 &&
-        !(await hasOlderWorkers(session))
-      ) {
+      if ((await session.query(lock, [`quorate:${job}`])).rowCount === 1) {
         await work(session);
       }
     } finally {

@@ -3,7 +3,6 @@ import { IS_BULK } from '../../../database/statements/queue-classes';
 import type { QueuePlace, QueuePlaces } from '../../../reconcile/runtime/reconcile-queue';
 import { ReconcileBatch } from './reconcile-batch';
 import type { ReconcilePool } from './reconcile-pool';
-import type { WorkerStandby } from './worker-standby';
 
 /**
  * A key competes with those of its tenant that are due or being reconciled. The oldest bulk work goes first. Turn 0 of
@@ -24,15 +23,10 @@ const PLACES = `
 export class PgQueuePlaces implements QueuePlaces {
   private readonly batch = new ReconcileBatch((keys: readonly string[]) => this.placesOf(keys));
 
-  constructor(
-    private readonly pool: ReconcilePool,
-    private readonly standby?: Pick<WorkerStandby, 'isOnStandby'>,
-  ) {}
+  constructor(private readonly pool: ReconcilePool) {}
 
-  /** Workers of release 0.7.0 consume only the urgent queue. */
-  async placeOf(key: string): Promise<QueuePlace | undefined> {
-    const place = await this.batch.add(key);
-    return place && this.standby?.isOnStandby === true ? { ...place, workClass: 'urgent' } : place;
+  placeOf(key: string): Promise<QueuePlace | undefined> {
+    return this.batch.add(key);
   }
 
   private async placesOf(keys: readonly string[]): Promise<(QueuePlace | undefined)[]> {

@@ -6,7 +6,7 @@ import { Client } from 'pg';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
 import { endSilentConnections } from '../../../database/prisma/end-silent-connections';
-import { WORKER_SESSION } from '../../../database/statements/worker-sessions';
+import { WORKER_SESSIONS } from '../../../database/other-releases';
 
 export interface LeaderDuty {
   /** Called when this replica becomes leader. The returned function is called when it loses leadership. */
@@ -31,6 +31,7 @@ export class ReconcileLeader {
   private session: Client | undefined;
   private timer: NodeJS.Timeout | undefined;
   private resign: (() => void) | undefined;
+  private name: string = WORKER_SESSIONS.standby;
   private stopped = false;
   private trying: Promise<void> = Promise.resolve();
 
@@ -58,6 +59,18 @@ export class ReconcileLeader {
     await session?.end().catch(() => undefined);
   }
 
+  /** Names the session, also after it reconnects. Throws if there is none, because no other release would see the name. */
+  async rename(name: string): Promise<void> {
+    if (name === this.name) {
+      return;
+    }
+    if (this.session === undefined) {
+      throw new Error('the worker has no session');
+    }
+    await this.session.query(`SELECT set_config('application_name', $1, false)`, [name]);
+    this.name = name;
+  }
+
   private async attempt(): Promise<void> {
     try {
       const session = this.session ?? (await this.connect());
@@ -80,7 +93,7 @@ export class ReconcileLeader {
     const session = new Client({
       connectionString: this.options.url,
       keepAlive: true,
-      application_name: WORKER_SESSION,
+      application_name: this.name,
       options: `-c idle_session_timeout=${silentMs} -c idle_in_transaction_session_timeout=${silentMs}`,
       connectionTimeoutMillis: 10_000,
     });

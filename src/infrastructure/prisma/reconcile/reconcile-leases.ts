@@ -1,4 +1,5 @@
 import type { QueryConfig, QueryResultRow } from 'pg';
+import { OTHER_WORKER_IS_ACTIVE } from '../../../database/other-releases';
 import type { IdleKeys } from '../../../reconcile/runtime/idle-watch';
 import { FencedOut, type Lease } from '../../../reconcile/runtime/lease';
 import { LeaseRepository, type Acquisition, type Release } from '../../../reconcile/runtime/lease.repository';
@@ -14,7 +15,7 @@ const ms = (parameter: string): string => `${parameter} * interval '1 millisecon
 /**
  * Acquires reconcile leases. SKIP LOCKED skips rows that a live worker is writing, and FOR UPDATE keeps a takeover from
  * overtaking a fenced write (reconcile-fenced-writes.ts). `due_at = started_at` means that no reconcile was requested
- * since; a request always raises `due_at`.
+ * since; a request always raises `due_at`. No lease is granted while a worker of another release is active.
  */
 const ACQUIRE = `
   WITH wanted AS (
@@ -25,7 +26,7 @@ const ACQUIRE = `
            extract(epoch FROM now() - least(queued_since, due_at))::float8 * 1000 AS queued_ms
     FROM reconcile_keys
     WHERE key = ANY($1) AND due_at <= now() + interval '${EARLY_MS} milliseconds'
-      AND (owner IS NULL OR lease_expires_at < now())
+      AND (owner IS NULL OR lease_expires_at < now()) AND NOT ${OTHER_WORKER_IS_ACTIVE}
     FOR UPDATE SKIP LOCKED
   )
   UPDATE reconcile_keys k

@@ -1,66 +1,87 @@
 /**
- * Keeps a new worker from reconciling while a worker of an older release runs. The two would render different machine
- * configs and undo each other's rollouts.
+ * Keeps a worker on standby while a worker of another release is active. The two would render different machine configs
+ * and undo each other's work. Between two checks, `PgLeaseRepository` already grants this worker no lease.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client, Pool } from 'pg';
-import { OLDER_SESSIONS, OLDER_WORKERS } from '../../../database/statements/worker-sessions';
+import { WORKER_SESSIONS, type OtherReleases } from '../../../database/other-releases';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog } from '../../../reconcile/runtime/reconcile-metrics';
+import type { ReconcileLeader } from './reconcile-leader';
 
-export const hasOlderWorkers = async (session: Client | Pool): Promise<boolean> =>
-  (await session.query(OLDER_WORKERS, [OLDER_SESSIONS])).rowCount !== 0;
+export interface Reconciling {
+  start(): Promise<void>;
+  /** Resolves when the reconciles in progress have ended. */
+  pause(): Promise<void>;
+}
 
-const POLL_MS = 1_000;
-/** How many polls in a row must find no worker of an older release. One that loses its session reconnects after 2 s. */
+/** How many checks in a row must find no other worker before this one takes over. One that loses its session reconnects after 2 s. */
 const CONFIRMATIONS = 5;
 
 export class WorkerStandby {
-  /** A worker of an older release may be the one that reconciles. */
-  isOnStandby = false;
-  private stopped = false;
-  private waiting: Promise<void> | undefined;
+  private isActive = false;
+  private missingConfirmations = 0;
+  private readonly stopping = new AbortController();
+  private watching: Promise<void> | undefined;
 
   constructor(
-    private readonly pool: Pool,
+    private readonly others: Pick<OtherReleases, 'haveActiveWorker'>,
+    private readonly session: Pick<ReconcileLeader, 'rename'>,
     private readonly log: ReconcileLog,
+    private readonly pollMs = 1_000,
   ) {}
 
-  /** Resolves even while the worker is on standby: a rolling upgrade stops an old replica only after a new one is ready. */
-  async start(activate: () => Promise<void>): Promise<void> {
-    if (await this.noOlderWorkers()) {
-      return activate();
-    }
-    this.isOnStandby = true;
-    this.log.warn({}, 'on standby until all workers of the previous release have stopped');
-    // If the worker fails to leave standby, the unhandled rejection ends the process, as a failed start does.
-    this.waiting = this.wait(activate);
+  /** Resolves also on standby, because a rolling upgrade stops an old replica only after a new one is ready. */
+  async start(work: Reconciling): Promise<void> {
+    await this.check(work);
+    // If `work` fails to start later, the unhandled rejection ends the process, as a failed start does.
+    this.watching = this.watch(work);
   }
 
   async stop(): Promise<void> {
-    this.stopped = true;
-    await this.waiting;
+    this.stopping.abort();
+    await this.watching;
   }
 
-  private async wait(activate: () => Promise<void>): Promise<void> {
-    for (let confirmed = 0; confirmed < CONFIRMATIONS;) {
-      await sleep(POLL_MS);
-      if (this.stopped) {
-        return;
-      }
-      confirmed = (await this.noOlderWorkers()) ? confirmed + 1 : 0;
+  private async watch(work: Reconciling): Promise<void> {
+    const { signal } = this.stopping;
+    // The jitter parts two releases that took over at the same moment, and then both went on standby.
+    const nextMs = (): number => this.pollMs * (this.isActive ? CONFIRMATIONS : 0.9 + Math.random() / 5);
+    while (await sleep(nextMs(), true, { signal }).catch(() => false)) {
+      await this.check(work);
     }
-    this.isOnStandby = false;
-    this.log.info({}, 'leaving standby');
-    await activate();
   }
 
-  private async noOlderWorkers(): Promise<boolean> {
+  private async check(work: Reconciling): Promise<void> {
+    const wasActive = this.isActive;
     try {
-      return !(await hasOlderWorkers(this.pool));
+      await ((await this.others.haveActiveWorker()) ? this.standBy(work) : this.confirm());
     } catch (error) {
-      this.log.warn({ error: reasonOf(error) }, 'cannot check for workers of the previous release');
-      return false;
+      this.log.warn({ error: reasonOf(error) }, 'cannot check for workers of another release');
+      this.missingConfirmations = CONFIRMATIONS;
+    }
+    if (this.isActive && !wasActive) {
+      this.log.info({}, 'active: no worker of another release reconciles');
+      await work.start();
+    }
+  }
+
+  private async standBy(work: Reconciling): Promise<void> {
+    if (this.isActive || this.missingConfirmations < CONFIRMATIONS) {
+      this.log.warn({}, 'on standby while a worker of another release is active');
+    }
+    this.missingConfirmations = CONFIRMATIONS;
+    if (this.isActive) {
+      this.isActive = false;
+      await work.pause();
+    }
+    await this.session.rename(WORKER_SESSIONS.standby);
+  }
+
+  private async confirm(): Promise<void> {
+    this.missingConfirmations = Math.max(0, this.missingConfirmations - 1);
+    if (!this.isActive && this.missingConfirmations === 0) {
+      await this.session.rename(WORKER_SESSIONS.active);
+      this.isActive = true;
     }
   }
 }

@@ -179,7 +179,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     if (existing !== undefined) {
       await this.revisions.keep(tx, existing, invocation.actor);
     }
-    const fixes = await this.configFixes(tx, plan);
+    const fixes = configFixes(plan);
     const cluster =
       existing === undefined
         ? ((await this.standbys.claim(tx, write)) ??
@@ -253,20 +253,14 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       await this.clusters.requestChanges(tx, existing.id, platform === undefined);
     }
   }
+}
 
-  /** An older worker would ignore the fixes, and its successor would then restart the API servers to apply them. */
-  private async configFixes(
-    tx: TenantTx,
-    { existing, spec }: SyncPlan,
-  ): Promise<{ configRevision?: number }> {
-    const isDue =
-      existing === undefined ||
-      ((existing.configRevision ?? 0) < NEWEST_CONFIG_REVISION &&
-        takesConfigFixes(existing.spec, spec, existing.konnectivityDefault));
-    return isDue && !(await this.clusters.hasOlderWorkers(tx))
-      ? { configRevision: NEWEST_CONFIG_REVISION }
-      : {};
-  }
+function configFixes({ existing, spec }: SyncPlan): { configRevision?: number } {
+  const isDue =
+    existing === undefined ||
+    ((existing.configRevision ?? 0) < NEWEST_CONFIG_REVISION &&
+      takesConfigFixes(existing.spec, spec, existing.konnectivityDefault));
+  return isDue ? { configRevision: NEWEST_CONFIG_REVISION } : {};
 }
 
 type Kinds = readonly [OperationKind, ...OperationKind[]];
