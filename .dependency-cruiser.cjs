@@ -129,7 +129,8 @@ const PLANNER = '^src/domain/planner/';
 const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 /** The CLI and the console share the labels of the API's names. */
-const LABELS = '^src/domain/shared/(access-labels|display-labels|effect|isolation-choice)\\.ts$';
+const LABELS =
+  '^src/domain/shared/(access-labels|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs|kubeconfig-user)\\.ts$';
 
@@ -267,7 +268,7 @@ module.exports = {
     {
       name: 'agent-knows-the-contract',
       comment:
-        'An agent may import only src/generated/proto, process supervision, the check of Node, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
+        'An agent may import only src/generated/proto, process supervision, the check of Node, the release, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
       severity: 'error',
       from: { path: '^src/agent/', pathNot: ['^src/agent/providers/simulated/', TEST] },
       to: {
@@ -276,7 +277,7 @@ module.exports = {
           '^src/agent/',
           '^src/generated/proto/',
           '^src/domain/shared/ipv4\\.ts$',
-          '^src/platform/(supervised-process|serve-unary|node-fixes)',
+          '^src/platform/(supervised-process|serve-unary|node-fixes|release\\.ts$)',
           '^src/domain/yaml/',
           BLOCKED_PORTS,
           GRPC_TLS,

@@ -12,5 +12,5 @@ target="$mirror/quorate.local/quorate/quorate/$version/$(go env GOOS)_$(go env G
 export CGO_ENABLED=0
 # The generator runs here, whatever the target platform.
 GOOS='' GOARCH='' go generate ./...
-go build -ldflags '-s -w' -o "$target/terraform-provider-quorate_v$version$(go env GOEXE)" .
+go build -ldflags "-s -w -X quorate/terraform-provider/internal/api.Version=$version" -o "$target/terraform-provider-quorate_v$version$(go env GOEXE)" .
 echo "Installed the provider in $target"

@@ -1,4 +1,5 @@
 /** `quorate-agent`: the agent for the bundled providers. */
+import { RELEASE } from '../platform/release';
 import { LibvirtProvider } from './providers/libvirt/libvirt-provider';
 import { TalosImages } from './providers/libvirt/talos-images';
 import { VirshCommand } from './providers/libvirt/virsh';
@@ -12,7 +13,6 @@ import type { AgentLog } from './sdk/agent-log';
 import type { BaseProvider } from './sdk/infra-provider';
 import { reportStartFailure, startAgent } from './sdk/run-agent';
 
-const SOFTWARE_VERSION = '0.9.0';
 /** Inventories are frequent, because listing one host is cheap and users wait for new machines. */
 const INVENTORY_MS = 10_000;
 /** A Proxmox inventory reads the config and the firewall of every machine. */
@@ -43,7 +43,7 @@ async function main(): Promise<void> {
   const options = readMainOptions(process.env);
   await startAgent(options, {
     kind: options.provider.kind,
-    softwareVersion: SOFTWARE_VERSION,
+    softwareVersion: RELEASE,
     inventoryMs: options.provider.kind === 'proxmox' ? PROXMOX_INVENTORY_MS : INVENTORY_MS,
     createProvider: (_, log) => providerOf(options, log),
   });

@@ -100,7 +100,7 @@ describe('exit codes', () => {
   test.each([
     [['clutser', 'list'], 'Did you mean cluster?'],
     [['cluster', 'get'], 'Next: quorate cluster get --help'],
-    [['cluster', 'pause-upgrade', 'shop'], 'Next: rerun the command with --reason <text>\n'],
+    [['cluster', 'rollout', 'pause', 'shop'], 'Next: rerun the command with --reason <text>\n'],
     [['get', 'clusters'], 'Next: quorate cluster list\n'],
     [['describe', 'cluster', 'shop'], 'Next: quorate cluster status shop\n'],
     [['backup', 'list', 'shop'], 'Next: quorate backup list --cluster shop\n'],

@@ -1,4 +1,5 @@
 import { CommanderError, type Command } from 'commander';
+import { namingVersions } from './api/name-versions';
 import { CliExit, CliError, usageError } from './cli-error';
 import { EXIT, type ExitCode } from './exit-codes';
 import { nameFullDisk } from './full-disk';
@@ -132,7 +133,7 @@ export async function runCli(typed: readonly string[], context: ProgramContext):
       await program.parseAsync(['--version'], { from: 'user' });
     } else {
       refuseStrayVersion(program, args);
-      await program.parseAsync(args, { from: 'user' });
+      await namingVersions(context.version, () => program.parseAsync(args, { from: 'user' }));
     }
     return EXIT.ok;
   } catch (thrown) {

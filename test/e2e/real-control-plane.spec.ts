@@ -102,7 +102,7 @@ test('a machine is replaced, and its Node is removed', async () => {
   const operator = `export QUORATE_ENDPOINT=${url} QUORATE_TOKEN=${operatorToken} QUORATE_TENANT=demo`;
   const replace = async (): Promise<void> => {
     const started = await sh(
-      `${operator}; quorate cluster remediate-machine shop ${old} --reason disk -o json`,
+      `${operator}; quorate cluster machine replace shop ${old} --reason disk -o json`,
     );
     await sh(`quorate operation watch ${(JSON.parse(started) as { id: string }).id}`);
   };

@@ -33,6 +33,10 @@ export const CLUSTER = {
   deleteRequestedAt: null,
   deletionProtection: false,
   pause: null,
+  verdict: { status: 'unknown', reason: 'NotProbed' },
+  runningVersions: { talos: ['1.13.9'], kubernetes: ['1.36.0'] },
+  backup: { newestAt: null, intervalSeconds: 0, wantedIntervalSeconds: 0, lastFailure: null },
+  pools: [],
 };
 export const MACHINE = {
   name: 'shop-cp-1',

@@ -257,7 +257,7 @@ describe('a template sync', () => {
       'CHANGE_REFUSED',
       'MANAGED_IMMUTABLE',
     ]);
-    const down = await sync(managed('fixed').replace('v1.8.2', 'v1.8.1'), '?allowDowngrade=true');
+    const down = await sync(managed('fixed').replace('v1.8.2', 'v1.8.1'));
     expect([down.status, down.body.code]).toEqual([409, 'CHANGE_REFUSED']);
     expect((await get('clusters/fixed')).body).toMatchObject({
       managed: true,

@@ -99,14 +99,27 @@ export class Lab {
     return { peerFailureDomains: (await this.hosts()).filter((other) => other !== host) };
   }
 
+  /** Provisions a machine, and reports its installation as the server does. */
   async create(changes: Partial<WorkRequest> = {}, provider = this.provider): Promise<LabMachine> {
+    const { request, reported } = await this.join(changes, provider);
+    await provider.installation.finish?.({ requestId: request.id, machineRef: reported.machineRef }, NEVER);
+    const { awaitsInstallation: _, ...installed } = reported;
+    return { request, reported: installed, vm: await this.vmOf(request) };
+  }
+
+  /** Provisions a machine, which keeps its ISOs. */
+  async join(changes: Partial<WorkRequest> = {}, provider = this.provider): Promise<LabMachine> {
     const request = this.request(changes);
     const reported = await provider.provision(this.workOf(request, provider));
-    const vm = await new VmFinder(this.options).find(this.api, request.id, false);
+    return { request, reported, vm: await this.vmOf(request) };
+  }
+
+  private async vmOf({ id }: WorkRequest): Promise<LabMachine['vm']> {
+    const vm = await new VmFinder(this.options).find(this.api, id, false);
     if (vm === undefined) {
       throw new Error('the provider reported a machine that has no VM');
     }
-    return { request, reported, vm };
+    return vm;
   }
 
   remove(request: WorkRequest, provider = this.provider): Promise<void> {

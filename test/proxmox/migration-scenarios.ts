@@ -65,10 +65,7 @@ export const MIGRATION_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>
 
   'a machine that has not been installed cannot migrate away from its local ISO images, and keeps running':
     betweenHosts(async (lab, faults, source, target) => {
-      const { request, reported, vm } = await lab.create({
-        ...(await lab.on(source)),
-        reportsInstallation: true,
-      });
+      const { request, reported, vm } = await lab.join(await lab.on(source));
       await assert.rejects(faults.migrate(vm.place, target), /local cdrom image/);
       assert.deepEqual(
         [await lab.power('state', request), await lab.provider.list(NEVER)],

@@ -229,7 +229,7 @@ describe("a tenant's upgrade", () => {
   test('a release that works is downgraded neither by a tenant nor by an operator', async () => {
     await untilReason('shop', 'TalosUpToDate', 'AllAtVersion');
     const synced = await sync('shop', OLD, '6h');
-    const started = await act('shop', '/upgrade:start', { talosVersion: OLD, allowDowngrade: true });
+    const started = await act('shop', '/upgrade:start', { talosVersion: OLD });
     expect(codesOf([...synced.errors, ...started.errors])).toEqual([
       'DOWNGRADE_REFUSED',
       'DOWNGRADE_REFUSED',

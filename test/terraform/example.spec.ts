@@ -67,6 +67,11 @@ describe("the guide's example", () => {
     shop.remove('kubernetes.tf');
   });
 
+  test('a state that has the removed attribute allow_downgrade opens, and gives an empty plan', async () => {
+    shop.edit('terraform.tfstate', '"allow_unprotected":', '"allow_downgrade":true,"allow_unprotected":');
+    await shop.expectNoChanges();
+  });
+
   test('a reformatted template and patch file give an empty plan', async () => {
     shop.edit('cluster.yaml', 'kind: Cluster\nname: shop\n', '# The shop.\nname: "shop"\nkind: Cluster\n');
     shop.edit(

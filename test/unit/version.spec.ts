@@ -10,7 +10,6 @@ describe('the release version', () => {
     ['the Helm chart', 'deploy/helm/quorate/Chart.yaml', /^version: (.+)$/m],
     ["the Helm chart's default image tag", 'deploy/helm/quorate/Chart.yaml', /^appVersion: (.+)$/m],
     ['the OpenAPI document', 'docs/reference/openapi.json', /^ {4}"version": "(.+)",$/m],
-    ['the provider agent', 'src/agent/main.ts', /SOFTWARE_VERSION = '(.+)'/],
   ])('of %s equals that of package.json', (_name, file, pattern) => {
     expect(pattern.exec(read(file))?.[1]).toBe(version);
   });

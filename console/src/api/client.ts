@@ -1,10 +1,8 @@
 /** The API client, typed from OpenAPI. Error responses throw `ApiProblem`. */
 import createClient, { type Middleware } from 'openapi-fetch';
-import { version } from '../../../package.json';
 import type { components, paths } from '../generated/api';
 import { SUPPORT_HEADER, supportSession } from './support-context';
-import { problemOf, unreachable } from './problem';
-import { changesNothing, isFromOlderServer, olderServer } from './server-version';
+import { noteServerVersion, problemOf, unreachable } from './problem';
 
 export type Schemas = components['schemas'];
 
@@ -30,12 +28,8 @@ const conventions: Middleware = {
       request.headers.set('X-Quorate-Writer', 'console');
     }
   },
-  async onResponse({ request, response, schemaPath }) {
-    // A write has taken effect, and the sign-in page cannot retry its list of issuers, which every release has.
-    const canDiscard = changesNothing(request) && schemaPath !== '/api/v1/auth/issuers';
-    if (canDiscard && isFromOlderServer(response, version)) {
-      throw olderServer();
-    }
+  async onResponse({ response, schemaPath }) {
+    noteServerVersion(response);
     if (response.ok) {
       return;
     }

@@ -1,3 +1,5 @@
+import { version } from '../../../package.json';
+import { isUnknownToServer, VERSION_HEADER } from '../../../src/domain/shared/version-mismatch';
 import type { components } from '../generated/api';
 
 type Problem = components['schemas']['Problem'];
@@ -37,10 +39,35 @@ export class ApiProblem extends Error {
   }
 }
 
+/** The version of the last server of another release that has answered since the page loaded. */
+let otherVersion: string | undefined;
+
+function otherVersionOf({ headers }: Response): string | undefined {
+  const named = headers.get(VERSION_HEADER);
+  return named === null || named === version ? undefined : named;
+}
+
+export function noteServerVersion(response: Response): void {
+  otherVersion = otherVersionOf(response) ?? otherVersion;
+}
+
+const versionMismatch = (serverVersion: string, detail: string): ApiProblem =>
+  new ApiProblem({
+    title: `This console is version ${version}, but the server is version ${serverVersion}`,
+    detail,
+    code: 'VERSION_MISMATCH',
+    help: 'Your clusters keep running. Reload the page. If Quorate is being upgraded, try again once every server is.',
+    retryable: true,
+  });
+
 export async function problemOf(response: Response): Promise<ApiProblem> {
   const isProblem = response.headers.get('content-type')?.startsWith('application/problem+json') === true;
   if (isProblem) {
-    return new ApiProblem((await response.json()) as Problem);
+    const problem = (await response.json()) as Problem;
+    const other = otherVersionOf(response);
+    return other !== undefined && isUnknownToServer(problem)
+      ? versionMismatch(other, 'The server does not know this request.')
+      : new ApiProblem(problem);
   }
   return new ApiProblem({
     title: `A proxy returned HTTP ${response.status}`,
@@ -63,6 +90,13 @@ export const unreachable = (): ApiProblem =>
 export function asProblem(error: unknown): ApiProblem {
   if (error instanceof ApiProblem) {
     return error;
+  }
+  // Reading a field that an answer lacks throws a TypeError.
+  if (error instanceof TypeError && otherVersion !== undefined) {
+    return versionMismatch(
+      otherVersion,
+      `The server's answer lacks what the console needs: ${error.message}`,
+    );
   }
   return new ApiProblem({
     title: 'Unexpected console error',

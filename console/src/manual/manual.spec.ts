@@ -5,14 +5,8 @@ import { Marked, type MarkedToken } from 'marked';
 import { contentsOf, readersOf, type Reader } from './contents';
 import { INDEX, resolveLink, urlOf } from './paths';
 import { indexManual } from './search-index';
-import { hasMoved, sectionsOf } from './sections';
+import { sectionsOf } from './sections';
 import { manualUrlFor, PRIVATE_CA, SIGN_IN_HELP, TOPICS } from './topics';
-
-/**
- * What the messages, settings, alert rules, chart and console of the releases link to, from docs/how-to.
- * Add to the file, and never remove a line.
- */
-const RELEASED_LINKS = readFileSync(join(__dirname, 'released-links.txt'), 'utf8').trim().split('\n');
 
 const ROOT = join(__dirname, '../../..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -21,7 +15,6 @@ const paths = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8
   .map((file) => `docs/${file}`)
   .concat('README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md');
 const pages = new Map(paths.map((path) => [path, sectionsOf(read(path))]));
-const moved = [...pages].filter(([, sections]) => hasMoved(sections)).map(([path]) => path);
 const guides = contentsOf(read(INDEX), (path) => pages.get(path));
 
 function exists({ path, hash }: { path: string; hash: string }): boolean {
@@ -60,18 +53,6 @@ test('each relative link in the manual leads to a file, and to a heading that it
   expect(broken).toEqual([]);
 });
 
-test('no page links to a page that has moved', () => {
-  expect(paths.filter((from) => linksOn(from).some(({ path }) => moved.includes(path)))).toEqual([]);
-});
-
-test('each page and section that a release has named still exists, or has an anchor that forwards', () => {
-  const lost = RELEASED_LINKS.map((link) => resolveLink(link, 'docs/how-to/')).filter(
-    (link) =>
-      !exists(link) && !(pages.has(link.path) && read(link.path).includes(`<a id="${link.hash.slice(1)}">`)),
-  );
-  expect(lost).toEqual([]);
-});
-
 test('each diagram has a picture that a page shows', () => {
   const shown = new Set(paths.flatMap(linksOn).map(({ path }) => path));
   const pictures = readdirSync(join(ROOT, 'docs/diagrams')).map(
@@ -103,7 +84,7 @@ describe('the navigation', () => {
       ...links.map(({ url }) => url.split('#')[0]),
       ...[INDEX, ...linksOn('docs/adr/README.md').map(({ path }) => path)].map(urlOf),
     ]);
-    expect(paths.filter((path) => !listed.has(urlOf(path)))).toEqual(moved);
+    expect(paths.filter((path) => !listed.has(urlOf(path)))).toEqual([]);
   });
 });
 
@@ -267,10 +248,6 @@ describe('the search', () => {
     expect(match).toMatchObject({ title: 'Redis', page: 'Deploy to production' });
     const [deep] = (await indexed)('sentinelPassword');
     expect(deep?.excerpt).toMatch(/^….*sentinelPassword/);
-  });
-
-  test('for "page moved" has no page that has moved', async () => {
-    expect((await indexed)('page moved').map(({ page }) => page)).not.toContain('Page moved');
   });
 
   test.each(['xqzjvk', '((', 'the'])('for "%s" has no match', async (query) => {

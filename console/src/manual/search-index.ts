@@ -3,7 +3,7 @@ import { readersOf, type Guide, type Reader } from './contents';
 import { urlOf } from './paths';
 import { readQuestion, type Subject } from './read-question';
 import { termsOf, wordsOf } from './search-terms';
-import { hasMoved, type Section } from './sections';
+import type { Section } from './sections';
 
 export interface Match {
   readonly url: string;
@@ -55,7 +55,6 @@ export async function indexManual(
   guides: readonly Guide[],
 ): Promise<Search> {
   const entries: Entry[] = [...pages]
-    .filter(([, sections]) => !hasMoved(sections))
     .flatMap(([path, sections]) =>
       sections.map(({ id, depth, title, text }) => {
         const url = depth === 1 ? urlOf(path) : `${urlOf(path)}#${id}`;

@@ -34,9 +34,6 @@ export function sectionsOf(markdown: string): Section[] {
   }));
 }
 
-/** Such a page only forwards the links of earlier releases, so neither the navigation nor the search has it. */
-export const hasMoved = (page: readonly Heading[]): boolean => page[0]?.title === 'Page moved';
-
 function textOf(any: Token): string {
   const token = any as MarkedToken;
   if (token.type === 'table') {

@@ -2,6 +2,7 @@
 import { status } from '@grpc/grpc-js';
 import { readFile } from 'node:fs/promises';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
+import { RELEASE } from '../../platform/release';
 import { createCertificateRequest, identityProblem, renewalTime, type AgentIdentity } from './agent-identity';
 import type { AgentLog } from './agent-log';
 import { BackOff } from './back-off';
@@ -44,6 +45,8 @@ export class AgentSession {
   private mustWaitMs = 0;
   private refused: AgentIdentity | undefined;
   private isUnreachable = false;
+  /** From the last heartbeat's answer. */
+  serverVersion: string | undefined;
 
   constructor(private readonly options: SessionOptions) {}
 
@@ -56,7 +59,7 @@ export class AgentSession {
       return response;
     } catch (error) {
       this.handleError(error, identity);
-      throw error;
+      throw statusOf(error) === status.UNIMPLEMENTED ? this.versionMismatch(method.path) : error;
     }
   }
 
@@ -255,6 +258,13 @@ export class AgentSession {
 
   private async trusted({ caPem }: AgentIdentity): Promise<string> {
     return `${await readFile(this.options.caFile, 'utf8')}\n${caPem}`;
+  }
+
+  private versionMismatch(path: string): Error {
+    const server =
+      this.serverVersion === undefined ? 'has named no version' : `is version ${this.serverVersion}`;
+    const message = `this agent is built on Quorate ${RELEASE}, but the server ${server} and lacks ${path}; upgrade the servers first, or run an agent of their version`;
+    return Object.assign(new Error(message), { code: status.UNIMPLEMENTED });
   }
 
   private handleError(error: unknown, identity: AgentIdentity): void {

@@ -18,7 +18,9 @@ import {
   type Work,
 } from './infra-provider';
 import { LocalProviderService } from '../check/local-provider-service';
+import { ProviderConnection } from './provider-connection';
 import { pause } from './wait';
+import { RELEASE } from '../../platform/release';
 import { MINUTE_MS } from '../../domain/shared/units';
 import { useIdleClock } from '../../../test/support/idle-clock';
 
@@ -114,6 +116,22 @@ afterEach(async () => {
   service.goAway();
   await Promise.all(agents.splice(0).map((agent) => agent.stop()));
   rmSync(dir, { recursive: true });
+});
+
+it('names both versions when the server lacks a call', async () => {
+  const { call } = ProviderConnection.prototype;
+  const spy = jest.spyOn(ProviderConnection.prototype, 'call');
+  spy.mockImplementation(async function (this: ProviderConnection, method, request, limits) {
+    const path = method.path.replace('ReportInventory', 'Unknown');
+    return {
+      ...((await call.call(this, { ...method, path }, request, limits)) as object),
+      serverVersion: '0.1.0',
+    };
+  });
+  startAgent({ inventoryMs: 100 });
+  const both = `Quorate ${RELEASE}, but the server is version 0.1.0`;
+  await until(() => lines.some((line) => line.includes(both))).finally(() => spy.mockRestore());
+  expect(lines.find((line) => line.includes(both))).toContain('upgrade the servers first');
 });
 
 describe('registration', () => {

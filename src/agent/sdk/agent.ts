@@ -301,6 +301,7 @@ export class Agent {
       capacity,
     };
     const answer = await this.session.call(ProviderServiceService.heartbeat, request, this.limits());
+    this.session.serverVersion = answer.serverVersion;
     this.addresses?.heard(answer.serviceAddressesRevision);
     const { strictIsolation } = answer;
     provider.useIsolation?.({

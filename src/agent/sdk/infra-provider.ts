@@ -29,9 +29,9 @@ export interface WorkRequest {
   /** Provision: give a new machine none of these, because clusters hold them as service addresses. Absent if there are none. */
   readonly reservedAddresses?: readonly string[];
   readonly ordinal: number;
-  /** The cluster's ID, for anti-affinity and network isolation. Older servers omit it. */
+  /** The cluster's ID, for anti-affinity and network isolation. */
   readonly clusterId?: string;
-  /** The machine is an etcd member: never take two of one cluster down together. Older servers omit it. */
+  /** The machine is an etcd member: never take two of one cluster down together. */
   readonly controlPlane?: boolean;
   /** Provision: the machine takes the place of another. Let no reserve or overcommit limit refuse it, if it fits. */
   readonly isRepair?: boolean;
@@ -49,7 +49,7 @@ export interface WorkRequest {
   readonly identityConfirmed?: boolean;
   /** Provision: if Quorate cannot reach your machines, boot with this configuration and report `linked`. */
   readonly join?: JoinConfiguration;
-  /** Provision: the server will tell when the machine has booted from its disk. Older servers omit it. */
+  /** Provision: always true. The server tells when the machine has booted from its disk. */
   readonly reportsInstallation?: boolean;
   /**
    * Provision: the machine lost its link before Talos was installed. The SDK has just stopped it, and `join` has a fresh

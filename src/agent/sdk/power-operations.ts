@@ -1,17 +1,15 @@
 /** Takes power operations from the server, runs each once, and reports the resulting state. */
-import { status } from '@grpc/grpc-js';
 import * as wire from '../../generated/proto/quorate/provider/v1/provider';
 import type { AgentLog } from './agent-log';
 import type { AgentSession } from './agent-session';
 import type { PowerControl, PowerState } from './infra-provider';
-import { statusOf, messageOf } from './provider-connection';
+import { messageOf } from './provider-connection';
 import { limitTime, throwIfAborted, unlessAborted } from './wait';
 
 const CALL_MS = 10_000;
 const OPERATION_LIMIT_MS = 60_000;
 const MAX_IN_FLIGHT = 20;
 const BUSY_RETRY_MS = 100;
-const OLD_SERVER_RETRY_MS = 60_000;
 
 const STATES: Readonly<Record<PowerState, wire.PowerState>> = {
   running: wire.PowerState.POWER_STATE_RUNNING,
@@ -37,26 +35,19 @@ export class PowerOperations {
       return BUSY_RETRY_MS;
     }
     const sent = { monotonic: performance.now(), wall: Date.now() };
-    try {
-      const limits = { timeoutMs: waitSeconds * 1000 + CALL_MS, signal };
-      const { operations } = await this.session.call(
-        wire.ProviderServiceService.pollPowerOperations,
-        { waitSeconds, maxOperations },
-        limits,
-      );
-      for (const operation of operations) {
-        // The monotonic clock stands still while the host is suspended.
-        const elapsedMs = Math.max(performance.now() - sent.monotonic, Date.now() - sent.wall);
-        const running = this.run(operation, elapsedMs).finally(() => this.inFlight.delete(running));
-        this.inFlight.add(running);
-      }
-      return 0;
-    } catch (error) {
-      if (statusOf(error) === status.UNIMPLEMENTED) {
-        return OLD_SERVER_RETRY_MS;
-      }
-      throw error;
+    const limits = { timeoutMs: waitSeconds * 1000 + CALL_MS, signal };
+    const { operations } = await this.session.call(
+      wire.ProviderServiceService.pollPowerOperations,
+      { waitSeconds, maxOperations },
+      limits,
+    );
+    for (const operation of operations) {
+      // The monotonic clock stands still while the host is suspended.
+      const elapsedMs = Math.max(performance.now() - sent.monotonic, Date.now() - sent.wall);
+      const running = this.run(operation, elapsedMs).finally(() => this.inFlight.delete(running));
+      this.inFlight.add(running);
     }
+    return 0;
   }
 
   /** Runs an operation and never rejects. A lost report is not resent, because the server asks again. */

@@ -49,7 +49,7 @@ it('an agent that cannot fetch a newer list does not apply its old one', async (
   expect(await firewalls.list()).toEqual([]);
 });
 
-it("an older server's heartbeat changes nothing", async () => {
+it('a heartbeat without a revision changes nothing', async () => {
   await firewalls.assign([]);
   sync.heard(undefined);
   await sync.running;

@@ -39,7 +39,7 @@ export class ServiceAddressSync {
     return this.answer?.warning ?? this.failures[1];
   }
 
-  /** Takes the revision from a heartbeat's answer. An older server sends none. */
+  /** Takes the revision from a heartbeat's answer. */
   heard(revision: bigint | undefined): void {
     const isDue = revision !== this.applied || performance.now() >= this.dueAtMs;
     if (revision !== undefined && isDue && !this.options.stopping.aborted) {

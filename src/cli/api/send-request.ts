@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Agent, RequestOptions } from 'node:https';
 import { environmentProxy } from '../../platform/network/proxy/http-proxy';
 import type * as agents from '../../platform/network/proxy/tunneling-agents';
+import { noteServerVersion } from './name-versions';
 
 export interface Server {
   readonly endpoint: string;
@@ -28,6 +29,7 @@ export async function sendRequest(
   return new Promise((resolve, reject) => {
     // No keep-alive: the server could close a reused connection mid-request.
     const sent = request(url, { method, headers, agent, ...tls, ...(signal && { signal }) }, resolve);
+    sent.on('response', noteServerVersion);
     sent.on('error', reject);
     sent.end(body);
   });

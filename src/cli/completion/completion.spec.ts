@@ -56,7 +56,7 @@ test.each([
   },
   { name: 'the cluster of a flag', words: ['events', '--cluster', '=', 'b'], are: ['blog'] },
   { name: 'a cluster to export', words: ['template', 'export', 'b'], are: ['blog'] },
-  { name: 'a machine of the cluster', words: ['cluster', 'lock-machine', 'shop', ''], are: ['shop-w-1'] },
+  { name: 'a machine of the cluster', words: ['cluster', 'machine', 'lock', 'shop', ''], are: ['shop-w-1'] },
   { name: 'a machine in a group', words: ['cluster', 'machine', 'lock', 'shop', ''], are: ['shop-w-1'] },
   { name: 'a size', words: ['cluster', 'create', 'new', '--size', ''], are: ['xs'] },
   { name: 'no size for a count', words: ['cluster', 'pool', 'add', 'shop', 'gpu', '--size', ''], are: [] },

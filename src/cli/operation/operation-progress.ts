@@ -1,6 +1,5 @@
 /** Shows an operation's steps: redrawn on a terminal, or in a log as each starts, counts and ends. */
 import { createColors } from 'picocolors';
-import { displayLabel } from '../../domain/shared/display-labels';
 import { isFinal, type Operation, type OperationStep } from '../api/api-types';
 import { plain } from '../output/plain-text';
 import { duration } from '../output/relative-age';
@@ -26,13 +25,8 @@ function took(step: Pick<OperationStep, 'startedAt' | 'finishedAt'>, now: number
   return Number.isNaN(start) || Number.isNaN(end) ? '' : duration(end - start);
 }
 
-/** Servers of older releases send no count, and the oldest no label. */
-type SentStep = Omit<OperationStep, 'label' | 'count'> & Partial<OperationStep>;
-
-const labelOf = ({ name, label }: SentStep): string => plain(label ?? displayLabel(name));
-const countOf = ({ count }: SentStep): string => (count ? `${count.done}/${count.total}` : '');
-/** Changes whenever the step's count does. An older server has the count only in the message. */
-const progressOf = (step: SentStep): string => (step.count === undefined ? step.message : countOf(step));
+const labelOf = ({ label }: OperationStep): string => plain(label);
+const countOf = ({ count }: OperationStep): string => (count ? `${count.done}/${count.total}` : '');
 
 /** One line for a step. `status` is its state and duration, unless it is given. */
 export function stepText(step: OperationStep, status?: string): string {
@@ -132,10 +126,6 @@ export class OperationProgress {
   private logStep(step: OperationStep, wasFollowing: boolean): void {
     const before = this.loggedSteps.get(step.name);
     const print = (line: string): void => this.terminal.err(`${line}\n`);
-    // An older server starts a finished step again whenever a machine reboots.
-    if (before !== undefined && before.state !== 'running' && step.state !== 'failed') {
-      return;
-    }
     this.loggedSteps.set(step.name, step);
     if (before === undefined && wasFollowing && ['done', 'failed'].includes(step.state)) {
       // The step started and ended between two polls.
@@ -143,7 +133,7 @@ export class OperationProgress {
     }
     if (before?.state !== step.state) {
       print(stepText(step));
-    } else if (progressOf(before) !== progressOf(step)) {
+    } else if (countOf(before) !== countOf(step)) {
       print(stepText(step, countOf(step) || step.state));
     }
   }

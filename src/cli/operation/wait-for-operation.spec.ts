@@ -194,12 +194,6 @@ test('without a terminal, a step that a pause holds prints the reason once', asy
   expect(terminal.stderr).toContain('  machines: done 9s\n  paused by ada\n  bootstrap');
 });
 
-test('a finished step that an older server starts again is printed once', async () => {
-  replies(running, { body: { ...succeeded.body, state: 'Running' } }, running, succeeded);
-  await terminal.run('operation', 'watch', 'op-1');
-  expect(terminal.stderr.match(/machines: \w+/g)).toEqual(['machines: running', 'machines: done']);
-});
-
 describe('an unchanged upgrade with --wait after a failed one', () => {
   const halt = {
     code: 'ROLLED_BACK',
@@ -209,16 +203,13 @@ describe('an unchanged upgrade with --wait after a failed one', () => {
   };
 
   test.each([
-    ["the tenant's halt", 8, { halts: [{ ...halt, requester: 'tenant' }] }, 'RolledBack'],
-    ["the platform's halt", 0, { halts: [{ ...halt, requester: 'platform' }] }, 'RolledBack'],
-    ['a halt on an older server', 8, {}, 'RolledBack'],
-    ["the platform's halt on an older server", 0, { requestedBy: 'platform:olga' }, 'RolledBack'],
-    ['a recovery on an older server', 0, {}, 'AllAtVersion'],
-  ])('with %s exits with %i', async (_title, exitCode, more, reason) => {
+    ["the tenant's halt", 8, { halts: [{ ...halt, requester: 'tenant' }] }],
+    ["the platform's halt", 0, { halts: [{ ...halt, requester: 'platform' }] }],
+  ])('with %s exits with %i', async (_title, exitCode, more) => {
     const failed = fakeOperation({ state: 'Failed', error: halt });
     const conditions = [
       { type: 'Ready', status: 'True' },
-      { type: 'TalosUpToDate', reason, message: halt.message },
+      { type: 'TalosUpToDate', reason: 'RolledBack', message: halt.message },
     ];
     server.on('GET tenants/acme/clusters/shop', { body: { name: 'shop', state: 'Ready', conditions } });
     server.on('POST tenants/acme/clusters/shop/upgrade:plan', { body: { warnings: [], effects: [] } });

@@ -11,15 +11,15 @@ const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 const holdOf = ({ pause, conditions }: api.Cluster): string =>
   pause ? ',Paused' : conditions.some(({ reason }) => reason === 'Paused') ? ',UpgradePaused' : '';
 
-/** The running versions, and the minor version that the template follows. A server of an older release sends neither. */
+/** The running versions, and the minor version that the template follows. The fleet's lists have no `follows`. */
 export function versionText(
-  cluster: Pick<api.Cluster, 'talosVersion' | 'kubernetesVersion'> &
-    Partial<Pick<api.Cluster, 'follows' | 'runningVersions'>>,
+  cluster: Pick<api.Cluster, 'talosVersion' | 'kubernetesVersion' | 'runningVersions'> &
+    Partial<Pick<api.Cluster, 'follows'>>,
   part: 'talos' | 'kubernetes',
 ): string {
   const follows = cluster.follows?.[part];
   const target = cluster[`${part}Version`];
-  return `${describeRunning(cluster.runningVersions?.[part] ?? [target], target)}${follows ? ` (follows v${follows})` : ''}`;
+  return `${describeRunning(cluster.runningVersions[part], target)}${follows ? ` (follows v${follows})` : ''}`;
 }
 
 export const clusterShape = (now: number): ListShape<api.Cluster> => ({
@@ -34,16 +34,12 @@ export const clusterShape = (now: number): ListShape<api.Cluster> => ({
     { title: 'KUBERNETES', cell: (c) => versionText(c, 'kubernetes') },
     { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
     { title: 'STATE', cell: (c) => c.state, wide: true },
-    { title: 'LAST BACKUP', cell: (c) => relativeAge(backupStateOf(c)?.newestAt ?? null, now), wide: true },
+    { title: 'LAST BACKUP', cell: (c) => relativeAge(c.backup.newestAt, now), wide: true },
     { title: 'ENDPOINT', cell: (c) => c.endpoint, wide: true },
     { title: 'UNMET CONDITIONS', cell: (c) => notTrue(c.conditions), wide: true },
     { title: 'WORKERS', cell: workersCell },
   ],
 });
-
-/** Undefined if the server is of an older release. */
-export const backupStateOf = (cluster: Partial<api.Cluster>): api.Cluster['backup'] | undefined =>
-  cluster.backup;
 
 const notTrue = (conditions: readonly api.Condition[]): string =>
   conditions
@@ -200,13 +196,8 @@ export const machineClassShape = (now: number): Shape<api.MachineClass> => ({
   ],
 });
 
-/** A server of an older release sends no state. */
-export function providerStateText({
-  state,
-  health,
-}: Pick<api.Provider, 'health'> & Partial<api.Provider>): string {
-  return state === 'Waiting' ? 'Waiting for an agent' : (state ?? health);
-}
+export const providerStateText = ({ state }: Pick<api.Provider, 'state'>): string =>
+  state === 'Waiting' ? 'Waiting for an agent' : state;
 
 export const providerShape = (now: number): Shape<api.Provider> => ({
   noun: 'provider',

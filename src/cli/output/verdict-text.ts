@@ -2,13 +2,13 @@ import { displayLabel } from '../../domain/shared/display-labels';
 import type { Cluster } from '../api/api-types';
 import { relativeAge } from './relative-age';
 
-/** A server of an older release sends no verdict. */
-type Judged = Partial<Pick<Cluster, 'verdict' | 'state'>>;
+/** An explanation has no `state`. */
+type Judged = Pick<Cluster, 'verdict'> & Partial<Pick<Cluster, 'state'>>;
 
 /** Undefined for a cluster that is being created or deleted, whose state says more. */
 export function verdictOf({ verdict, state }: Judged): Cluster['verdict'] | undefined {
   const isOutOfService =
-    state === 'Deleting' || ['Creating', 'Deleting', 'NotProbed'].includes(verdict?.reason ?? '');
+    state === 'Deleting' || ['Creating', 'Deleting', 'NotProbed'].includes(verdict.reason);
   return isOutOfService && state !== undefined ? undefined : verdict;
 }
 
@@ -27,7 +27,7 @@ export function healthCell(judged: Judged): string | null {
 }
 
 export function workersCell({ verdict }: Judged): string | null {
-  const workers = verdict?.workers;
+  const { workers } = verdict;
   return workers === undefined ? null : `${workers.ready}/${workers.wanted}${workers.loss ? ' (lost)' : ''}`;
 }
 

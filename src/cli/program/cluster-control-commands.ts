@@ -80,16 +80,15 @@ export function declareClusterControlCommands(cluster: Command): void {
 }
 
 const REPAIRS = [
-  ['restart-kubelet', 'restart-kubelet', 'Restart the kubelet of a managed machine'],
-  ['reboot', 'reboot-machine', 'Reboot a managed machine'],
+  ['restart-kubelet', 'Restart the kubelet of a managed machine'],
+  ['reboot', 'Reboot a managed machine'],
 ] as const;
 
 export function declareOperatorActions(cluster: Command): void {
   const platform = group(cluster, 'platform', "Platform operators: repair a tenant's cluster");
-  for (const [verb, former, about] of REPAIRS) {
+  for (const [verb, about] of REPAIRS) {
     leaf(platform, {
       usage: `${verb} <cluster> <machine>`,
-      formerly: [former],
       about: `${about}, if safety checks allow it`,
       examples: [
         `quorate cluster platform ${verb} shop shop-cp-4k2 --tenant acme --reason "API is slow" --wait`,
@@ -101,7 +100,6 @@ export function declareOperatorActions(cluster: Command): void {
   }
   leaf(platform, {
     usage: 'power-cycle <cluster> <machine>',
-    formerly: ['power-cycle-machine'],
     about: 'Power-cycle a managed machine or start a stopped one, if safety checks allow it',
     examples: [
       'quorate cluster platform power-cycle shop shop-cp-4k2 --tenant acme --reason "it hangs" --wait',
@@ -127,7 +125,6 @@ export function declareOperatorActions(cluster: Command): void {
   });
   leaf(platform, {
     usage: 'defragment <cluster>',
-    formerly: ['defragment'],
     about: 'Defragment a managed etcd, one member at a time',
     examples: [
       'quorate cluster platform defragment shop --tenant acme --reason "many objects were deleted" --wait',
@@ -138,7 +135,6 @@ export function declareOperatorActions(cluster: Command): void {
   });
   leaf(platform, {
     usage: 'override-window <cluster>',
-    formerly: ['override-window'],
     about: 'Start the planned maintenance now, even past a blocking disruption budget',
     examples: ['quorate cluster platform override-window shop --reason "CVE-2026-1234" --tenant acme'],
     options: [required('--reason <text>', 'reason, audited and shown to the tenant')],
@@ -147,7 +143,6 @@ export function declareOperatorActions(cluster: Command): void {
   });
   leaf(platform, {
     usage: 'terminate <cluster>',
-    formerly: ['terminate'],
     about: "Delete a suspended tenant's cluster with all its machines",
     examples: ['quorate cluster platform terminate shop --tenant acme --reason "the contract ended" --wait'],
     options: [

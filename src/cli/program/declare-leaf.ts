@@ -21,8 +21,6 @@ type Arguments<Usage> = Usage extends `${string}<${infer Name}>${infer Rest}`
 export interface LeafSpec<Usage extends string> {
   /** The command's name and arguments, such as `get <name>`. */
   readonly usage: Usage;
-  /** Earlier names, directly below the top-level group. They keep working, but help does not list them. */
-  readonly formerly?: readonly string[];
   /** Names that users guess from other tools. They work, but help does not list them. */
   readonly aliases?: readonly string[];
   readonly about: string;
@@ -108,12 +106,7 @@ export function leaf<const Usage extends string>(parent: Command, spec: LeafSpec
     .command(spec.usage, { hidden: spec.isHidden === true })
     .description(spec.about)
     .summary(spec.summary ?? '');
-  const { formerly = [], aliases = [], ...current } = spec;
-  for (const name of formerly) {
-    const usage = spec.usage.replace(/^\S+/, name) as Usage;
-    const about = `An earlier name of ${pathOf(command)}`;
-    leaf(parent.parent?.parent ? parent.parent : parent, { ...current, usage, about, isHidden: true });
-  }
+  const { aliases = [], ...current } = spec;
   for (const name of aliases) {
     const usage = spec.usage.replace(/^\S+/, name) as Usage;
     leaf(parent, { ...current, usage, about: `Another name of ${pathOf(command)}`, isHidden: true });

@@ -88,12 +88,3 @@ test.each([
   expect(await terminal.run('cluster', ...line.split(' '))).toBe(2);
   expect(terminal.stderr.split('\n').slice(1)).toEqual([`Next: ${next}`, '']);
 });
-
-test.each(['sync', 'diff'])(
-  'template %s accepts --allow-downgrade, but its help does not offer it',
-  async (verb) => {
-    await terminal.run('template', verb, '--help');
-    expect(terminal.stdout).not.toContain('downgrade');
-    expect(find(['template', verb])?.parseOptions(['--allow-downgrade']).unknown).toEqual([]);
-  },
-);

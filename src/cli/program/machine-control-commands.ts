@@ -15,7 +15,6 @@ export function declareMachineControlCommands(cluster: Command): void {
   const machine = group(cluster, 'machine', 'List, lock, protect and replace machines');
   leaf(machine, {
     usage: 'list <cluster>',
-    formerly: ['machines'],
     about: 'List the machines of a cluster',
     examples: ['quorate cluster machine list shop'],
     options: [WATCH()],
@@ -35,7 +34,6 @@ export function declareMachineControlCommands(cluster: Command): void {
   });
   leaf(machine, {
     usage: 'lock <cluster> <machine>',
-    formerly: ['lock-machine'],
     about: 'Lock a worker against config changes, upgrades and replacement',
     examples: ['quorate cluster machine lock shop shop-pool-4k2 --reason "long batch job"'],
     options: [REASON(), DRY_RUN()],
@@ -43,14 +41,12 @@ export function declareMachineControlCommands(cluster: Command): void {
   });
   leaf(machine, {
     usage: 'unlock <cluster> <machine>',
-    formerly: ['unlock-machine'],
     about: 'Unlock a worker',
     examples: ['quorate cluster machine unlock shop shop-pool-4k2'],
     run: () => load().unmark('unlock'),
   });
   leaf(machine, {
     usage: 'protect <cluster> <machine>',
-    formerly: ['protect-machine', 'keep-machine'],
     about: 'Exclude a machine from replacement, or withdraw the replacement of a worker',
     examples: ['quorate cluster machine protect shop shop-pool-4k2 --reason "disk is being read"'],
     options: [REASON(), DRY_RUN()],
@@ -58,14 +54,12 @@ export function declareMachineControlCommands(cluster: Command): void {
   });
   leaf(machine, {
     usage: 'unprotect <cluster> <machine>',
-    formerly: ['unprotect-machine', 'unkeep-machine'],
     about: 'Re-enable automatic replacement of a machine',
     examples: ['quorate cluster machine unprotect shop shop-pool-4k2'],
     run: () => load().unmark('unkeep'),
   });
   leaf(machine, {
     usage: 'replace <cluster> <machine>',
-    formerly: ['remediate-machine'],
     about: 'Replace a machine now, if safety checks allow it',
     examples: ['quorate cluster machine replace shop shop-pool-4k2 --reason "bad disk" --wait'],
     options: [REASON(), DRY_RUN(), ...WAIT()],
@@ -73,7 +67,6 @@ export function declareMachineControlCommands(cluster: Command): void {
   });
   leaf(machine, {
     usage: 'force-delete <cluster> <machine>',
-    formerly: ['force-delete-machine', 'force-end'],
     about: "Force a stuck machine's removal, without waiting for its drain or its provider",
     examples: [
       'quorate cluster machine force-delete shop shop-pool-4k2 --reason "rack is gone for good" --dry-run',

@@ -71,7 +71,6 @@ export function declareScaleCommands(cluster: Command): void {
   }).alias('ls');
   leaf(pool, {
     usage: 'add <cluster> <pool>',
-    formerly: ['add-pool'],
     aliases: ['create'],
     about: 'Add a worker pool; equivalent to syncing the template with another Workers document',
     examples: [
@@ -140,7 +139,6 @@ export function declareScaleCommands(cluster: Command): void {
   });
   leaf(pool, {
     usage: 'remove <cluster> <pool>',
-    formerly: ['remove-pool'],
     about: 'Remove a worker pool; its machines are drained and wiped',
     examples: ['quorate cluster pool remove shop general --wait'],
     options: CHANGE(),

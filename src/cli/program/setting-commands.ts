@@ -67,7 +67,6 @@ export function declareWindowCommands(cluster: Command): void {
   const window = group(cluster, 'window', 'Manage the maintenance window and planned upgrades');
   leaf(window, {
     usage: 'show <cluster>',
-    formerly: ['maintenance'],
     about: 'Show the maintenance window, and the upgrades that the platform plans',
     examples: ['quorate cluster window show shop'],
     run: () => loadMaintenance().maintenance(),
@@ -98,14 +97,12 @@ export function declareWindowCommands(cluster: Command): void {
   });
   leaf(window, {
     usage: 'start <cluster>',
-    formerly: ['start-maintenance'],
     about: 'Start the planned maintenance now, without waiting for the window',
     examples: ['quorate cluster window start shop'],
     run: () => loadMaintenance().maintenance('start'),
   });
   leaf(window, {
     usage: 'postpone <cluster>',
-    formerly: ['postpone-maintenance'],
     about: 'Postpone the planned automatic upgrade by a week, once',
     examples: ['quorate cluster window postpone shop'],
     run: () => loadMaintenance().maintenance('postpone'),

@@ -13,8 +13,6 @@ export const WAIT = (): Option[] => [
   option('--timeout <duration>', 'how long to wait', '15m'),
 ];
 const TERMS = (): Option[] => [
-  // Released scripts may pass it, but every downgrade is refused.
-  option('--allow-downgrade', 'permits nothing').hideHelp(),
   option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
 ];
 const CONVERSION = (): Option[] => [

@@ -23,7 +23,6 @@ const VERSIONS = (): Option[] => [
 export function declareUpgradeCommands(cluster: Command): void {
   leaf(cluster, {
     usage: 'upgrade <name>',
-    formerly: ['start-upgrade'],
     about: 'Upgrade Talos or Kubernetes; equivalent to syncing the template with new versions',
     summary: 'Upgrade Talos or Kubernetes',
     examples: [
@@ -39,14 +38,6 @@ export function declareUpgradeCommands(cluster: Command): void {
     run: () => load().upgrade,
   });
   leaf(cluster, {
-    usage: 'plan-upgrade <name>',
-    isHidden: true,
-    about: 'An earlier name of quorate cluster upgrade --dry-run',
-    examples: ['quorate cluster upgrade shop --kubernetes v1.36.3 --dry-run'],
-    options: VERSIONS(),
-    run: () => load().planUpgrade,
-  });
-  leaf(cluster, {
     usage: 'upgrades <name>',
     about:
       'List Talos and Kubernetes upgrade targets, the return after a failed upgrade, and why others are unavailable',
@@ -57,14 +48,12 @@ export function declareUpgradeCommands(cluster: Command): void {
   const rollout = group(cluster, 'rollout', 'Follow, pause, abort or retry upgrades and reboots');
   leaf(rollout, {
     usage: 'status <cluster>',
-    formerly: ['upgrade-status'],
     about: 'Show upgrade and reboot progress, and who paused it',
     examples: ['quorate cluster rollout status shop'],
     run: () => loadControls().rollout(),
   });
   leaf(rollout, {
     usage: 'pause <cluster>',
-    formerly: ['pause-upgrade'],
     about: 'Pause the rollout after the current machine finishes',
     examples: ['quorate cluster rollout pause shop --reason "sale"'],
     options: [REASON()],
@@ -72,14 +61,12 @@ export function declareUpgradeCommands(cluster: Command): void {
   });
   leaf(rollout, {
     usage: 'resume <cluster>',
-    formerly: ['resume-upgrade'],
     about: 'Resume paused upgrades and reboots',
     examples: ['quorate cluster rollout resume shop'],
     run: () => loadControls().rollout('resume'),
   });
   leaf(rollout, {
     usage: 'abort <cluster>',
-    formerly: ['abort-upgrade'],
     about:
       'Give the rollout up after the current machine; a Talos image that awaits its reboot is undone with a reboot',
     summary: 'Give the rollout up after the current machine',
@@ -89,7 +76,6 @@ export function declareUpgradeCommands(cluster: Command): void {
   });
   leaf(rollout, {
     usage: 'retry <cluster>',
-    formerly: ['retry-upgrade'],
     about: 'Retry a halted or aborted upgrade or config rollout; a withdrawn Talos release is not installed',
     summary: 'Retry a halted or aborted upgrade or config rollout',
     examples: [

@@ -6,6 +6,7 @@ let terminal: FakeTerminal;
 
 const provider = (name: string, health: string): object => ({
   name,
+  state: health,
   health,
   lastHeartbeatAt: '2026-06-01T11:59:00.000Z',
   createdAt: '2026-06-01T10:00:00.000Z',

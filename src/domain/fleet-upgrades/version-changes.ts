@@ -7,7 +7,7 @@ import { groupBy, listClusterNames, withoutSkipped, type ChosenCluster } from '.
 import type { AskedVersions } from '../versions/version-verdict';
 
 /** The platform never accepts risks on a tenant's behalf. */
-export const NO_TERMS = { allowDowngrade: false, allowUnprotected: false } as const;
+export const NO_TERMS = { allowUnprotected: false } as const;
 
 export type ClusterVersions = Required<AskedVersions>;
 

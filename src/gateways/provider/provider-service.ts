@@ -11,6 +11,7 @@ import {
 import { judgeIsolationClaim } from '../../domain/providers/check-offer';
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
+import { RELEASE } from '../../platform/release';
 import type { AgentPower } from '../../modules/providers/machines/agent-power';
 import type { AgentRegistration } from '../../modules/providers/agents/agent-registration';
 import type { AgentReports, Held } from '../../modules/providers/machines/agent-reports';
@@ -178,6 +179,7 @@ export function createProviderService(parts: ProviderServiceParts): ProviderServ
       );
       return {
         serverTime: new Date(),
+        serverVersion: RELEASE,
         nextHeartbeatSeconds: NEXT_HEARTBEAT_SECONDS,
         capacityWarning,
         serviceAddressesRevision,

@@ -70,7 +70,7 @@ export class PoolKeeper {
   }: PoolRow): Promise<void> {
     const name = `c-${randomBytes(5).toString('hex')}`;
     const source = standbyTemplate(name, { size, provider, talosVersion, kubernetesVersion });
-    const terms = { allowDowngrade: false, allowUnprotected: false };
+    const terms = { allowUnprotected: false };
     await this.commands.execute(new SyncTemplate(invocation(), source, terms));
     await this.repository.admit(name);
   }

@@ -13,7 +13,7 @@ import { presentPreview, presentSynced, type previewTemplate } from './templates
 import { classPath, TEMPLATE_PATHS, type NamedInput } from '../../domain/shared/name-inputs';
 import { previewInRequestTerms, syncInRequestTerms } from './in-request-terms';
 
-const TERMS = { allowDowngrade: false, allowUnprotected: false };
+const TERMS = { allowUnprotected: false };
 
 const inputsOf = (order: ClusterOrder): NamedInput[] => [
   [TEMPLATE_PATHS.name, 'name', order.name],

@@ -110,7 +110,7 @@ export class SyncPlanner {
       return reviewed;
     }
     // The caller's terms could lift these refusals, so they are left to the sync of a valid template.
-    const terms = { allowDowngrade: true, allowUnprotected: true };
+    const terms = { allowUnprotected: true };
     const further = await this.work.run(tenantId, (tx) => this.check(tx, reviewed, terms));
     const violations = independent(errors, further.violations);
     throw errors[0]?.code === MANAGED_DISABLED.code

@@ -13,10 +13,10 @@ const hashOf = (value: unknown): string =>
 export function requestToken(
   { digest, spec }: CompiledTemplate,
   existing: ClusterRow | undefined,
-  { allowDowngrade, allowUnprotected }: ChangeTerms,
+  { allowUnprotected }: ChangeTerms,
 ): string {
   const base = existing === undefined ? null : [existing.id, existing.generation];
-  return hashOf([base, digest, spec.talosVersion, spec.kubernetesVersion, allowDowngrade, allowUnprotected]);
+  return hashOf([base, digest, spec.talosVersion, spec.kubernetesVersion, allowUnprotected]);
 }
 
 /** Adds what can change within a generation: the workers that the sync keeps, and its effects. */

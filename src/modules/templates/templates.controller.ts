@@ -39,7 +39,6 @@ const termsOf = ({
 }: Call<typeof previewTemplate> | Call<typeof syncTemplate>): ChangeTerms => ({
   role: principal.role,
   writer,
-  allowDowngrade: query.allowDowngrade === 'true',
   allowUnprotected: query.allowUnprotected === 'true',
 });
 

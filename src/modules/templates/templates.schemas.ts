@@ -218,10 +218,6 @@ export const validateTemplate = declareRoute({
 });
 
 const Terms = {
-  allowDowngrade: z
-    .enum(['true', 'false'])
-    .default('false')
-    .describe('Accepted for compatibility. Talos downgrades are refused with or without it.'),
   allowUnprotected: z
     .enum(['true', 'false'])
     .default('false')

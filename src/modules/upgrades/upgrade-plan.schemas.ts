@@ -13,10 +13,6 @@ const Version = z.string().min(1).max(128).optional();
 const UpgradeBody = z.strictObject({
   talosVersion: Version.describe('Omit to keep the current version.'),
   kubernetesVersion: Version.describe('Omit to keep the current version.'),
-  allowDowngrade: z
-    .boolean()
-    .default(false)
-    .describe('Accepted for compatibility. Talos downgrades are refused with or without it.'),
   allowUnprotected: z
     .boolean()
     .default(false)

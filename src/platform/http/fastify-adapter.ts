@@ -2,6 +2,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import { DomainError } from '../../domain/shared/errors';
+import { VERSION_HEADER } from '../../domain/shared/version-mismatch';
 import { newId } from '../ids';
 import { closeAbandonedResponses } from './client-gone';
 import { compressAnswers } from './compress';
@@ -71,7 +72,7 @@ export function createFastifyAdapter({
   adapter.getInstance().addHook('onRequest', (request, reply, done) => {
     void reply
       .header('x-request-id', request.id)
-      .header('x-quorate-version', RELEASE)
+      .header(VERSION_HEADER, RELEASE)
       .header('cache-control', 'no-store')
       .header('x-content-type-options', 'nosniff')
       .header('content-security-policy', "default-src 'none'; frame-ancestors 'none'")

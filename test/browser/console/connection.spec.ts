@@ -1,7 +1,6 @@
 /** Lost connections and failed requests. */
 import { READY_MS, until } from '../../e2e/support/installation';
-import { visit } from '../support/browser';
-import { browser, enter, installation, order, startConsole, visitors } from './fixture';
+import { enter, installation, order, startConsole } from './fixture';
 
 /** Matches the browser's error for an unreachable server. */
 const NETWORK_ERROR = /net::ERR_/;
@@ -70,34 +69,24 @@ describe('the console’s connection', () => {
     await page.getByText('Cannot connect to Quorate').first().waitFor({ state: 'hidden' });
   });
 
-  test('reports an upgrade while a server of 0.6.0 responds, and shows the page once a newer one does', async () => {
+  test('names both versions while a server of another release lacks a route, and shows the page once one of its own answers', async () => {
     await order('mixed');
-    const page = await enter();
+    const page = await enter(undefined, /status of 404/);
     // Leave first, so that the route gets no request from a page that is closing.
     await page.goto('about:blank');
     await page.route('**/clusters?*', async (route) => {
-      const response = await route.fetch();
-      const { 'x-quorate-version': _, ...headers } = response.headers();
+      const headers = { 'content-type': 'application/problem+json', 'x-quorate-version': '0.1.0' };
+      const json = { code: 'ROUTE_NOT_FOUND', title: 'Route not found' };
       const isUpgraded = (await page.evaluate('window.isClicked')) === true;
-      await route.fulfill(isUpgraded ? { response } : { response, headers });
+      await route.fulfill(isUpgraded ? { response: await route.fetch() } : { status: 404, headers, json });
     });
     await page.goto(`${installation.quickstart.url}/t/demo/clusters`);
     // Until the click, so that an automatic retry cannot remove the button first.
     await page.evaluate(`addEventListener('click', () => (window.isClicked = true), true)`);
-    const notice = page.getByRole('alert').filter({ hasText: 'Quorate is being upgraded' });
+    const notice = page.getByRole('alert').filter({ hasText: 'but the server is version 0.1.0' });
     await notice.getByRole('button', { name: 'Try again' }).click();
     await page.getByRole('link', { name: 'mixed', exact: true }).waitFor();
     await page.unrouteAll({ behavior: 'wait' });
-  });
-
-  test('the sign-in page offers the identity providers that a server of 0.6.0 lists', async () => {
-    const visitor = await visit(browser, 'about:blank', /status of 401/);
-    visitors.push(visitor);
-    await visitor.page.route('**/auth/issuers', (route) =>
-      route.fulfill({ headers: { 'x-request-id': 'request-1' }, json: { items: [{ name: 'corp' }] } }),
-    );
-    await visitor.page.goto(installation.quickstart.url);
-    await visitor.page.getByRole('button', { name: 'Sign in with corp' }).waitFor();
   });
 
   test('does not retry a refused next page, and keeps the loaded rows', async () => {

@@ -80,8 +80,18 @@ export class ProviderBench {
     );
   }
 
-  provision(request: WorkRequest, provider = this.provider, signal = NEVER): Promise<InventoryMachine> {
+  /** Provisions the machine, which keeps its ISOs until `finish`. */
+  join(request: WorkRequest, provider = this.provider, signal = NEVER): Promise<InventoryMachine> {
     return provider.provision(this.workOf(request, signal));
+  }
+
+  /** Provisions the machine, and reports its installation as the server does. */
+  async provision(request: WorkRequest, provider = this.provider, signal = NEVER): Promise<InventoryMachine> {
+    const { awaitsInstallation, ...machine } = await this.join(request, provider, signal);
+    if (awaitsInstallation === true) {
+      await provider.installation.finish?.(this.targetOf(request), signal);
+    }
+    return machine;
   }
 
   deprovision(request: WorkRequest, provider = this.provider, signal = NEVER): Promise<void> {
@@ -106,7 +116,7 @@ export class ProviderBench {
       kernelArgs: [],
       configDocuments: `apiUrl: https://link.example/?jointoken=${JOIN_SECRET}-${secret}\n`,
     };
-    return this.provision({ ...request, rejoin: true, join }, this.provider, signal);
+    return this.join({ ...request, rejoin: true, join }, this.provider, signal);
   }
 
   async finish(request: WorkRequest, signal = NEVER): Promise<void> {

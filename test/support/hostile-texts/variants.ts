@@ -289,10 +289,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     { ...OF_CONTROL_PLANE, body: { override: NAME }, refusal: 'ACTION_REFUSED' },
   ],
   ...each(['abortUpgrade', 'overrideMaintenanceWindow', 'startMaintenance'], afterSql(AWAIT_WINDOW)),
-  ...each(
-    ['planUpgrade', 'startUpgrade'],
-    [{ body: { ...VERSIONS, allowDowngrade: true, allowUnprotected: true } }],
-  ),
+  ...each(['planUpgrade', 'startUpgrade'], [{ body: { ...VERSIONS, allowUnprotected: true } }]),
   addWorkerPool: [{}, { body: { size: undefined, autoscale: { min: 1, max: 2 } } }],
   removeWorkerPool: [{ query: { accept: 'destroy' }, body: { name: NAME } }],
   scaleCluster: [

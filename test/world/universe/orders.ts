@@ -136,7 +136,7 @@ export class Orders {
 
   /** Syncs with `--allow-unprotected`. If the spec is unchanged, that waives the backup for the work under way. */
   private async sync(invocation: Invocation, spec: ClusterSpec, platform?: PlatformUpgrade): Promise<void> {
-    const terms = { allowDowngrade: false, allowUnprotected: true, platform };
+    const terms = { allowUnprotected: true, platform };
     await this.handlers
       .get(SyncTemplateHandler)
       .execute(new SyncTemplate(invocation, templateOf(spec), terms));

@@ -11,7 +11,6 @@ const header = { Prefer: 'return=representation' };
 
 interface EntryActionsProps {
   readonly entry: Schemas['AccessEntry'];
-  /** A server of an older release reports nothing. */
   readonly onRemoval: (removal: Schemas['Removal'] | undefined) => void;
 }
 

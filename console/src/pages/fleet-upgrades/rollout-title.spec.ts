@@ -13,7 +13,6 @@ test.each([
   [{ kind: 'drain', drain }, 'Drain of old to new'],
   [{ kind: 'conversion' }, 'Conversion to hidden nodes'],
   [{ kind: 'lost-site', drain }, 'Loss of old, restoring at new'],
-  [{ drain }, 'Fleet upgrade'],
 ] as const)('the rollout %j has the title "%s"', (target, title) => {
   expect(rolloutTitle({ ...NOTHING, ...target })).toBe(title);
 });

@@ -1,7 +1,6 @@
 import type { FleetUpgrade } from '../../api/fleet-upgrades';
 
-type Target = Pick<FleetUpgrade, 'talosVersion' | 'kubernetesVersion' | 'drain'> &
-  Partial<Pick<FleetUpgrade, 'kind'>>;
+type Target = Pick<FleetUpgrade, 'talosVersion' | 'kubernetesVersion' | 'drain' | 'kind'>;
 
 /** Names what a fleet upgrade rolls out, such as `Talos 1.13.9, Kubernetes 1.36.4`. */
 export function rolloutTitle({ kind, talosVersion, kubernetesVersion, drain }: Target): string {
@@ -19,9 +18,6 @@ export function rolloutTitle({ kind, talosVersion, kubernetesVersion, drain }: T
       return `Drain of ${drain?.from} to ${drain?.to}`;
     case 'lost-site':
       return `Loss of ${drain?.from}, restoring at ${drain?.to}`;
-    case undefined:
-      // During a rolling upgrade of Quorate, an older replica may answer without a kind.
-      return 'Fleet upgrade';
   }
 }
 

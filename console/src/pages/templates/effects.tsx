@@ -81,7 +81,7 @@ function Effects({ preview }: { preview: Preview }) {
         {preview.action === 'none' && <li className="q-dim">No changes.</li>}
       </Consequences>
       <EffectList effects={preview.effects} besides={preview.consequences} />
-      {preview.action === 'update' && <Changes changes={preview.fields ?? preview.changes} />}
+      {preview.action === 'update' && <Changes changes={preview.fields ?? []} />}
     </>
   );
 }

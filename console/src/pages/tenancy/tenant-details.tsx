@@ -12,9 +12,7 @@ import { EditTenant } from './edit-tenant';
 
 export function TenantDetails({ tenant }: { tenant: Schemas['Tenant'] }) {
   const { displayName, suspension, deletedAt, hasAdmin } = tenant;
-  // A server of 0.6.0 reports no labels.
-  const { labels: stored = {} } = tenant as Partial<Schemas['Tenant']>;
-  const labels = pairsOf(stored).sort();
+  const labels = pairsOf(tenant.labels).sort();
   const names = {
     'Display name': displayName,
     Labels:
@@ -45,7 +43,7 @@ export function TenantDetails({ tenant }: { tenant: Schemas['Tenant'] }) {
   const actions = (
     <Group gap="xs">
       <ChangeExportPolicy tenant={tenant} />
-      <EditTenant tenant={{ ...tenant, labels: stored }} />
+      <EditTenant tenant={tenant} />
     </Group>
   );
   return (

@@ -22,9 +22,7 @@ export function UsageTotals({ usage, isFleet, csv }: UsageTotalsProps) {
   if (totals.length === 0) {
     return null;
   }
-  // A server of 0.6.0 reports no tenants.
-  const { tenants = [] } = usage as Partial<Schemas['Usage']>;
-  const labels = new Map(tenants.map((one) => [one.name, one.labels]));
+  const labels = new Map(usage.tenants.map((one) => [one.name, one.labels]));
   const keys = [...new Set([...labels.values()].flatMap(Object.keys))].sort().slice(0, MAX_LABEL_COLUMNS);
   const tenantCell = ({ tenant }: { tenant: string }) => (
     <>

@@ -93,6 +93,9 @@ func (t transport) send(request *http.Request) (*http.Response, error) {
 	defer response.Body.Close()
 	var problem Problem
 	if json.NewDecoder(response.Body).Decode(&problem) == nil && problem.Code != "" && problem.Title != "" {
+		if problem.isUnknownToServer() {
+			return nil, Mismatch(response, &problem)
+		}
 		return nil, &problem
 	}
 	if busy := asBusyProxy(response); busy != nil {

@@ -94,3 +94,35 @@ func TestLongRetryAfterReportsAnUnavailableServerAtOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnUnknownRequestToAnotherReleaseNamesBothVersions(t *testing.T) {
+	Version = "1.2.0"
+	for _, c := range []struct {
+		server, code, violation string
+		wantVersions            bool
+	}{
+		{"1.1.0", "ROUTE_NOT_FOUND", "", true},
+		{"1.1.0", "REQUEST_INVALID", "FIELD_UNKNOWN", true},
+		{"1.1.0", "REQUEST_INVALID", "FIELD_INVALID", false},
+		{"1.1.0", "CLUSTER_NOT_FOUND", "", false},
+		{"1.2.0", "ROUTE_NOT_FOUND", "", false},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("X-Quorate-Version", c.server)
+			w.WriteHeader(http.StatusBadRequest)
+			fmt.Fprintf(w, `{"code": %q, "title": "Refused", "errors": [{"code": %q}]}`, c.code, c.violation)
+		}))
+		client, err := Connect(server.URL, "secret")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		_, err = client.WhoAmIWithResponse(t.Context(), nil)
+
+		server.Close()
+		namesVersions := strings.Contains(fmt.Sprint(err), "provider is version 1.2.0, but the server is version "+c.server)
+		if namesVersions != c.wantVersions || !HasCode(err, c.code) {
+			t.Errorf("%+v: got error %v", c, err)
+		}
+	}
+}

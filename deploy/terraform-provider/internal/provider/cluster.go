@@ -24,7 +24,6 @@ type clusterModel struct {
 	Template          types.String   `tfsdk:"template"`
 	Files             types.Map      `tfsdk:"files"`
 	FileName          types.String   `tfsdk:"file_name"`
-	AllowDowngrade    types.Bool     `tfsdk:"allow_downgrade"`
 	AllowUnprotected  types.Bool     `tfsdk:"allow_unprotected"`
 	Timeouts          timeouts.Value `tfsdk:"timeouts"`
 	ID                types.String   `tfsdk:"id"`
@@ -52,7 +51,6 @@ func (cluster) Schema(ctx context.Context, _ resource.SchemaRequest, resp *resou
 			Optional: true, Computed: true, Default: stringdefault.StaticString(defaultFileName),
 			Description: "The template's name in error messages.",
 		},
-		"allow_downgrade":    schema.BoolAttribute{Optional: true, Description: "Accepted for compatibility. Talos downgrades are refused with or without it."},
 		"allow_unprotected":  schema.BoolAttribute{Optional: true, Description: "Upgrades or deletes the cluster without a verified backup."},
 		"id":                 schema.StringAttribute{Computed: true},
 		"name":               schema.StringAttribute{Computed: true, Description: "The name in the template. Unknown until the cluster exists."},

@@ -194,7 +194,7 @@ func reportedRefusal(diags *diag.Diagnostics, err error) bool {
 
 // isKnown reports whether the template can be previewed yet, and warns if not.
 func (m clusterModel) isKnown(diags *diag.Diagnostics) bool {
-	values := []attr.Value{m.Template, m.Files, m.FileName, m.AllowDowngrade, m.AllowUnprotected}
+	values := []attr.Value{m.Template, m.Files, m.FileName, m.AllowUnprotected}
 	for _, content := range m.Files.Elements() {
 		values = append(values, content)
 	}

@@ -2,6 +2,7 @@ package provider
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -38,11 +39,14 @@ func queryFlag[T ~string](value types.Bool) *T {
 
 func (c cluster) preview(ctx context.Context, m clusterModel) (*api.SyncPreview, error) {
 	preview, err := c.api.PreviewTemplateWithResponse(ctx, c.tenant, &api.PreviewTemplateParams{
-		AllowDowngrade:   queryFlag[api.PreviewTemplateParamsAllowDowngrade](m.AllowDowngrade),
 		AllowUnprotected: queryFlag[api.PreviewTemplateParamsAllowUnprotected](m.AllowUnprotected),
 	}, api.PreviewTemplateJSONRequestBody(m.body()))
 	if err != nil {
 		return nil, m.hideValuesOf(err)
+	}
+	// Without the effects, a plan would consent to a change that nobody has seen.
+	if preview.JSON200.Effects == nil {
+		return nil, api.Mismatch(preview.HTTPResponse, errors.New("The server's preview does not name the change's effects."))
 	}
 	m.hideValues(preview.JSON200.Violations)
 	m.hideValues(preview.JSON200.Warnings)
@@ -59,7 +63,6 @@ func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPrev
 		return nil, err
 	}
 	synced, err := c.api.SyncTemplateWithResponse(ctx, c.tenant, &api.SyncTemplateParams{
-		AllowDowngrade:       queryFlag[api.SyncTemplateParamsAllowDowngrade](m.AllowDowngrade),
 		AllowUnprotected:     queryFlag[api.SyncTemplateParamsAllowUnprotected](m.AllowUnprotected),
 		AwaitAcknowledgement: new(api.SyncTemplateParamsAwaitAcknowledgementTrue),
 		Accept:               accept,
@@ -88,12 +91,6 @@ func describe(preview *api.SyncPreview) (text string, isDestructive bool) {
 	var lines []string
 	for _, field := range orZero(preview.Fields) {
 		lines = append(lines, fmt.Sprintf("  %s %s", field.Path, field.Change))
-	}
-	// An older server does not name the changes as the template does.
-	if len(lines) == 0 {
-		for _, change := range preview.Changes {
-			lines = append(lines, fmt.Sprintf("  %s %s", change.Path, change.Change))
-		}
 	}
 	if len(lines) > 0 {
 		lines = append(lines, "")

@@ -71,9 +71,12 @@ func (s *session) tenantWithQuota() resource.Resource {
 			}
 			return err
 		},
-		update: func(ctx context.Context, m *tenantModel, _ tenantModel) error {
-			if err := s.setDisplayName(ctx, m); err != nil {
-				return err
+		update: func(ctx context.Context, m *tenantModel, before tenantModel) error {
+			if orZero(m.DisplayName) != orZero(before.DisplayName) {
+				body := api.UpdateTenantJSONRequestBody{DisplayName: m.DisplayName}
+				if _, err := s.api.UpdateTenantWithResponse(ctx, m.Name, nil, body); err != nil {
+					return err
+				}
 			}
 			return s.putQuota(ctx, m)
 		},
@@ -82,16 +85,6 @@ func (s *session) tenantWithQuota() resource.Resource {
 			return err
 		},
 	}
-}
-
-// setDisplayName sends only a name that differs, because servers up to 0.6.0 cannot change one.
-func (s *session) setDisplayName(ctx context.Context, m *tenantModel) error {
-	found, err := s.api.GetTenantWithResponse(ctx, m.Name, nil)
-	if err != nil || found.JSON200.DisplayName == orZero(m.DisplayName) {
-		return err
-	}
-	_, err = s.api.UpdateTenantWithResponse(ctx, m.Name, nil, api.UpdateTenantJSONRequestBody{DisplayName: m.DisplayName})
-	return err
 }
 
 func (s *session) putQuota(ctx context.Context, m *tenantModel) error {

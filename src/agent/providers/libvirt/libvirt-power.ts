@@ -51,7 +51,7 @@ export class LibvirtPower implements PowerControl {
     }
   }
 
-  /** Matches by name too: an older server gave a machine a new request ID when it adopted it. */
+  /** Matches by name too, because the domain of a machine that was once adopted under a new request ID keeps its first UUID. */
   private async isListed(id: string, name: string, signal: AbortSignal): Promise<boolean> {
     const domains = await this.host.domains(signal);
     return domains.has(id) || [...domains.values()].includes(name);

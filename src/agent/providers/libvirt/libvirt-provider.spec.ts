@@ -346,7 +346,7 @@ describe('with AGENT_LINK', () => {
     expect(await provider.provision(work).finally(() => machine.close())).toMatchObject({ linked: true });
     const sent = { request: { data: Buffer.from('kind: SideroLinkConfig') } };
     expect(machine.received).toMatchObject([sent, sent]);
-    expect(left()).toEqual(ONE_MACHINE);
+    expect(left()).toEqual({ ...ONE_MACHINE, files: [`quorate-${ID}.raw`, `quorate-${ID}.raw.installing`] });
   });
 
   it('creates nothing if the server has no link', async () => {
@@ -359,7 +359,7 @@ describe('a linked machine without an installed Talos', () => {
   const { signal } = new AbortController();
   const target = { requestId: ID, machineRef: 'lab.quick-fox' };
   const joining = (configDocuments: string, rejoin = false): Work =>
-    workOf({ join: { kernelArgs: [], configDocuments }, reportsInstallation: true, rejoin });
+    workOf({ join: { kernelArgs: [], configDocuments }, rejoin });
   let machine: Awaited<ReturnType<typeof startFakeTalos>>;
   let provider: LibvirtProvider;
 

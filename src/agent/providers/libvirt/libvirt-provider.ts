@@ -87,9 +87,7 @@ export class LibvirtProvider implements InfraProvider {
     await this.keepAddress(request.id, address, signal);
     if (join !== undefined) {
       await sendJoin(this.endpointOf(address), join);
-      if (request.reportsInstallation === true) {
-        await this.files.markInstalling(request.id);
-      }
+      await this.files.markInstalling(request.id);
     }
     return this.toMachine(ref, request.id, address);
   }

@@ -108,17 +108,15 @@ it("a crash at any step of a removal, then a retry, leaves someone else's disk, 
 });
 
 describe('after a creation that keeps the ISOs', () => {
-  const kept = (request: WorkRequest): WorkRequest => ({ ...request, reportsInstallation: true });
-  const prepare = (bench: ProviderBench, request: WorkRequest): Promise<unknown> =>
-    bench.provision(kept(request));
+  const prepare = (bench: ProviderBench, request: WorkRequest): Promise<unknown> => bench.join(request);
 
   it('a crash at any step of a rejoin, then a retry, leaves the one VM running with the latest secret', async () => {
     const steps = await crashAtEachChange(
       prepare,
-      (bench, request, signal) => bench.rejoin(kept(request), 'revoked', signal),
+      (bench, request, signal) => bench.rejoin(request, 'revoked', signal),
       async (bench, request) => {
         await bench.fake.finishTasks();
-        await bench.rejoin(kept(request), 'latest');
+        await bench.rejoin(request, 'latest');
         expect([...bench.fake.vms.values()]).toMatchObject([{ isRunning: true }]);
         expect(bench.boots.at(-1)?.files['user-data']).toContain('latest');
       },

@@ -17,7 +17,7 @@ afterEach(() => fake.close());
 const failure = (code: string, text: string): object => ({ code, message: expect.stringContaining(text) });
 
 describe('provisioning', () => {
-  it('a request of an older server boots the nocloud image with its join and address, and leaves no ISO in the VM and no secret', async () => {
+  it('a machine boots the nocloud image with its join and address, and its installation leaves no ISO in the VM and no secret', async () => {
     bench.useHttps();
     const request = aRequest();
     const machine = await bench.provision(request);
@@ -156,7 +156,11 @@ describe('provisioning', () => {
 
 describe('until the server reports the installation', () => {
   const DRIVES = { ide0: 'none,media=cdrom', ide2: 'local-lvm:vm-8000-cloudinit,media=cdrom' };
-  const create = (): ReturnType<ProviderBench['create']> => bench.create({ reportsInstallation: true });
+  async function create(): ReturnType<ProviderBench['create']> {
+    const request = aRequest();
+    await bench.join(request);
+    return { request, vm: bench.vmsOf(request)[0]! };
+  }
 
   it('a machine can boot and join again, and then loses both ISOs without a restart', async () => {
     const { request, vm } = await create();

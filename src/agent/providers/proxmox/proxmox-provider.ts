@@ -122,10 +122,11 @@ export class ProxmoxProvider implements BaseProvider {
     await this.inTurn(() => this.isolation.admit(api, vm));
     const config = await vm.config();
     const isFinished = request.rejoin !== true && hasCloudInit(config) && !hasTalosImage(config);
-    await (isFinished ? vm.start() : bootAndJoin(api, vm, this.isos, work, this.options));
-    // An older server never tells of the installation, and would not admit the machine again.
-    if (isFinished || request.reportsInstallation !== true) {
+    if (isFinished) {
+      await vm.start();
       await this.finish(api, vm);
+    } else {
+      await bootAndJoin(api, vm, this.isos, work, this.options);
     }
     return this.describe(request.id, vm.place, await vm.config());
   }

@@ -4,7 +4,7 @@ import { renderTable } from '../../output/render-table';
 import type { Session } from '../session';
 import { revocationColumns } from './revocation-text';
 
-/** Says what else a revocation has ended, and what it has left. A server of an older release reports nothing. */
+/** Says what else a revocation has ended, and what it has left. The route also has an answer without a body. */
 export async function printRemoval(session: Session, removal: Removal | undefined): Promise<void> {
   if (removal === undefined) {
     return;

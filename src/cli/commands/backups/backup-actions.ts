@@ -5,7 +5,7 @@ import { EXIT } from '../../exit-codes';
 import { follow } from '../../operation/follow';
 import { printForPrograms, printOne } from '../../output/print-result';
 import { duration } from '../../output/relative-age';
-import { backupShape, backupStateOf } from '../../output/shapes';
+import { backupShape } from '../../output/shapes';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { showList, type WatchFlags } from '../../watch/show';
 import { showRisks } from '../clusters/check-request';
@@ -61,7 +61,7 @@ export async function waitForBackup(
     if (newest !== undefined && newest.takenAt >= askedAt) {
       return newest;
     }
-    const last = backupStateOf(found)?.lastFailure;
+    const last = found.backup.lastFailure;
     if (last && last.at >= askedAt && last.message !== failure) {
       failure = last.message;
       terminal.err(`The backup failed and will be retried: ${failure}\n`);

@@ -35,7 +35,6 @@ const roomText = (room: readonly { readonly name: string; readonly fits: number 
 
 const remarksOf = ({ warnings, notes, sharesWith, failureDomains }: ProviderCapacity): string[] => [
   ...warnings.map((warning) => `Warning: ${warning}`),
-  // A server of an older release sends no closure.
   ...failureDomains.flatMap(({ name, closure }) =>
     closure ? `${name} was closed to new machines by ${closure.by}: ${closure.reason}` : [],
   ),

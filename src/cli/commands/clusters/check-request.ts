@@ -55,16 +55,9 @@ export async function printDryRun(
 export const showRisks = (terminal: Terminal, preview: Foreseen): void =>
   terminal.err(dryRunText(preview, terminal).verbatim);
 
-/** Shows the preview if a machine would be wiped. An older server has no such preview, and refuses it as invalid. */
-export async function warnOfLoss(terminal: Terminal, preview: Promise<Foreseen>): Promise<void> {
-  try {
-    const foreseen = await preview;
-    if (foreseen.consequences.some(({ destructive }) => destructive)) {
-      showRisks(terminal, foreseen);
-    }
-  } catch (error) {
-    if (!(error instanceof ApiError && error.problem.code === 'REQUEST_INVALID')) {
-      throw error;
-    }
+/** Shows the preview if a machine would be wiped. */
+export function warnOfLoss(terminal: Terminal, preview: Foreseen): void {
+  if (preview.consequences.some(({ destructive }) => destructive)) {
+    showRisks(terminal, preview);
   }
 }

@@ -7,6 +7,20 @@ let server: FakeApiServer;
 let terminal: FakeTerminal;
 useCli((cli) => ({ server, terminal } = cli));
 
+const EXPLAIN = {
+  cluster: 'shop',
+  state: 'Ready',
+  summary: 'settled',
+  verdict: CLUSTER.verdict,
+  advice: [],
+  next: [],
+  waiting: [],
+  refused: [],
+  replacements: [],
+  conditions: [],
+  maintenance: { window: null, planned: [], renewal: null, override: null },
+};
+
 test('get shows the running versions, the verdict and the command that it advises', async () => {
   const verdict = { status: 'unavailable', message: 'It is down.', next: 'Resume it.', action: 'resume' };
   const runningVersions = { talos: ['1.13.8', '1.13.9'], kubernetes: ['1.36.0'] };
@@ -25,12 +39,10 @@ test('in an incident, explain leads with the verdict and leaves out what contrad
   const since = new Date(terminal.now() - 180_000).toISOString();
   const verdict = { status: 'at-risk', message: 'It is serving.', next: '', action: null, since };
   const unmet = (type: string) => ({ type, status: 'False', reason: 'NotServing', message: '1 of 3' });
-  const lists = { next: [], waiting: [], refused: [], replacements: [] };
   const conditions = ['Ready', 'Available', 'EtcdHealthy'].map(unmet);
   server.on('GET tenants/acme/clusters/shop/explain', {
     body: {
-      ...lists,
-      cluster: 'shop',
+      ...EXPLAIN,
       state: 'Degraded',
       summary: 'creating machines',
       verdict,
@@ -109,16 +121,7 @@ Operation op-1: create Running, 0s ago
 
 test('explain shows the member counts behind a refusal', async () => {
   const refused = [{ action: 'remove', target: 'm2', reason: 'quorum', arithmetic: { n: 3, healthy: 2 } }];
-  const body = {
-    cluster: 'shop',
-    state: 'Ready',
-    summary: 'settled',
-    next: [],
-    waiting: [],
-    refused,
-    replacements: [],
-    conditions: [],
-  };
+  const body = { ...EXPLAIN, refused };
   server.on('GET tenants/acme/clusters/shop/explain', { body });
   await terminal.run('cluster', 'explain', 'shop');
   expect(terminal.stdout).toBe(
@@ -136,16 +139,7 @@ test('explain lists replaced machines with the reason and member counts', async 
     outcome: 'Replaced',
     startedAt: fakeOperation().createdAt,
   };
-  const body = {
-    cluster: 'shop',
-    state: 'Ready',
-    summary: 'settled',
-    next: [],
-    waiting: [],
-    refused: [],
-    replacements: [{ ...replaced, attempt: 2, outcome: 'Replacing' }, replaced],
-    conditions: [],
-  };
+  const body = { ...EXPLAIN, replacements: [{ ...replaced, attempt: 2, outcome: 'Replacing' }, replaced] };
   server.on('GET tenants/acme/clusters/shop/explain', { body });
   await terminal.run('cluster', 'explain', 'shop');
   const why = 'its provider no longer has it (MachineGone)  unhealthy 1, maxUnhealthy 1';
@@ -155,21 +149,21 @@ test('explain lists replaced machines with the reason and member counts', async 
 });
 
 test('explain shows a halt once, with who must act', async () => {
-  const advice = { on: 'cp-1', message: 'the upgrade failed', actor: 'platform', action: 'Retry it.' };
+  const advice = {
+    on: 'cp-1',
+    cause: 'UpgradeHalted',
+    message: 'the upgrade failed',
+    actor: 'platform',
+    action: 'Retry it.',
+  };
   server.on('GET tenants/acme/clusters/shop/explain', {
     body: {
-      cluster: 'shop',
-      state: 'Ready',
-      summary: 'ready',
-      next: [],
+      ...EXPLAIN,
       advice: [advice],
       waiting: [
-        { on: 'cp-1', message: 'the upgrade failed. Wait.' },
-        { on: 'w-1', message: 'booting' },
+        { on: 'cp-1', cause: 'UpgradeHalted', message: 'the upgrade failed. Wait.' },
+        { on: 'w-1', cause: 'Booting', message: 'booting' },
       ],
-      refused: [],
-      replacements: [],
-      conditions: [],
     },
   });
   expect(await terminal.run('cluster', 'explain', 'shop')).toBe(0);

@@ -59,7 +59,7 @@ test('terminate sends its reason and --force, and nothing without a confirmation
     status: 202,
     body: fakeOperation({ kind: 'delete' }),
   });
-  const line = ['cluster', 'terminate', 'shop', '--reason', 'unpaid', '--force'];
+  const line = ['cluster', 'platform', 'terminate', 'shop', '--reason', 'unpaid', '--force'];
   expect([await terminal.run(...line), await terminal.run(...line, '--confirm', 'shop')]).toEqual([2, 0]);
   expect(server.asked.filter(({ method }) => method === 'POST').map(({ body }) => body)).toEqual([
     { reason: 'unpaid', force: true },
@@ -107,6 +107,7 @@ test('a pause or lock is shown with who set it, when and why', async () => {
     talosVersion: '1.13.9',
     kubernetesVersion: '1.36.0',
     hold,
+    clusterPause: null,
     conditions: [],
   };
   server
@@ -125,9 +126,9 @@ test('a pause or lock is shown with who set it, when and why', async () => {
   };
   const aim = 'Target: Talos 1.13.9, Kubernetes 1.36.0\n';
   expect([
-    await told('upgrade-status', 'shop'),
-    await told('abort-upgrade', 'shop', '--reason', 'wrong'),
-    await told('resume-upgrade', 'shop'),
+    await told('rollout', 'status', 'shop'),
+    await told('rollout', 'abort', 'shop', '--reason', 'wrong'),
+    await told('rollout', 'resume', 'shop'),
   ]).toEqual([
     `shop: Paused by token:ann 5m ago: sale\n${aim}`,
     `shop: Aborted by token:ann 5m ago: sale\n${aim}`,

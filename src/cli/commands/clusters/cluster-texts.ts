@@ -17,7 +17,7 @@ import type {
   Replacement,
 } from '../../api/api-types';
 import { duration, relativeAge } from '../../output/relative-age';
-import { backupStateOf, versionText } from '../../output/shapes';
+import { versionText } from '../../output/shapes';
 import { maintenanceLines } from '../maintenance/maintenance-actions';
 import { labelsText } from '../../output/labels';
 import { healthLines, incidentOf, verdictOf } from '../../output/verdict-text';
@@ -64,9 +64,7 @@ export const holdText = ({ by, at, reason }: Hold, now: number): string =>
   plain(`by ${by} ${relativeAge(at, now)} ago: ${reason}`);
 
 export function upgradeRunText(run: UpgradeRun, now: number): string {
-  const { cluster, state, talosVersion, kubernetesVersion, hold, conditions } = run;
-  // A server of an older release does not send it.
-  const { clusterPause = null } = run as Partial<UpgradeRun>;
+  const { cluster, state, talosVersion, kubernetesVersion, hold, clusterPause, conditions } = run;
   // Nobody orders a halt.
   const also = state === 'Halted' ? ', and also stopped' : '';
   const lines = [
@@ -78,9 +76,8 @@ export function upgradeRunText(run: UpgradeRun, now: number): string {
   return `${lines.join('\n')}\n`;
 }
 
-export function backupLines(cluster: Cluster, now: number): string[] {
-  const backup = backupStateOf(cluster);
-  if (backup === undefined || (backup.newestAt === null && backup.intervalSeconds === 0)) {
+export function backupLines({ backup }: Cluster, now: number): string[] {
+  if (backup.newestAt === null && backup.intervalSeconds === 0) {
     return [];
   }
   const { newestAt, intervalSeconds, wantedIntervalSeconds: wanted, lastFailure } = backup;
@@ -97,8 +94,7 @@ export const poolSizeText = ({ size, autoscale }: Cluster['pools'][number]): str
   autoscale ? `${autoscale.min} to ${autoscale.max}` : String(size ?? 'unlimited');
 
 export function detailsText(cluster: Cluster, now: number): string {
-  // A server of an older release does not send them.
-  const { pools = [], labels } = cluster as Partial<Cluster>;
+  const { pools, labels } = cluster;
   const poolTexts = pools.map(
     (pool) => `${pool.name} (${poolSizeText(pool)} x ${pool.machineClass ?? 'own machine'})`,
   );
@@ -158,16 +154,10 @@ export const explainText = (explain: Explain, now: number): string =>
 
 const ACTORS = { tenant: '[tenant] ', platform: '[platform] ', nobody: '', unknown: '' } as const;
 
-/** A server before 0.8.0 sends no cause, but begins the wait with the advice's message. */
-const isSameWait = (advice: Explain['advice'][number], wait: Explain['waiting'][number]): boolean =>
-  advice.on === wait.on &&
-  (wait.cause ? advice.cause === wait.cause : wait.message.startsWith(advice.message.replace(/\.$/, '')));
-
 export function explainLines(explain: Explain, now: number): string[] {
-  // A server of an older release does not send them.
-  const { maintenance, advice = [] } = explain as Partial<Explain>;
+  const { maintenance, advice } = explain;
   const isAdvised = (wait: Explain['waiting'][number]): boolean =>
-    advice.some((one) => isSameWait(one, wait));
+    advice.some((one) => one.on === wait.on && one.cause === wait.cause);
   return [
     ...(incidentOf(explain) === undefined ? [`Progress: ${explain.summary}`] : []),
     ...section(
@@ -191,7 +181,7 @@ export function explainLines(explain: Explain, now: number): string[] {
         (r) => `${displayLabel(r.action)} ${r.target}: ${displayLabel(r.reason)}${arithmetic(r.arithmetic)}`,
       ),
     ),
-    ...section('Maintenance', maintenance === undefined ? [] : maintenanceLines(maintenance)),
+    ...section('Maintenance', maintenanceLines(maintenance)),
     ...section(
       'Replaced machines',
       explain.replacements.map((done) => replacementLine(done, now)),

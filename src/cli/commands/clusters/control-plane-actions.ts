@@ -41,9 +41,7 @@ function etcdLines({ etcd }: ControlPlane): string[] {
 }
 
 function controlPlaneText(plane: ControlPlane, now: number): string {
-  const { tenant, cluster, machines, operations, explain } = plane;
-  // An older server sends no advice.
-  const { waysOut = [], move = null } = plane as Partial<ControlPlane>;
+  const { tenant, cluster, machines, operations, explain, waysOut, move } = plane;
   const lines = [
     ...healthLines(cluster, cluster.name, now),
     `Tenant ${tenant}, size ${cluster.size ?? ''}, Talos ${versionText(cluster, 'talos')}, Kubernetes ${versionText(cluster, 'kubernetes')}`,

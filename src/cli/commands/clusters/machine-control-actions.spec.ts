@@ -17,12 +17,12 @@ test('a machine is locked and replaced by its name', async () => {
       status: 202,
       body: fakeOperation({ kind: 'remediate' }),
     });
-  expect(await terminal.run('cluster', 'lock-machine', 'shop', 'w-1', '--reason', 'job', '-o', 'json')).toBe(
-    0,
-  );
+  expect(
+    await terminal.run('cluster', 'machine', 'lock', 'shop', 'w-1', '--reason', 'job', '-o', 'json'),
+  ).toBe(0);
   expect(JSON.parse(terminal.stdout)).toMatchObject({ name: 'w-1', marks: [mark] });
-  expect(await terminal.run('cluster', 'unlock-machine', 'shop', 'w-1')).toBe(0);
-  expect(await terminal.run('cluster', 'remediate-machine', 'shop', 'w-1', '--reason', 'bad disk')).toBe(0);
+  expect(await terminal.run('cluster', 'machine', 'unlock', 'shop', 'w-1')).toBe(0);
+  expect(await terminal.run('cluster', 'machine', 'replace', 'shop', 'w-1', '--reason', 'bad disk')).toBe(0);
   expect(terminal.stdout).toBe('remediate shop: Running (operation op-1)\n');
 });
 

@@ -20,7 +20,7 @@ export const mark =
     if (flags.dryRun === true) {
       return printForeseen(session, await preview);
     }
-    await warnOfLoss(session.terminal, preview);
+    warnOfLoss(session.terminal, await preview);
     await printOne(session, await session.api.post(route, input), clusterMachineShape(session.now));
   };
 

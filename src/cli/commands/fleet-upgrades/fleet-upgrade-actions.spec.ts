@@ -22,19 +22,13 @@ test.each<[string, object, string]>([
   ['config', { automatic: true, platformConfig: true }, 'platform config: stage 1 of 3'],
   ['drain', { drain: DRAIN }, 'drain of old to new: stage 1 of 3'],
   ['lost-site', { drain: { ...DRAIN, isLost: true } }, 'loss of old, restoring at new: stage 1 of 3'],
-])(
-  'a %s rollout has its own message, whether or not the server names its kind',
-  async (kind, fields, text) => {
-    const items = [
-      { ...RUN, ...fields },
-      { ...RUN, ...fields, kind },
-    ];
-    server.on('GET fleet/upgrades', { body: { items, nextPageToken: '' } });
-    expect(await terminal.run('fleet', 'upgrade', 'list')).toBe(0);
-    const [, ...rows] = terminal.stdout.trimEnd().split('\n');
-    expect(rows.map((row) => row.split(/ {2,}/).at(-1))).toEqual([text, text]);
-  },
-);
+])('a %s rollout has its own message', async (kind, fields, text) => {
+  const items = [{ ...RUN, ...fields, kind }];
+  server.on('GET fleet/upgrades', { body: { items, nextPageToken: '' } });
+  expect(await terminal.run('fleet', 'upgrade', 'list')).toBe(0);
+  const [, ...rows] = terminal.stdout.trimEnd().split('\n');
+  expect(rows.map((row) => row.split(/ {2,}/).at(-1))).toEqual([text]);
+});
 
 describe('starting a fleet upgrade', () => {
   const START = ['fleet', 'upgrade', 'start', '--talos', 'v1.13.9', '--reason', 'a fix'];

@@ -27,7 +27,6 @@ export async function start(
     ...(talos !== undefined && { talosVersion: talos }),
     ...(kubernetes !== undefined && { kubernetesVersion: kubernetes }),
     ...tenantsOf(only),
-    // It is always sent, because a server of release 0.8.0 makes minor upgrades by default.
     patchOnly: includeMinor !== true,
     ...termsOf(flags),
   };
@@ -58,8 +57,7 @@ const clusterShape = (now: number): ListShape<FleetUpgradeCluster> => ({
   none: 'No matching clusters.',
   columns: [
     { title: 'CLUSTER', cell: ({ name }) => name },
-    // A server of an older release sends no label.
-    { title: 'STATE', cell: ({ state, label = state }: Partial<FleetUpgradeCluster>) => label },
+    { title: 'STATE', cell: ({ label }) => label },
     { title: 'ENDED', cell: ({ endedAt }) => relativeAge(endedAt, now) },
     { title: 'MESSAGE', cell: ({ message }) => message },
     { title: 'EARLIER TALOS', cell: ({ earlierVersions }) => earlierVersions?.talosVersion, wide: true },

@@ -2,20 +2,8 @@ import type { FleetUpgrade } from '../../api/api-types';
 import type { ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 
-/** A server of an older release sends no kind. Its patch releases are shown like other versions. */
-function kindOf({ kind, platformConfig, drain }: Partial<FleetUpgrade>): FleetUpgrade['kind'] {
-  if (kind !== undefined) {
-    return kind;
-  }
-  if (drain) {
-    return drain.isLost === true ? 'lost-site' : 'drain';
-  }
-  return platformConfig === true ? 'config' : 'versions';
-}
-
-function messageOf(upgrade: FleetUpgrade): string {
-  const { message, drain } = upgrade;
-  switch (kindOf(upgrade)) {
+function messageOf({ kind, message, drain }: FleetUpgrade): string {
+  switch (kind) {
     case 'versions':
     case 'patch':
       return message;

@@ -17,11 +17,10 @@ const SIGNAL_NAMES = new Map([
 const SIGNAL_FLAGS: readonly (readonly [string, string])[] = [...SIGNAL_NAMES, ['inquorate', 'quorum-lost']];
 const nameOfSignal = (signal: string): string => SIGNAL_NAMES.get(signal) ?? signal;
 
-/** A server of an older release does not count the running versions. */
-function versionLines(clusters: Partial<Fleet['clusters']>): string[] {
-  const text = (shares: Fleet['clusters']['states'] = []): string =>
+function versionLines(clusters: Fleet['clusters']): string[] {
+  const text = (shares: Fleet['clusters']['states']): string =>
     shares.map(({ value, count }) => `${value} (${count})`).join(', ');
-  return (clusters.runningTalosVersions ?? []).length === 0
+  return clusters.runningTalosVersions.length === 0
     ? []
     : [
         'Versions, with their number of clusters',
@@ -33,11 +32,8 @@ function versionLines(clusters: Partial<Fleet['clusters']>): string[] {
 function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): string {
   const counted = ({ value, count, since }: Fleet['waits'][number]): string =>
     `  ${value}: ${count}, for ${relativeAge(since, now)}`;
-  // A server of an older release does not send them.
-  const { verdicts = [] } = clusters as Partial<Fleet['clusters']>;
-  const shares = verdicts.length === 0 ? clusters.states : verdicts;
   const lines = [
-    `${clusters.total === 1 ? '1 cluster' : `${clusters.total} clusters`}: ${shares.map(({ value, count }) => `${count} ${displayLabel(value)}`).join(', ') || 'none'}`,
+    `${clusters.total === 1 ? '1 cluster' : `${clusters.total} clusters`}: ${clusters.verdicts.map(({ value, count }) => `${count} ${displayLabel(value)}`).join(', ') || 'none'}`,
     ...(waits.length === 0 ? ['No clusters are waiting'] : ['Wait reasons', ...waits.map(counted)]),
     ...(signals.length === 0
       ? []
@@ -60,8 +56,7 @@ export async function status(session: Session): Promise<void> {
   await printOne(session, await session.api.get('/fleet'), shape, (fleet) => fleetText(fleet, session.now));
 }
 
-/** A server of an older release sends no placements. */
-const placementCell = ({ placements = [] }: Partial<FleetCluster>): string =>
+const placementCell = ({ placements }: FleetCluster): string =>
   [
     ...new Set(
       placements.map(({ provider, failureDomain }) => [provider, failureDomain ?? []].flat().join('/')),

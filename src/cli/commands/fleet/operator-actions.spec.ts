@@ -1,5 +1,5 @@
 import { FakeApiServer, fakeOperation, type Reply } from '../../../../test/fakes/api-server';
-import { useCli } from '../../../../test/fakes/cli';
+import { CLUSTER, useCli } from '../../../../test/fakes/cli';
 import { FakeTerminal } from '../../../../test/fakes/terminal';
 
 let server: FakeApiServer;
@@ -7,6 +7,9 @@ let terminal: FakeTerminal;
 useCli((cli) => ({ server, terminal } = cli));
 
 const quota = (clusters: number): object => ({
+  serviceAddresses: { used: 0, limit: 4 },
+  sizes: [],
+  classes: [],
   clusters: { limit: clusters, used: 3 },
   machines: { limit: 50, used: 0 },
   tokens: { limit: 10, used: 1 },
@@ -16,7 +19,8 @@ test('tenant quota shows limits and usage', async () => {
   server.on('GET tenants/acme/quota', { body: quota(5) });
   expect(await terminal.run('tenant', 'quota')).toBe(0);
   expect(terminal.stdout).toBe(
-    'RESOURCE   USED   LIMIT\nclusters   3      5\nmachines   0      50\ntokens     1      10\n',
+    'RESOURCE            USED   LIMIT\nclusters            3      5\nmachines            0      50\n' +
+      'tokens              1      10\nservice addresses   0      4\n',
   );
 });
 
@@ -33,42 +37,21 @@ test.each([
   ]);
 });
 
-test('tenant quota resets an amount to its default, which a server without PATCH does for an omitted one', async () => {
-  server.on('GET tenants/acme/quota', { body: quota(5) }).on('PUT tenants/acme/quota', { body: quota(20) });
-  expect(await terminal.run('tenant', 'quota', '--clusters', 'default')).toBe(0);
-  expect([server.asked[0]?.body, server.asked.at(-1)?.body]).toEqual([
-    { clusters: 'default' },
-    { machines: 50, tokens: 10 },
-  ]);
-});
-
-test('on a server without PATCH, tenant quota sets one limit and leaves the others as they are', async () => {
-  server.on('GET tenants/acme/quota', { body: quota(5) }).on('PUT tenants/acme/quota', { body: quota(20) });
-  expect(await terminal.run('tenant', 'quota', '--clusters', '20')).toBe(0);
-  expect(server.asked.at(-1)?.body).toEqual({ clusters: 20, machines: 50, tokens: 10 });
-});
-
-test('on a server without PATCH, tenant quota changes the limits of the sizes that it names, and keeps the others', async () => {
-  const body = {
-    ...quota(5),
-    sizeLimits: { s: 1, m: 1, '*': null },
-    sizes: [{ name: 'l', used: 1, limit: null }],
-  };
-  server.on('GET tenants/acme/quota', { body }).on('PUT tenants/acme/quota', { body });
-  expect(
-    await terminal.run('tenant', 'quota', '--size', 'xs=2,m=default,l=unlimited', '--other-sizes', '0'),
-  ).toBe(0);
-  expect(server.asked.at(-1)?.body).toEqual({
-    clusters: 5,
-    machines: 50,
-    tokens: 10,
-    sizes: { xs: 2, s: 1, l: null, '*': 0 },
+test('tenant quota resets an amount, limits the other sizes, and shows a size without a limit', async () => {
+  server.on('PATCH tenants/acme/quota', {
+    body: { ...quota(5), sizes: [{ name: 'l', used: 1, limit: null }] },
   });
+  expect(
+    await terminal.run('tenant', 'quota', '--clusters', 'default', '--size', 'xs=2', '--other-sizes', '0'),
+  ).toBe(0);
+  expect(server.asked.map(({ body }) => body)).toEqual([{ clusters: 'default', sizes: { xs: 2, '*': 0 } }]);
   expect(terminal.stdout).toMatch(/size l +1 +unlimited/);
 });
 
 test('tenant create sends the labels and limits, and names the quota of the new tenant', async () => {
-  server.on('POST tenants', { body: { name: 'new' } }).on('GET tenants/new/quota', { body: quota(2) });
+  server
+    .on('POST tenants', { body: { name: 'new', invitation: {} } })
+    .on('GET tenants/new/quota', { body: quota(2) });
   const flags = '--label a=1 --label b=2 --clusters 2 --size xs=2,s=default --other-sizes 0 -o name';
   expect(await terminal.run('tenant', 'create', 'new', ...flags.split(' '))).toBe(0);
   expect(server.asked[0]?.body).toEqual({
@@ -76,7 +59,9 @@ test('tenant create sends the labels and limits, and names the quota of the new 
     labels: { a: '1', b: '2' },
     quota: { clusters: 2, sizes: { xs: 2, '*': 0 } },
   });
-  expect(terminal.stderr).toContain('Its quota: clusters: 2, machines: 50, tokens: 10\n');
+  expect(terminal.stderr).toContain(
+    'Its quota: clusters: 2, machines: 50, tokens: 10, service addresses: 4\n',
+  );
 });
 
 test('tenant update sets and removes labels, and prints no control character of a display name', async () => {
@@ -214,11 +199,12 @@ test('fleet shows what clusters wait for and how long, and lists the clusters wi
   const waits = [{ value: 'QuorumLost', count: 2, since }];
   const signals = [{ value: 'inquorate', count: 2, since }];
   const syncs = [{ kind: 'create', succeeded: 9, failed: 1, p50Seconds: 42, p95Seconds: 300 }];
-  const clusters = { total: 12, states: [{ value: 'Ready', count: 12 }] };
+  const clusters = { total: 12, runningTalosVersions: [], verdicts: [{ value: 'Ready', count: 12 }] };
   const row = {
     tenant: 'globex',
     name: 'shop',
     state: 'Degraded',
+    verdict: CLUSTER.verdict,
     waitsFor: 'QuorumLost',
     waitsSince: since,
   };
@@ -241,6 +227,7 @@ test('fleet clusters -o wide shows a halt, both versions, the size and the provi
     tenant: 'acme',
     name: 'shop',
     state: 'Ready',
+    verdict: CLUSTER.verdict,
     halted: true,
     size: 'xs',
     talosVersion: '1.13.9',
@@ -330,14 +317,14 @@ test('size set names the flag that a new size lacks', async () => {
 
 test.each([
   [['restart-kubelet', 'shop', 'cp-1'], '/machines/cp-1:restart-kubelet'],
-  [['reboot-machine', 'shop', 'cp-1'], '/machines/cp-1:reboot'],
-  [['power-cycle-machine', 'shop', 'cp-1'], '/machines/cp-1:power-cycle'],
+  [['reboot', 'shop', 'cp-1'], '/machines/cp-1:reboot'],
+  [['power-cycle', 'shop', 'cp-1'], '/machines/cp-1:power-cycle'],
   [['defragment', 'shop'], ':defragment'],
-])('cluster %j --dry-run prints the consequences from %s', async (words, path) => {
+])('cluster platform %j --dry-run prints the consequences from %s', async (words, path) => {
   server.on(`POST tenants/acme/clusters/shop${path}`, {
     body: { consequences: [{ what: 'it pauses', destructive: true }] },
   });
-  expect(await terminal.run('cluster', ...words, '--reason', 'slow', '--dry-run')).toBe(0);
+  expect(await terminal.run('cluster', 'platform', ...words, '--reason', 'slow', '--dry-run')).toBe(0);
   expect(terminal.stdout).toContain('it pauses');
 });
 
@@ -358,7 +345,7 @@ describe('ways out of an outage', () => {
   });
 
   test.each([
-    ['power-cycle-machine shop cp-1', '/machines/cp-1:power-cycle'],
+    ['platform power-cycle shop cp-1', '/machines/cp-1:power-cycle'],
     ['platform reboot shop cp-1', '/machines/cp-1:reboot'],
     ['machine replace shop cp-1', '/machines/cp-1:remediate'],
     ['platform defragment shop', ':defragment'],
@@ -442,7 +429,9 @@ test('fleet status shows running versions beside wanted ones, and fleet clusters
   const one = (value: string): object[] => [{ value, count: 1 }];
   const clusters = {
     total: 1,
-    states: one('Ready'),
+    verdicts: one('available'),
+    kubernetesVersions: [],
+    runningKubernetesVersions: [],
     talosVersions: one('1.8.4'),
     runningTalosVersions: one('1.8.1'),
   };

@@ -56,9 +56,7 @@ export function metricsText(
 ): string {
   const { ratio, downSeconds, plannedDownSeconds, unknownSeconds } = availability;
   const planned = plannedDownSeconds > 0 ? `, of which ${minutes(plannedDownSeconds)} planned` : '';
-  // An older server lacks the newer metrics.
-  const metrics = (Object.keys(ROWS) as Metric[]).filter((name) => name in series);
-  const table = renderTable(metrics, [
+  const table = renderTable(Object.keys(ROWS) as Metric[], [
     { title: 'METRIC', cell: (name) => ROWS[name][0] },
     { title: 'NOW', cell: (name) => ROWS[name][1](current[name]) },
     { title: 'PEAK', cell: (name) => ROWS[name][1](peakOf(series[name])) },

@@ -1,7 +1,6 @@
 /** Shows what an action on a whole provider does to each of its clusters. */
 import { displayLabel } from '../../../domain/shared/display-labels';
 import type { ProviderPreview } from '../../api/api-types';
-import { unlessMissing } from '../../api/unless-missing';
 import { CliError } from '../../cli-error';
 import { printOne } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
@@ -53,8 +52,8 @@ export async function printPreview(session: Session, name: string, action: Provi
 
 /** Shows the preview before the action is confirmed or sent. The action reports its own refusal. */
 export async function announcePreview(session: Session, name: string, action: ProviderAction): Promise<void> {
-  const preview = await unlessMissing(readPreview(session, name, action));
-  if (preview?.refusal === null) {
+  const preview = await readPreview(session, name, action);
+  if (preview.refusal === null) {
     session.terminal.err(providerPreviewText(preview, session.now));
   }
 }

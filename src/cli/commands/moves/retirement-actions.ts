@@ -2,7 +2,6 @@
 import { usageError } from '../../cli-error';
 import { isTable, printOne } from '../../output/print-result';
 import { confirmName } from '../../terminal/confirm';
-import { unlessMissing } from '../../api/unless-missing';
 import { termsOf, type RolloutFlags } from '../fleet-upgrades/rollout-flags';
 import { rolloutShape } from '../fleet-upgrades/rollout-shape';
 import type { Session } from '../session';
@@ -22,8 +21,8 @@ export async function drain(
   } as const;
   if (flags.dryRun === true) {
     const stages = await session.api.dryRun('/fleet/providers/{name}:drain', input);
-    const preview = await unlessMissing(readPreview(session, name, action));
-    if (preview !== undefined && isTable(session.format)) {
+    const preview = await readPreview(session, name, action);
+    if (isTable(session.format)) {
       session.terminal.out(providerPreviewText(preview, session.now));
     }
     return printForeseen(session, { ...stages, ...preview });

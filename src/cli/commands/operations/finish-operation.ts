@@ -1,8 +1,7 @@
 /** Waits for a started operation, or prints the command that waits for it, and then prints the operation. */
 import { isFinal, type Halt, type Operation } from '../../api/api-types';
 import { headline } from '../../operation/operation-progress';
-import { inferHalts, refuseHalts } from '../../operation/report-halts';
-import { plain } from '../../output/plain-text';
+import { refuseHalts } from '../../operation/report-halts';
 import { waitForOperation } from '../../operation/wait-for-operation';
 import { isReady, waitForReady } from '../../operation/wait-for-ready';
 import { isTable, printOne } from '../../output/print-result';
@@ -56,12 +55,12 @@ const kubeconfigOf = (cluster: string): string =>
  */
 export async function finishUnchanged(
   session: Session,
-  latest: Operation & { readonly halts?: readonly Halt[] },
+  latest: Operation & { readonly halts: readonly Halt[] },
   flags: WaitFlags,
 ): Promise<void> {
   const { terminal, api, now } = session;
   const name = latest.cluster ?? '';
-  const halts = latest.halts ?? (await warnOfUnlistedHalts(session, latest));
+  const { halts } = latest;
   if (flags.wait === true) {
     refuseHalts(name, halts, `nothing to change, but an earlier change to ${name} is halted`);
   }
@@ -76,13 +75,4 @@ export async function finishUnchanged(
   await printOne(session, latest, operationShape(now), () => text);
   const isSettled = isReady(cluster) && halts.length === 0;
   terminal.err(`Next: ${isSettled ? kubeconfigOf(name) : `quorate cluster explain ${name}`}\n`);
-}
-
-async function warnOfUnlistedHalts({ api, terminal }: Session, latest: Operation): Promise<Halt[]> {
-  if (latest.error === null || latest.cluster === null) {
-    return [];
-  }
-  const halts = inferHalts(latest, await api.get('clusters/{cluster}', { cluster: latest.cluster }));
-  halts.forEach(({ message }) => terminal.err(`Warning: An earlier change is halted: ${plain(message)}.\n`));
-  return halts;
 }

@@ -7,8 +7,6 @@ import type { JoinToken, ProviderDetails } from '../../api/api-types';
 import { relativeAge } from '../../output/relative-age';
 import { TYPES_WITH_CHOICE } from '../../../domain/shared/isolation-choice';
 import { usageError } from '../../cli-error';
-import { ApiError } from '../../api/read-problem';
-import { unlessMissing } from '../../api/unless-missing';
 import { providerCapacityLines } from '../capacity/capacity-actions';
 import { printPreview } from '../moves/provider-preview';
 import type { DryRunFlags } from '../templates/run-change';
@@ -23,10 +21,7 @@ export async function listProviders(session: Session, flags: WatchFlags): Promis
   );
 }
 
-/** A server of an older release sends no range. */
-function rangeLines({
-  serviceAddresses: range,
-}: Partial<Pick<ProviderDetails, 'serviceAddresses'>>): string[] {
+function rangeLines({ serviceAddresses: range }: ProviderDetails): string[] {
   return range
     ? [
         `Service addresses: ${range.first}-${range.last}; ${range.assigned} assigned, ${range.resting} resting, ${range.free} free`,
@@ -44,18 +39,8 @@ async function breakerLines({ api }: Session, { name, hidden }: ProviderDetails)
   if (!hidden) {
     return [];
   }
-  const open = await api
-    .get('/remediation-breakers', { query: { provider: name } })
-    .catch((error: unknown) => {
-      // A server of an older release does not know the filter.
-      if (
-        !(error instanceof ApiError) ||
-        !['REQUEST_INVALID', 'ROUTE_NOT_FOUND'].includes(error.problem.code ?? '')
-      ) {
-        throw error;
-      }
-    });
-  return (open?.breakers ?? []).map(
+  const { breakers } = await api.get('/remediation-breakers', { query: { provider: name } });
+  return breakers.map(
     ({ scope }) => `Automatic remediation is paused for ${scope}; see quorate platform breakers`,
   );
 }
@@ -63,9 +48,8 @@ async function breakerLines({ api }: Session, { name, hidden }: ProviderDetails)
 export async function getProvider(session: Session, name: string): Promise<void> {
   const provider = await session.api.get('providers/{name}', { name });
   const { loss, type, aliases, abilities, failureDomains, openRequests, lastError, agentCommand } = provider;
-  // A server of an older release sends none of these.
-  const { rollout = null, machineClasses = [] } = provider as Partial<typeof provider>;
-  const fleet = provider.hidden ? await unlessMissing(session.api.get('/fleet/capacity')) : undefined;
+  const { rollout, machineClasses } = provider;
+  const fleet = provider.hidden ? await session.api.get('/fleet/capacity') : undefined;
   const capacity = fleet?.providers.find((one) => one.name === name);
   const machines = failureDomains.map(
     (one) => `${one.machines}${one.name === null ? '' : ` in ${one.name}`}`,

@@ -1,6 +1,5 @@
 /** `quorate tenant quota` and `quorate tenant quota-defaults`. */
 import type { Quota, QuotaDefaults } from '../../api/api-types';
-import { ApiError } from '../../api/read-problem';
 import { usageError } from '../../cli-error';
 import { printOne } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
@@ -31,9 +30,6 @@ interface QuotaChange extends Amounts<number | 'default'> {
   readonly sizes?: Limits<number | null | 'default'>;
 }
 
-/** A server of an older release reports no classes, sizes or service addresses. */
-type AnyQuota = Pick<Quota, (typeof COUNTED)[number]> & Partial<Quota>;
-
 /** The limits that the flags name, as the body of a partial update. */
 function readChange(flags: QuotaFlags): QuotaChange {
   const sizes = readSizeLimits(flags);
@@ -45,59 +41,28 @@ function readChange(flags: QuotaFlags): QuotaChange {
   };
 }
 
-/** The quota for a new tenant. Undefined if no flag names a limit. */
+/** The quota for a new tenant, without the limits that stay at their defaults. Undefined if no flag names a limit. */
 export function readFirstQuota(flags: QuotaFlags): WholeQuota | undefined {
   const change = readChange(flags);
-  return Object.keys(change).length === 0 ? undefined : mergeInto({}, change);
-}
-
-function mergeInto(stored: WholeQuota, { classes, sizes, ...amounts }: QuotaChange): WholeQuota {
-  const merge = <T>(own: Limits<T> = {}, changed: Limits<T | 'default'>): Limits<T> =>
-    Object.fromEntries(
-      Object.entries({ ...own, ...changed }).filter(([, limit]) => limit !== 'default'),
-    ) as Limits<T>;
-  const { classes: ownClasses, sizes: ownSizes, ...kept } = stored;
+  if (Object.keys(change).length === 0) {
+    return undefined;
+  }
+  const { classes, sizes, ...amounts } = change;
   return {
-    ...merge<number>(kept, amounts),
-    ...(classes && { classes: merge(ownClasses, classes) }),
-    ...(sizes && { sizes: merge(ownSizes, sizes) }),
+    ...withoutDefaults<number>(amounts),
+    ...(classes && { classes: withoutDefaults(classes) }),
+    ...(sizes && { sizes: withoutDefaults(sizes) }),
   };
 }
 
-/** A server up to 0.6.0 has only PUT, which resets omitted amounts, so it gets the current ones again. */
-async function patchOrPut<T>(patch: Promise<T>, put: () => Promise<T>): Promise<T> {
-  try {
-    return await patch;
-  } catch (error) {
-    if (error instanceof ApiError && error.problem.code === 'ROUTE_NOT_FOUND') {
-      return put();
-    }
-    throw error;
-  }
-}
+const withoutDefaults = <T>(limits: Limits<T | 'default'>): Limits<T> =>
+  Object.fromEntries(Object.entries(limits).filter(([, limit]) => limit !== 'default')) as Limits<T>;
 
 export async function quota(session: Session, flags: QuotaFlags): Promise<void> {
   const { api } = session;
   const change = readChange(flags);
-  const put = async (): Promise<Quota> => {
-    const {
-      clusters,
-      machines,
-      tokens,
-      classes = [],
-      sizeLimits = {},
-    } = (await api.get('quota')) as AnyQuota;
-    const own = classes
-      .filter(({ isDefault }) => !isDefault)
-      .map(({ name, limit }) => [name, limit] as const);
-    const amounts = { clusters: clusters.limit, machines: machines.limit, tokens: tokens.limit };
-    const stored = { ...amounts, classes: Object.fromEntries(own), sizes: sizeLimits };
-    return api.put('quota', { body: mergeInto(stored, change) });
-  };
   const found =
-    Object.keys(change).length === 0
-      ? await api.get('quota')
-      : await patchOrPut(api.patch('quota', { body: change }), put);
+    Object.keys(change).length === 0 ? await api.get('quota') : await api.patch('quota', { body: change });
   const { tenant } = await session.api.target();
   const shape = { noun: 'quota', name: () => tenant, columns: [] };
   await printOne(session, found, shape, quotaText);
@@ -106,14 +71,8 @@ export async function quota(session: Session, flags: QuotaFlags): Promise<void> 
 export async function quotaDefaults(session: Session, flags: Omit<QuotaFlags, 'class'>): Promise<void> {
   const { api } = session;
   const change = readChange(flags);
-  const put = async (): Promise<QuotaDefaults> => {
-    const { clusters, machines, tokens, sizeLimits: sizes } = await api.get(DEFAULTS);
-    return api.put(DEFAULTS, { body: mergeInto({ clusters, machines, tokens, sizes }, change) });
-  };
   const found =
-    Object.keys(change).length === 0
-      ? await api.get(DEFAULTS)
-      : await patchOrPut(api.patch(DEFAULTS, { body: change }), put);
+    Object.keys(change).length === 0 ? await api.get(DEFAULTS) : await api.patch(DEFAULTS, { body: change });
   const shape = { noun: 'quota', name: () => 'defaults', columns: [] };
   await printOne(session, found, shape, (defaults) =>
     renderTable(limitsOf(defaults), [
@@ -128,19 +87,16 @@ const limitsOf = ({
   classes,
   serviceAddresses,
   ...amounts
-}: Omit<QuotaDefaults, 'serviceAddresses'> & Partial<QuotaDefaults>): {
-  name: string;
-  limit: number | null;
-}[] => [
+}: QuotaDefaults): { name: string; limit: number | null }[] => [
   ...COUNTED.map((name) => ({ name, limit: amounts[name] })),
-  ...(serviceAddresses === undefined ? [] : [{ name: 'service addresses', limit: serviceAddresses }]),
+  { name: 'service addresses', limit: serviceAddresses },
   ...sizes.map(({ name, limit }) => ({ name: `size ${name}`, limit })),
   ...classes.map(({ name, limit }) => ({ name: `class ${name}`, limit })),
 ];
 
 const limitText = (limit: number | null): string => String(limit ?? 'unlimited');
 
-export const quotaLine = (found: AnyQuota): string =>
+export const quotaLine = (found: Quota): string =>
   usesOf(found)
     .map(({ name, limit }) => `${name}: ${limitText(limit)}`)
     .join(', ');
@@ -188,18 +144,18 @@ function readClassLimit(text: string): ClassLimit {
 }
 
 const usesOf = ({
-  classes = [],
-  sizes = [],
+  classes,
+  sizes,
   serviceAddresses,
   ...found
-}: AnyQuota): { name: string; used: number; limit: number | null }[] => [
+}: Quota): { name: string; used: number; limit: number | null }[] => [
   ...COUNTED.map((name) => ({ name, ...found[name] })),
-  ...(serviceAddresses === undefined ? [] : [{ name: 'service addresses', ...serviceAddresses }]),
+  { name: 'service addresses', ...serviceAddresses },
   ...sizes.map((one) => ({ ...one, name: `size ${one.name}` })),
   ...classes.map((one) => ({ ...one, name: `class ${one.name}` })),
 ];
 
-const quotaText = (found: AnyQuota): string =>
+const quotaText = (found: Quota): string =>
   renderTable(usesOf(found), [
     { title: 'RESOURCE', cell: ({ name }) => name },
     { title: 'USED', cell: ({ used }) => String(used) },

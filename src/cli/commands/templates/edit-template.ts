@@ -13,7 +13,6 @@ import { finishUnchanged, finishOperation } from '../operations/finish-operation
 import type { NamedInput } from '../../../domain/shared/name-inputs';
 import { inFlagTerms } from './in-flag-terms';
 import { ConcurrentChangeError, repeatIfStale } from './repeat-if-stale';
-import { requireEffects } from './require-effects';
 
 /** A field of a document, its new value, and the flag or argument that gave it. Null removes the field, and undefined keeps it. */
 export type Edit = readonly [path: readonly string[], value: unknown, name: string];
@@ -34,7 +33,7 @@ async function editOnce(
   const { template, files } = await api.get('clusters/{cluster}/template', { cluster });
   const { text, inputs } = edited(template, edits, pool);
   const input = { cluster, body: { template: text, files } };
-  const preview = await requireEffects(inFlagTerms(inputs, api.dryRun('templates:sync', input)));
+  const preview = await inFlagTerms(inputs, api.dryRun('templates:sync', input));
   // The preview token covers only what follows the preview. Syncing the export would undo a change made before it.
   const after = await api.get('clusters/{cluster}', { cluster });
   if (after.id !== before.id || after.generation !== before.generation) {

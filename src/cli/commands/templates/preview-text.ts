@@ -20,14 +20,14 @@ export function previewText(
   const isTty = use === 'shown' ? terminal.stdoutIsTty : terminal.stderrIsTty;
   const colors = createColors(wantsColor(terminal, isTty));
   const cluster = plain(preview.cluster);
-  const { managed, action, changes, groups, consequences } = preview;
+  const { managed, action, groups, consequences } = preview;
   const kind = managed ? 'managed cluster' : 'cluster';
   const steps = consequenceLines(consequences, colors);
   if (action === 'none') {
     const pending = steps.length === 0 ? [] : ['', 'pending:', ...steps];
     return { verbatim: [`${kind} ${cluster} already matches the template`, ...pending, ''].join('\n') };
   }
-  const fields = (preview.fields ?? changes).map((change) => `  ${fieldLine(change, colors)}`);
+  const fields = (preview.fields ?? []).map((change) => `  ${fieldLine(change, colors)}`);
   const heading = use === 'shown' ? `would ${action} ${kind} ${cluster}` : `changes to ${cluster}:`;
   const blocks = [
     [action === 'refused' ? `a sync of ${kind} ${cluster} would be refused` : heading, ...fields],
@@ -53,7 +53,7 @@ export function changesText(preview: SyncPreview, terminal: Terminal): Verbatim 
   const steps = consequenceLines(preview.consequences, colors);
   const lines = [
     `changes to ${plain(preview.cluster)}:`,
-    ...(preview.fields ?? preview.changes).map((change) => `  ${fieldLine(change, colors)}`),
+    ...(preview.fields ?? []).map((change) => `  ${fieldLine(change, colors)}`),
     ...(steps.length === 0 ? [] : ['impact:', ...steps]),
   ];
   return { verbatim: `${lines.join('\n')}\n` };

@@ -14,7 +14,6 @@ import { askConsent, effectLine, isAccepted, needsAnswer, type ConsentFlags } fr
 import type { NamedInput } from '../../../domain/shared/name-inputs';
 import { inFlagTerms } from './in-flag-terms';
 import { repeatIfStale } from './repeat-if-stale';
-import { requireEffects } from './require-effects';
 
 export interface DryRunFlags {
   readonly dryRun?: boolean;
@@ -64,18 +63,16 @@ async function sendChange<R extends ChangeRoute>(
     given === 'templates:sync' ? call : inFlagTerms(inputs, call);
   durationFlag('--timeout', flags.timeout);
   if (flags.dryRun === true) {
-    const preview = await requireEffects(named(api.dryRun(route, input)));
+    const preview = await named(api.dryRun(route, input));
     warn(terminal, preview.warnings);
     await printOne(session, preview, PREVIEW, (p) => previewText(p, terminal));
     refuseDestruction(preview, flags);
     return;
   }
   // A template's preview does not throw if the sync is refused: the sync itself reports that. Only a dry run takes noRevert.
-  const preview = await requireEffects(
-    given === 'templates:sync' && input.query?.noRevert === undefined
-      ? api.post('templates:preview', input)
-      : named(api.dryRun(route, input)),
-  );
+  const preview = await (given === 'templates:sync' && input.query?.noRevert === undefined
+    ? api.post('templates:preview', input)
+    : named(api.dryRun(route, input)));
   refuseDestruction(preview, flags);
   if (given === 'templates:sync') {
     printChanges(session, preview, flags);

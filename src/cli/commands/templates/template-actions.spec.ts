@@ -38,7 +38,7 @@ describe('template', () => {
     const answer = (more: object): void =>
       void server.on('POST tenants/acme/templates:sync', {
         status: 202,
-        body: { ...fakeOperation(), unchanged: true, warnings: [], ...more },
+        body: { ...fakeOperation(), unchanged: true, warnings: [], halts: [], ...more },
       });
     const conditions = (status: string) => [{ type: 'Ready', status, message: '1 of 3 machines' }];
     const ready = { body: { ...CLUSTER, conditions: conditions('True') } };
@@ -154,7 +154,7 @@ describe('template', () => {
 
     test('shows fields, configs and consequences, in this order', async () => {
       previewed({
-        changes: [{ path: 'labels.a', change: 'added', after: 'b' }],
+        fields: [{ path: 'labels.a', change: 'added', after: 'b' }],
         groups: [group],
         consequences: [
           { what: 'first', destructive: true },
@@ -259,10 +259,10 @@ describe('template', () => {
   });
 
   test('sync --dry-run shows the changes', async () => {
-    const changes = [{ path: 'size', change: 'changed', before: 'xs', after: 's' }];
+    const fields = [{ path: 'size', change: 'changed', before: 'xs', after: 's' }];
     server.on('POST tenants/acme/templates:sync', ({ path: asked }) => ({
       status: asked.endsWith('?dryRun=true') ? 200 : 500,
-      body: { ...PREVIEW, changes },
+      body: { ...PREVIEW, fields },
     }));
     expect(await terminal.run('template', 'sync', '-f', 'shop.yaml', '--dry-run')).toBe(0);
     expect(terminal.stdout).toBe('would update managed cluster shop\n  ~ size: xs -> s\n');
@@ -300,7 +300,7 @@ describe('template', () => {
     server
       .on('POST tenants/acme/templates:delete', { status: 202, body: fakeOperation({ kind: 'delete' }) })
       .on('POST tenants/acme/templates:status', {
-        body: { cluster: 'shop', exists: true, inSync: true, status: CLUSTER, operation: null },
+        body: { cluster: 'shop', exists: true, inSync: true, halts: [], status: CLUSTER, operation: null },
       })
       .on('GET tenants/acme/clusters/shop/machines', { body: { items: [MACHINE], nextPageToken: '' } });
     expect(await terminal.run('template', 'delete', '-f', 'shop.yaml', '--confirm', 'other')).toBe(2);

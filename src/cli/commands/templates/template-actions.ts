@@ -60,9 +60,8 @@ function statusText(found: StatusTree): string {
   return `${lines.map(plain).join('\n')}\n`;
 }
 
-/** A server of an older release lists no halts. */
-function describeSync({ inSync, halts = [] }: Partial<TemplateStatus>): string {
-  if (inSync !== true) {
+function describeSync({ inSync, halts }: TemplateStatus): string {
+  if (!inSync) {
     return 'out of sync with the template';
   }
   return halts.length === 0 ? 'in sync with the template' : 'a halted change of the template is not applied';
@@ -96,9 +95,8 @@ export async function status(session: Session, flags: FileFlags & WaitFlags): Pr
   const found = flags.wait === true ? await readStatus(session, body) : first;
   await printOne(session, found, STATUS, () => statusText(found));
   if (flags.wait === true) {
-    // The newest operation can succeed beside a halted change. A server of an older release lists no halts.
-    const { halts = [] } = found as Partial<TemplateStatus>;
-    refuseHalts(found.cluster, halts, `an earlier change to ${found.cluster} is halted`);
+    // The newest operation can succeed beside a halted change.
+    refuseHalts(found.cluster, found.halts, `an earlier change to ${found.cluster} is halted`);
   }
 }
 

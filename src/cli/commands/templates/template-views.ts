@@ -16,7 +16,6 @@ import { relativeAge } from '../../output/relative-age';
 import { readTemplate } from '../../template/read-template';
 import type { Terminal } from '../../terminal/terminal';
 import { previewText } from './preview-text';
-import { requireEffects } from './require-effects';
 import type { Session } from '../session';
 import { printable } from '../../output/plain-text';
 import { requoteYaml, yamlOf } from '../../output/yaml-text';
@@ -27,14 +26,11 @@ export interface FileFlags {
 
 /** Flags by which the user explicitly accepts a risk. */
 export interface TermFlags {
-  readonly allowDowngrade?: boolean;
   readonly allowUnprotected?: boolean;
 }
 
-export const termsQuery = ({ allowDowngrade, allowUnprotected }: TermFlags): Record<string, string> => ({
-  ...(allowDowngrade === true && { allowDowngrade: 'true' }),
-  ...(allowUnprotected === true && { allowUnprotected: 'true' }),
-});
+export const termsQuery = ({ allowUnprotected }: TermFlags): Record<string, string> =>
+  allowUnprotected === true ? { allowUnprotected: 'true' } : {};
 
 export const PREVIEW: Shape<SyncPreview> = { noun: 'cluster', name: (p) => p.cluster, columns: [] };
 const RENDERED: Shape<RenderedTemplate> = { noun: 'cluster', name: (r) => r.cluster, columns: [] };
@@ -48,9 +44,11 @@ export async function diff(
   flags: FileFlags & TermFlags & { readonly exitCode?: boolean },
 ): Promise<void> {
   const body = await readTemplate(session.terminal, flags.file);
-  const preview = await requireEffects(
-    session.api.post('templates:preview', { body, query: termsQuery(flags), writer: 'file' }),
-  );
+  const preview = await session.api.post('templates:preview', {
+    body,
+    query: termsQuery(flags),
+    writer: 'file',
+  });
   warn(session.terminal, preview.warnings);
   await printOne(session, preview, PREVIEW, (p) => previewText(p, session.terminal));
   if (preview.action === 'refused') {

@@ -1,4 +1,4 @@
-import type { CreatedTenant, Token } from '../../api/api-types';
+import type { Token } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { readQuickstart, updateQuickstart } from '../../config/quickstart';
 import { endpointOf } from '../../config/resolve-target';
@@ -6,7 +6,6 @@ import { printForPrograms, printList, printOne } from '../../output/print-result
 import { tenantShape, tokenShape } from '../../output/shapes';
 import { namesFlag, secondsFlag, type Session } from '../session';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
-import { unlessMissing } from '../../api/unless-missing';
 import { labelsText, parseLabelChanges, parseLabels } from '../../output/labels';
 import { printRemoval } from '../access/print-removal';
 import { roleChangeOf, type ScopeFlags } from '../identity/member-actions';
@@ -39,19 +38,12 @@ export async function create(
     },
   });
   await printOne(session, created, tenantShape(session.now));
-  const quota = await unlessMissing(session.api.forTenant(name).get('quota'));
-  if (quota !== undefined) {
-    session.terminal.err(
-      `Its quota: ${quotaLine(quota)}\nTo change it: quorate tenant quota --tenant ${name} --help\n`,
-    );
-  }
-  // A server of an older release does not send it.
-  const { invitation } = created as Partial<CreatedTenant>;
+  const quota = await session.api.forTenant(name).get('quota');
   session.terminal.err(
-    invitation === undefined
-      ? `Next: quorate token create NAME --role admin --tenant ${name}\n`
-      : `Send this link to its first admin. It works once, until ${invitation.expiresAt}:\n${invitation.url}\n`,
+    `Its quota: ${quotaLine(quota)}\nTo change it: quorate tenant quota --tenant ${name} --help\n`,
   );
+  const { expiresAt, url } = created.invitation;
+  session.terminal.err(`Send this link to its first admin. It works once, until ${expiresAt}:\n${url}\n`);
 }
 
 export async function update(

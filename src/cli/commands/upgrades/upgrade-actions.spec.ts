@@ -6,7 +6,7 @@ let server: FakeApiServer;
 let terminal: FakeTerminal;
 useCli((cli) => ({ server, terminal } = cli));
 
-test('cluster upgrades shows allowed and refused versions, and retry-upgrade restarts a halted upgrade', async () => {
+test('cluster upgrades shows allowed and refused versions, and rollout retry restarts a halted upgrade', async () => {
   const target = (version: string, more: object): object => ({
     version,
     allowed: true,
@@ -43,7 +43,7 @@ test('cluster upgrades shows allowed and refused versions, and retry-upgrade res
       'Kubernetes 1.36.0\n  no newer versions\n',
   );
   expect(terminal.stderr).toContain('Next: quorate cluster upgrade shop --talos 1.14.0\n');
-  expect(await terminal.run('cluster', 'retry-upgrade', 'shop')).toBe(0);
+  expect(await terminal.run('cluster', 'rollout', 'retry', 'shop')).toBe(0);
   expect(terminal.stdout).toBe('upgrade shop: Running (operation op-1)\n');
 });
 
@@ -60,15 +60,15 @@ test('upgrading to the current versions changes nothing', async () => {
     .on('POST tenants/acme/clusters/shop/upgrade:plan', { body: plan })
     .on('POST tenants/acme/clusters/shop/upgrade:start', {
       status: 202,
-      body: { ...fakeOperation({ state: 'Succeeded' }), unchanged: true, warnings: [] },
+      body: { ...fakeOperation({ state: 'Succeeded' }), unchanged: true, warnings: [], halts: [] },
     })
     .on('GET tenants/acme/clusters/shop', { body: { ...CLUSTER, conditions: [] } });
-  const told = async (verb: string): Promise<string> => {
-    expect(await terminal.run('cluster', verb, 'shop', '--kubernetes', '1.36.0')).toBe(0);
+  const told = async (...flags: string[]): Promise<string> => {
+    expect(await terminal.run('cluster', 'upgrade', 'shop', '--kubernetes', '1.36.0', ...flags)).toBe(0);
     return terminal.stdout;
   };
-  expect(await told('plan-upgrade')).toBe('shop: already on these versions\n');
-  expect(await told('start-upgrade')).toBe('shop: unchanged, Ready\n');
+  expect(await told('--dry-run')).toBe('shop: already on these versions\n');
+  expect(await told()).toBe('shop: unchanged, Ready\n');
 });
 
 test.each([
@@ -94,29 +94,26 @@ test.each([
   expect({ questions: terminal.questions.length, sent }).toEqual(expected);
 });
 
-test.each(['upgrade shop --dry-run', 'plan-upgrade shop'])(
-  'cluster %s fails for a refused upgrade, and shows no rollout',
-  async (words) => {
-    server.on('POST tenants/acme/clusters/shop/upgrade:plan', {
-      body: {
-        cluster: 'shop',
-        allowed: false,
-        refusal: { code: 'CHANGE_REFUSED', message: 'the change is refused' },
-        violations: [
-          { path: 'Cluster.talos.version', reason: 'It is a downgrade', remedy: 'Use v1.13.9 or newer.' },
-        ],
-        warnings: [],
-        operations: ['upgrade'],
-        checks: [{ name: 'EtcdHealthy', status: 'passed', message: '' }],
-        consequences: [],
-        effects: [],
-        machines: [{ name: 'shop-cp-1', reboots: true }],
-      },
-    });
-    expect(await terminal.run('cluster', ...words.split(' '), '--talos', 'v1.13.8')).toBe(5);
-    expect(terminal.stdout).toBe(
-      'shop: refused\nErrors\n  --talos: It is a downgrade. Use v1.13.9 or newer.\n',
-    );
-    expect(terminal.stderr).toContain('Error: the change is refused');
-  },
-);
+test('cluster upgrade --dry-run fails for a refused upgrade, and shows no rollout', async () => {
+  server.on('POST tenants/acme/clusters/shop/upgrade:plan', {
+    body: {
+      cluster: 'shop',
+      allowed: false,
+      refusal: { code: 'CHANGE_REFUSED', message: 'the change is refused' },
+      violations: [
+        { path: 'Cluster.talos.version', reason: 'It is a downgrade', remedy: 'Use v1.13.9 or newer.' },
+      ],
+      warnings: [],
+      operations: ['upgrade'],
+      checks: [{ name: 'EtcdHealthy', status: 'passed', message: '' }],
+      consequences: [],
+      effects: [],
+      machines: [{ name: 'shop-cp-1', reboots: true }],
+    },
+  });
+  expect(await terminal.run('cluster', 'upgrade', 'shop', '--dry-run', '--talos', 'v1.13.8')).toBe(5);
+  expect(terminal.stdout).toBe(
+    'shop: refused\nErrors\n  --talos: It is a downgrade. Use v1.13.9 or newer.\n',
+  );
+  expect(terminal.stderr).toContain('Error: the change is refused');
+});

@@ -9,7 +9,6 @@ import { warn } from '../templates/template-views';
 import type { Input } from '../../api/routes';
 import { askConsent, needsAnswer, type ConsentFlags } from '../templates/ask-consent';
 import { consentLines } from '../templates/preview-text';
-import { requireEffects } from '../templates/require-effects';
 import type { ChangeFlags } from '../templates/run-change';
 import { formatViolation, UPGRADE_ACTION_LABELS } from '../../../domain/shared/display-labels';
 import { inFlagTerms, versionInputs } from '../templates/in-flag-terms';
@@ -33,10 +32,10 @@ const toRequest = ({
 const readPlan = (api: Session['api'], cluster: string, flags: VersionFlags): Promise<UpgradePlan> =>
   inFlagTerms(
     versionInputs(flags),
-    requireEffects(api.post('clusters/{cluster}/upgrade:plan', { cluster, body: toRequest(flags) })),
+    api.post('clusters/{cluster}/upgrade:plan', { cluster, body: toRequest(flags) }),
   );
 
-export async function planUpgrade(session: Session, name: string, flags: VersionFlags): Promise<void> {
+async function planUpgrade(session: Session, name: string, flags: VersionFlags): Promise<void> {
   const plan = await readPlan(session.api, name, flags);
   const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
   if (plan.allowed && plan.operations.length === 0) {

@@ -69,10 +69,7 @@ const TOTAL_ROW: ListShape<Total> = {
   ],
 };
 
-/** A server of an older release reports no service addresses. */
-type AnyUsage = Omit<Usage, 'serviceAddresses' | 'serviceAddressTotals'> & Partial<Usage>;
-
-const totalsOf = ({ totals, workerTotals, serviceAddressTotals = [] }: AnyUsage): Total[] =>
+const totalsOf = ({ totals, workerTotals, serviceAddressTotals }: Usage): Total[] =>
   [
     ...totals.map((total) => ({ ...total, resource: `control plane ${total.tier}` })),
     ...workerTotals.map((total) => ({ ...total, resource: `worker ${total.machineClass}` })),
@@ -97,7 +94,7 @@ export const report =
       }
       return;
     }
-    const usage: AnyUsage = await api.get(route, { query });
+    const usage = await api.get(route, { query });
     if (format === 'json' || format === 'yaml') {
       return printForPrograms(session, usage);
     }
@@ -115,7 +112,7 @@ export const report =
       terminal.err(`${hours.toFixed(2)} hours from ${usage.from} to ${usage.to}\n`);
     };
     if (flags.serviceAddresses === true) {
-      return print(usage.serviceAddresses ?? [], ADDRESS_ROW);
+      return print(usage.serviceAddresses, ADDRESS_ROW);
     }
     return flags.workers === true ? print(usage.workers, WORKER_ROW) : print(usage.items, ROW);
   };

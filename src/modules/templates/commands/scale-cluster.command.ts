@@ -20,7 +20,7 @@ export class ScaleClusterHandler implements ICommandHandler<ScaleCluster> {
   constructor(private readonly own: StoredTemplate) {}
 
   execute({ invocation, cluster, revise, consent }: ScaleCluster): Promise<SyncedTemplate> {
-    const terms = { allowDowngrade: false, allowUnprotected: false, ...consent };
+    const terms = { allowUnprotected: false, ...consent };
     return this.own.sync(invocation, cluster, revise, terms);
   }
 }

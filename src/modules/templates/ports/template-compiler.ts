@@ -107,8 +107,6 @@ export interface TemplateReview {
 
 /** The risks of a template change that the caller explicitly accepts. */
 export interface ChangeTerms {
-  /** Allows a version downgrade, except on a managed cluster. */
-  readonly allowDowngrade: boolean;
   /** Allows upgrading a one-machine control plane that has no verified backup. */
   readonly allowUnprotected: boolean;
   /** The caller's role. Without it, a sync that would be an export is refused. */

@@ -23,7 +23,7 @@ export class CheckTemplateHandler implements IQueryHandler<CheckTemplate> {
 
   async execute({ tenantId, source }: CheckTemplate): Promise<SyncPlan> {
     const compiled = await this.planner.review(tenantId, source);
-    const options = { lock: false, allowDowngrade: false, allowUnprotected: false };
+    const options = { lock: false, allowUnprotected: false };
     return this.work.run(tenantId, (tx) => this.planner.plan(tx, compiled, options));
   }
 }

@@ -19,7 +19,7 @@ export class PreviewScaleHandler implements IQueryHandler<PreviewScale> {
   constructor(private readonly own: StoredTemplate) {}
 
   execute({ tenantId, cluster, revise, writer }: PreviewScale): Promise<SyncPreview> {
-    const terms = { allowDowngrade: false, allowUnprotected: false, writer };
+    const terms = { allowUnprotected: false, writer };
     return this.own.preview(tenantId, cluster, revise, terms);
   }
 }
