@@ -1,14 +1,12 @@
 /** Data written by release 0.1 (test/fixtures) opens in this one. The schema's owner is no superuser, as in production. */
 import { Logger } from '@nestjs/common';
 import { Command } from 'commander';
-import { execFile } from 'node:child_process';
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { promisify } from 'node:util';
-import { Client } from 'pg';
+import type { Client } from 'pg';
 import { declarePlatform } from '../../src/app/admin/platform-commands';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { importPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/import-platform-records';
@@ -26,7 +24,7 @@ import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
 import { PlatformArchive } from '../../src/reconcile/backup/platform-archive';
 import { startApi } from '../support/api';
-import { createTestDatabase, type TestDatabase } from '../support/database';
+import { createOwnedDatabase, type OwnedDatabase } from '../support/owned-database';
 import { temporaryDirectory } from '../support/simulated-cloud';
 import { readClusterRecords } from '../../src/database/statements/read-cluster-records';
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
@@ -41,7 +39,7 @@ const settings = { SECRETS_KEY: released.secretsKey, BACKUP_DIR: path.join(FIXTU
 const store = new DirectoryBackupStore(settings.BACKUP_DIR);
 const wrappingKey = new WrappingKey(Buffer.from(released.secretsKey, 'base64'));
 
-let database: TestDatabase;
+let database: OwnedDatabase;
 let sql: Client;
 let owner: string;
 let ownerUrl: string;
@@ -52,27 +50,12 @@ beforeAll(async () => {
   records = await buffer(archive.read((await archive.list())[0]?.id ?? ''));
 });
 beforeEach(async () => {
-  database = await createTestDatabase();
-  sql = new Client(database.adminUrl);
-  await sql.connect();
-  owner = `o_${randomBytes(6).toString('hex')}`;
-  ownerUrl = Object.assign(new URL(database.adminUrl), { username: owner, password: 'owner' }).toString();
-  // Nothing stays but an empty migration history.
-  await sql.query(`
-    CREATE ROLE ${owner} LOGIN PASSWORD 'owner'; ALTER DATABASE ${sql.database} OWNER TO ${owner};
-    ALTER SCHEMA public RENAME TO old; CREATE SCHEMA public AUTHORIZATION ${owner}; GRANT USAGE ON SCHEMA public TO PUBLIC;
-    CREATE TABLE _prisma_migrations (LIKE old._prisma_migrations INCLUDING ALL);
-    ALTER TABLE _prisma_migrations OWNER TO ${owner}; DROP SCHEMA old, bullmq CASCADE`);
+  database = await createOwnedDatabase();
+  ({ sql, owner, ownerUrl } = database);
 });
-afterEach(async () => {
-  await sql.end();
-  await database.drop();
-});
+afterEach(() => database.drop());
 
-const deploy = (): Promise<unknown> =>
-  promisify(execFile)(process.execPath, [path.resolve(__dirname, '../../tools/db.mjs'), 'deploy'], {
-    env: { ...process.env, DATABASE_URL: ownerUrl },
-  });
+const deploy = (): Promise<unknown> => database.deploy();
 const select = async (text: string): Promise<unknown[]> =>
   (await sql.query({ text, rowMode: 'array' })).rows.flat();
 
