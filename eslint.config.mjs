@@ -127,7 +127,6 @@ export default defineConfig(
     files: ['src/{domain,modules,reconcile,cli}/**/*.ts', 'console/src/**/*.{ts,tsx}'],
     ignores: [
       '**/*.spec.ts',
-      '**/older-*.ts',
       // These read the messages of Kubernetes and Talos.
       'src/domain/checks/pod-progress.ts',
       'src/domain/link/install-failure.ts',

@@ -24,6 +24,8 @@ test('stuck objects are listed for the tenant and the platform, and only the own
     waitsFor: 'WaitingForProvider',
     since: '2026-01-01T00:00:00.000Z',
     message: 'the provider is offline',
+    cause: 'WaitingForProvider',
+    actor: 'platform',
     action: 'Wait.',
   };
   await api.sql.query(
@@ -36,15 +38,7 @@ test('stuck objects are listed for the tenant and the platform, and only the own
       JSON.stringify([{ ...stuck, forceable }]),
     ]);
   await become(false);
-  // As 0.6.0 stored it, without an actor.
-  const shown = {
-    cluster: 'stuck',
-    ...stuck,
-    cause: null,
-    actor: 'unknown',
-    command: null,
-    forceable: false,
-  };
+  const shown = { cluster: 'stuck', ...stuck, command: null, forceable: false };
   expect((await get('stuck')).body.items).toEqual([shown]);
   expect((await get('stuck?cluster=stuck')).body.items).toHaveLength(1);
   expect((await get('stuck?cluster=none')).body.code).toBe('CLUSTER_NOT_FOUND');
@@ -60,8 +54,6 @@ test('stuck objects are listed for the tenant and the platform, and only the own
       tenant: 'acme',
       managed: true,
       ...shown,
-      message: 'Waiting for provider',
-      action: 'Advice follows after the next reconcile.',
     },
   ]);
   expect((await api.send('GET', 'stuck', { token: operator })).status).toBe(403);

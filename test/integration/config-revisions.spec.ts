@@ -40,10 +40,9 @@ async function revisionOf(name: string): Promise<unknown> {
 
 async function createAsOfPreviousRelease(name: string): Promise<void> {
   await send('sync', template(name));
-  await api.sql.query(
-    'UPDATE clusters SET config_revision = NULL, good_config_revision = NULL WHERE name = $1',
-    [name],
-  );
+  await api.sql.query('UPDATE clusters SET config_revision = 0, good_config_revision = 0 WHERE name = $1', [
+    name,
+  ]);
 }
 
 test('a new cluster has the newest fixes, so a node label restarts no API server', async () => {
@@ -76,5 +75,5 @@ test.each([
   await createAsOfPreviousRelease(name);
   expect(await send('preview', template(name, more, kubernetes))).not.toContain('tolerate-lookup-failure');
   await send('sync', template(name, more, kubernetes));
-  expect(await revisionOf(name)).toBeNull();
+  expect(await revisionOf(name)).toBe(0);
 });

@@ -306,13 +306,10 @@ describe('a loss with one dead and one serving cluster', () => {
     ]);
   });
 
-  test.each([
-    ['every message is reworded', `message = 'other words'`],
-    ['an earlier release stored no causes', 'cause = NULL'],
-  ])('the labels are the same if %s', async (_, change) => {
+  test('the labels are the same if every message is reworded', async () => {
     const id = await restoreTheDead();
     await runJob(16);
-    await api.sql.query(`UPDATE fleet_upgrade_clusters SET ${change}`);
+    await api.sql.query(`UPDATE fleet_upgrade_clusters SET message = 'other words'`);
     expect(await reportOf(id)).toMatchObject([
       { label: 'Restored', cause: 'Restored' },
       { label: 'Not restored', cause: 'NotRestored' },

@@ -36,6 +36,21 @@ const CHANGED_BY_RESTORE: readonly string[] = [
   'support_sessions.ended_by',
 ];
 
+/** `older-rows.spec.ts` tests these changes of the rows of releases up to 0.7. */
+const CONVERTED: readonly string[] = [
+  'clusters.config_revision',
+  'clusters.explain',
+  'clusters.failed_changes',
+  'clusters.good_config_revision',
+  'clusters.stuck',
+  'events.topic',
+  'fleet_upgrade_clusters.cause',
+  'fleet_upgrade_clusters.message',
+  'machines.installer_run',
+  'machines.upgrade',
+  'operations.machine_id',
+];
+
 let database: OwnedDatabase;
 
 beforeAll(async () => {
@@ -121,7 +136,8 @@ describe.each(['0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8'])('the backup of 
     for (const [table, rows] of await readReleasedRows(fixture)) {
       changes.push(...(await findChanges(table, rows)));
     }
-    expect([...new Set(changes)].filter((name) => !CHANGED_BY_RESTORE.includes(name))).toEqual([]);
+    const allowed = [...CHANGED_BY_RESTORE, ...(release <= '0.7' ? CONVERTED : [])];
+    expect([...new Set(changes)].filter((name) => !allowed.includes(name))).toEqual([]);
     // The class was created after the backup, and release 0.2 had no journal.
     expect(await prisma.machineClass.count({ where: { name: 'late' } })).toBe(release === '0.2' ? 0 : 1);
   });
@@ -181,6 +197,8 @@ describe.each(['0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8'])('the backup of 
       { upgrade: { kind: 'upgrade', target: expect.stringMatching(/^1\.14\./) } },
     ]);
     expect(planCluster(snapshot).state).toBe('Upgrading');
+    const [{ upgrade, installerRun } = {}] = snapshot.machines;
+    expect(installerRun).toMatchObject({ bootId: upgrade?.bootId, version: upgrade?.target });
   });
 
   test('has a worker of shop whose drain goes on beside its successor', async () => {
@@ -192,6 +210,19 @@ describe.each(['0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8'])('the backup of 
       { role: 'worker', departure: { state: 'Draining', reason }, drain: { left: ['default/db'] } },
     ]);
     expect(machines).toHaveLength(3);
+    const open = await prisma.operation.findMany({ where: { kind: 'remediate', state: 'Running' } });
+    expect(open).toMatchObject(release <= '0.5' ? [] : [{ machineId: leaving[0]?.requestId }]);
+  });
+
+  test("shows operators neither the tenant's reason for a pause nor its budget", async () => {
+    for (const url of [
+      'stuck',
+      'fleet/clusters',
+      'tenants/demo/clusters/wiki/explain',
+      'tenants/demo/clusters/shop/explain',
+    ]) {
+      expect(JSON.stringify(await asOperator(url))).not.toMatch(/our audit week|default\/db/);
+    }
   });
 
   if (hasLostSite) {

@@ -267,24 +267,6 @@ test("the preview of an operator's resume names no manifest, and their own reaso
   expect(await get(`${CLUSTER}/explain`, staff)).toContain('paused by a platform operator: ticket 7');
 });
 
-test('the texts that release 0.7.0 stored without a cause reach no operator', async () => {
-  await reconcile(healthy());
-  const text = 'blocked by PodDisruptionBudget planted-ns/planted-budget';
-  const explain = { summary: text, waiting: [{ on: 'planted-manifest', message: text }] };
-  const stuck = { kind: 'Machine', name: 'x', waitsFor: 'DisruptionBudget', since: T0, forceable: false };
-  await api.sql.query('UPDATE clusters SET explain = $1, stuck = $2', [
-    JSON.stringify(explain),
-    JSON.stringify([{ ...stuck, message: text, action: text }]),
-  ]);
-  await api.sql.query('UPDATE fleet_upgrades SET message = $1', [text]);
-  await api.sql.query('UPDATE fleet_upgrade_clusters SET message = $1', [
-    'aborted by token:planted-user at 2026-01-01: planted reason',
-  ]);
-  expect(await get(`${CLUSTER}/explain`, tenant)).toContain(PLANTED);
-  expect(await findLeaks()).toEqual([]);
-  expect(await get('stuck', staff)).toContain('a PodDisruptionBudget blocks');
-});
-
 test("the reasons of a tenant's requests are in its own audit log, but not in an operator's view of it", async () => {
   await reconcile(healthy());
   await post(`${CLUSTER}/upgrade:pause`, tenant, { reason: HOLD.reason });

@@ -33,7 +33,6 @@ export const TIMED_OUT: SentUpgrade = {
   target: BAD,
   from: GOOD,
   bootId: 'boot',
-  recordsInstaller: true,
   sentAt: ago(20 * MINUTE_MS),
   failure: 'UpgradeTimedOut',
 };

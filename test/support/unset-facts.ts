@@ -29,7 +29,7 @@ export const UNSET_CLUSTER_VIEW = {
 export const UNSET_CLUSTER_ROW = {
   ...UNSET_CLUSTER,
   talosName: undefined,
-  configRevision: undefined,
+  configRevision: 0,
   platformConfigId: undefined,
   observedPlatformConfigId: undefined,
   explain: undefined,
@@ -44,7 +44,7 @@ export const UNSET_CLUSTER_ROW = {
   abandoned: undefined,
   goodPatches: undefined,
   goodFeatures: undefined,
-  goodConfigRevision: undefined,
+  goodConfigRevision: 0,
   revertedSets: undefined,
 };
 

@@ -23,8 +23,7 @@ export const noMessageReading = {
   meta: {
     schema: [],
     messages: {
-      reads:
-        'Rewording a message must not change behavior: decide by a typed cause or a code. A reader of older rows or servers belongs in a file named older-*.ts.',
+      reads: 'Rewording a message must not change behavior: decide by a typed cause or a code.',
     },
   },
   create(context) {

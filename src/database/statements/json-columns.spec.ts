@@ -1,6 +1,5 @@
 import { Logger } from '@nestjs/common';
 import { z } from 'zod';
-import { StuckObjects } from '../../domain/planner/model/cluster-plan';
 import { readColumn, readColumns } from './json-columns';
 
 const AT = '2026-01-01T00:00:00.000Z';
@@ -44,21 +43,6 @@ test('the keys that a later release has added are kept at every depth', () => {
     later: AT,
     attempt: { ...decoded, later: [1] },
   });
-  expect(warn).not.toHaveBeenCalled();
-});
-
-test('a stuck object of releases 0.1.0 to 0.6.0, which has no actor or cause, is read without a warning', () => {
-  const stuck = {
-    kind: 'Cluster',
-    name: 'shop',
-    waitsFor: 'Resume',
-    message: 'paused',
-    action: 'Resume it.',
-    forceable: false,
-  };
-  expect(read(StuckObjects, [{ ...stuck, since: AT }], 'stuck')).toStrictEqual([
-    { ...stuck, since: new Date(AT) },
-  ]);
   expect(warn).not.toHaveBeenCalled();
 });
 

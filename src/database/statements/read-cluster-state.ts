@@ -163,7 +163,7 @@ const exposureOf = (
 const configOf = (
   r: ClusterRecord,
 ): Pick<ClusterRow, 'configRevision' | 'platformConfigId' | 'observedPlatformConfigId'> => ({
-  configRevision: r.configRevision ?? undefined,
+  configRevision: r.configRevision,
   platformConfigId: r.platformConfigId ?? undefined,
   observedPlatformConfigId: r.observedPlatformConfigId ?? undefined,
 });
@@ -171,7 +171,7 @@ const configOf = (
 const lastGoodOf = (
   r: ClusterRecord,
 ): Pick<ClusterRow, 'goodConfigRevision' | 'goodPatches' | 'goodFeatures' | 'revertedSets'> => ({
-  goodConfigRevision: r.goodConfigRevision ?? undefined,
+  goodConfigRevision: r.goodConfigRevision,
   goodPatches:
     r.goodPatches === null ? undefined : (r.goodPatches as unknown as ClusterRecords['patches']).map(patchOf),
   goodFeatures: (r.goodFeatures as ConfigFeatures | null) ?? undefined,

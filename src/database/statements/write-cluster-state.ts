@@ -224,22 +224,9 @@ export async function endRequest(
     }
     await writeOutbox(tx, tenantId, [{ kind: 'ClusterMachine', objectId: markedId, change: 'updated' }]);
   }
-  const which =
-    kind === 'remediate' && markedId !== undefined ? await replacementOf(tx, cluster, markedId) : {};
+  const which = kind === 'remediate' && markedId !== undefined ? { machineId: markedId } : {};
   const outcome = code === undefined ? { state: 'Succeeded' } : { state: 'Failed', error: { code, message } };
   await endOperations(tx, cluster, { kind, ...which }, { ...outcome, message });
-}
-
-/** Selects the machine's own operation, or else the one of a release up to 0.6.0, which names no machine. */
-async function replacementOf(
-  tx: Tx,
-  { tenantId, id: clusterId }: Pick<ClusterRow, 'tenantId' | 'id'>,
-  machineId: string,
-): Promise<Prisma.OperationWhereInput> {
-  const own = await tx.operation.count({
-    where: { tenantId, clusterId, machineId, state: { in: ['Pending', 'Running'] } },
-  });
-  return { machineId: own > 0 ? machineId : null };
 }
 
 type OperationError = { readonly code: string; readonly message: string };
@@ -258,7 +245,7 @@ export async function failReplacement(
   machineId: string,
   message: string,
 ): Promise<void> {
-  const which = { kind: 'remediate', ...(await replacementOf(tx, cluster, machineId)) };
+  const which = { kind: 'remediate', machineId };
   const error = { code: 'REPLACEMENT_REFUSED', message };
   await endOperations(tx, cluster, which, { state: 'Failed', message, error });
 }

@@ -129,7 +129,7 @@ const labelled =
   ({ state }) =>
     labels[state] ?? state;
 
-/** Earlier releases did not record whether a cluster that was done had been restored. */
+/** Release 0.5.0 did not record whether a cluster that was done had been restored. */
 function labelLostMember(member: Labelled): string {
   const { cause, isGroup } = member;
   if (cause === 'NoRestoreNeeded') {

@@ -176,7 +176,6 @@ test.each([
   ['lost-site', 'other words', 'The recovery of a lost site halted'],
   ['config', 'other words', 'A config rollout halted'],
   ['versions', 'drain the nodes', 'A fleet upgrade halted'],
-  [null, 'drain 1 of provider a', "A provider's drain halted"],
 ])('a halted rollout with the topic %s and the message "%s" is sent as "%s"', (topic, message, summary) => {
   const [routed] = route({ ...IN_PLATFORM, cluster: null, reason: 'FleetUpgradeHalted', topic, message });
   expect(routed?.notification.data.summary).toBe(summary);
@@ -185,7 +184,6 @@ test.each([
 test.each([
   ['drain', 'other words', 'has maintenance planned'],
   ['patch', 'planned maintenance', 'has an upgrade planned'],
-  [null, 'planned maintenance: the platform will', 'has maintenance planned'],
 ])('planned work with the topic %s and the message "%s" is sent as "%s"', (topic, message, summary) => {
   expect(route({ reason: 'UpgradePlanned', topic, message })[0]?.notification.data.summary).toContain(
     summary,

@@ -8,7 +8,6 @@ import {
   type NotificationType,
 } from './notification';
 import { INCIDENT_CLOSED, NOTIFICATION_TABLE, type NotificationRow } from './notification-table';
-import { topicOfOlderEvent } from './older-events';
 import { openIncidents } from './open-incidents';
 
 export interface PublishedEvent {
@@ -82,12 +81,11 @@ function routeByTable(event: PublishedEvent, subscribers: readonly Subscriber[])
 }
 
 function rowOf(event: PublishedEvent): NotificationRow | undefined {
-  const topic = event.topic ?? topicOfOlderEvent(event.message);
   return NOTIFICATION_TABLE.find(
     (row) =>
       row.reason === event.reason &&
       row.subject === subjectOf(event) &&
-      (row.topic === undefined || row.topic === topic),
+      (row.topic === undefined || row.topic === event.topic),
   );
 }
 

@@ -13,16 +13,7 @@ import type { Hold } from '../shared/hold';
 import { describeReason, NEEDS_SESSION } from './conditions';
 import { THE_TENANT } from './holds';
 
-/** Releases up to 0.7.0 stored no cause, and one text for every reader. */
-type MaybeTyped<T extends { readonly cause: string }> = Omit<T, 'cause'> & Partial<Pick<T, 'cause'>>;
-type StoredWait = MaybeTyped<DescribedWait>;
-type StoredExplain = Partial<Omit<Explain, 'waiting'> & { readonly waiting: readonly StoredWait[] }>;
-type StuckTexts = MaybeTyped<
-  Pick<StuckObject, 'cause' | 'waitsFor' | 'message' | 'operatorMessage' | 'action'>
->;
-
 const UNNAMED = 'an object of the tenant';
-const UNTYPED = 'details follow after the next reconcile';
 
 /** The operators' view of the cluster's other fields. */
 interface SeenCluster {
@@ -31,7 +22,7 @@ interface SeenCluster {
   readonly pause: Pick<Hold, 'by' | 'reason'> | null;
 }
 
-export function explainForOperators(explain: StoredExplain, cluster: SeenCluster): StoredExplain {
+export function explainForOperators(explain: Partial<Explain>, cluster: SeenCluster): Partial<Explain> {
   const waiting = (explain.waiting ?? []).map(waitForOperators);
   const refused = (explain.refused ?? []).map(refusalForOperators);
   return {
@@ -45,7 +36,7 @@ export function explainForOperators(explain: StoredExplain, cluster: SeenCluster
 /** The stored summary quotes conditions and waits, so it is composed again from those that operators see. */
 function summarize(
   { state, conditions, pause }: SeenCluster,
-  waiting: readonly StoredWait[],
+  waiting: readonly DescribedWait[],
   refused: readonly Refusal[],
 ): string {
   const recovery = conditions.find(({ type }) => type === RECOVERED);
@@ -62,20 +53,18 @@ function summarize(
   ].join('; ');
 }
 
-function waitForOperators({ on, cause, message, operatorSubject, operatorMessage }: StoredWait): StoredWait {
-  return cause === undefined
-    ? { on: UNNAMED, message: UNTYPED }
-    : { on: operatorSubject ?? on, cause, message: operatorMessage ?? message };
+function waitForOperators({
+  on,
+  cause,
+  message,
+  operatorSubject,
+  operatorMessage,
+}: DescribedWait): DescribedWait {
+  return { on: operatorSubject ?? on, cause, message: operatorMessage ?? message };
 }
 
-export function stuckForOperators<S extends StuckTexts>(stuck: S): S {
-  return stuck.cause === undefined
-    ? {
-        ...stuck,
-        message: describeReason(stuck.waitsFor),
-        action: 'Advice follows after the next reconcile.',
-      }
-    : { ...stuck, message: stuck.operatorMessage ?? stuck.message };
+export function stuckForOperators<S extends Pick<StuckObject, 'message' | 'operatorMessage'>>(stuck: S): S {
+  return { ...stuck, message: stuck.operatorMessage ?? stuck.message };
 }
 
 const shownOfStep = (type: string): 'all' | 'target' | 'type' => findStepRules(type)?.operatorsSee ?? 'type';

@@ -33,9 +33,7 @@ const SENT_UPGRADE = {
   sentAt: VALUE,
   schematicId: SCHEMATIC,
   bootId: NAME,
-  recordsInstaller: VALUE,
   failure: WORD,
-  successorFault: MESSAGE,
 };
 
 export const CONFIG_REJECTION = {

@@ -9,9 +9,7 @@ import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
 import type { Hold } from '../../domain/shared/hold';
 import type { StoredVerdict, VerdictStatus } from '../../domain/planner/model/verdict';
-import type { StoredRemedy } from '../../domain/planner/model/remedy';
 import type { RunningFilter, RunningVersions } from '../../domain/versions/running-versions';
-import type { DescribedWait, WaitCause } from '../../domain/planner/model/wait';
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import type { ConfigFeatures } from '../../domain/templates/config-features';
 import type { VersionSpan } from '../../domain/versions/version-verdict';
@@ -58,11 +56,11 @@ export interface ClusterRow extends ClusterOverview {
   readonly manifests: Readonly<Record<string, { readonly hash?: string }>>;
   readonly konnectivityDefault: boolean;
   readonly goodFeatures?: ConfigFeatures | null;
-  readonly configRevision: number | null;
-  readonly goodConfigRevision: number | null;
+  readonly configRevision: number;
+  readonly goodConfigRevision: number;
   readonly embeddedDiscovery: boolean;
   readonly createdWithTalos: string;
-  readonly explain: Partial<Omit<Explain, 'waiting'> & { readonly waiting: readonly StoredWait[] }>;
+  readonly explain: Partial<Explain>;
   readonly stuck: readonly StoredStuck[];
 }
 
@@ -97,12 +95,7 @@ export type StoredCaRotation = StoredHold & {
 
 export type StoredUpgradeHold = Omit<UpgradeHold, 'at'> & { readonly at: string };
 
-/** Releases up to 0.7.0 stored no cause. */
-type StoredWait = Omit<DescribedWait, 'cause'> & { readonly cause?: WaitCause };
-
-export type StoredStuck = Omit<StuckObject, 'since' | 'actor' | 'cause'> &
-  Pick<StoredWait, 'cause'> &
-  StoredRemedy & { readonly since: string };
+export type StoredStuck = Omit<StuckObject, 'since'> & { readonly since: string };
 
 export interface ClusterMachineRow {
   readonly id: string;

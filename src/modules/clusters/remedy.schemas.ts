@@ -2,9 +2,7 @@ import { z } from 'zod';
 import { VERDICT_ACTORS } from '../../domain/planner/model/verdict';
 
 export const RemedyFields = {
-  actor: z
-    .enum([...VERDICT_ACTORS, 'unknown'])
-    .describe('Who must act. It is unknown until a worker of this release has reconciled the cluster.'),
+  actor: z.enum(VERDICT_ACTORS).describe('Who must act.'),
   action: z.string().describe("Safe ways to fix the problem, for the caller's role."),
   command: z
     .string()
@@ -18,5 +16,5 @@ export const Cause = z
   .string()
   .nullable()
   .describe(
-    "A stable name from the manual's list of causes; more may be added. Null for an unowned machine, and until a worker of this release has reconciled the cluster.",
+    "A stable name from the manual's list of causes; more may be added. Null for an unowned machine.",
   );

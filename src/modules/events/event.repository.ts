@@ -39,15 +39,14 @@ export class EventRepository {
     return recordEvent(clientOf(tx), { tenantId: tx.tenantId, id }, { type: 'Normal', ...event });
   }
 
-  /** Whether the cluster has had an event with this reason and topic. Up to release 0.7.0, the message stood for the topic. */
+  /** Whether the cluster has had an event with this reason and topic. */
   async hasOccurred(
     tx: TenantTx,
     clusterId: string,
-    { reason, topic, message }: Required<Omit<EventWithTopic, 'type'>>,
+    { reason, topic }: Required<Pick<EventWithTopic, 'reason' | 'topic'>>,
     since: Date,
   ): Promise<boolean> {
-    const OR = [{ topic }, { topic: null, message }];
-    const where = { tenantId: tx.tenantId, clusterId, reason, lastAt: { gte: since }, OR };
+    const where = { tenantId: tx.tenantId, clusterId, reason, topic, lastAt: { gte: since } };
     return (await clientOf(tx).event.count({ where })) > 0;
   }
 

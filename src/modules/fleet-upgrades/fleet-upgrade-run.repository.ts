@@ -1,6 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { storedCauseOf } from '../../domain/fleet-upgrades/older-members';
-import type { FleetMember, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
+import type { FleetMember, MemberCause, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
 import type {
   FleetUpgradePlan,
   FleetUpgradeState,
@@ -65,7 +64,7 @@ export interface MemberClusterRow extends Omit<MemberCluster, 'held'> {
 }
 
 interface MemberRow extends Omit<FleetMember, 'cluster' | 'cause' | 'endedAt' | 'progressedAt'> {
-  readonly cause: string | null;
+  readonly cause: MemberCause | null;
   readonly progressedAt: Date | null;
   readonly endedAt: Date | null;
   readonly announced: boolean;
@@ -191,7 +190,7 @@ export class FleetUpgradeRunRepository {
     return {
       members: rows.map(({ endedAt, progressedAt, cluster, announced: _, ...member }) => ({
         ...member,
-        cause: storedCauseOf(member),
+        cause: member.cause ?? undefined,
         ...(endedAt && { endedAt }),
         ...(progressedAt && { progressedAt }),
         ...(cluster && { cluster: memberCluster(cluster) }),

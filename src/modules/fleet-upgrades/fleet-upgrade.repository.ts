@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { storedCauseOf, withoutTenantNames } from '../../domain/fleet-upgrades/older-members';
 import {
   countTenants,
   type LostWrites,
@@ -136,11 +135,7 @@ export class FleetUpgradeRepository {
       ...page,
       items: page.items.map(
         ({ position: _, ...row }) =>
-          ({
-            ...row,
-            cause: storedCauseOf(row),
-            message: withoutTenantNames(row.message),
-          }) as unknown as FleetUpgradeClusterRow,
+          ({ ...row, cause: row.cause ?? undefined }) as unknown as FleetUpgradeClusterRow,
       ),
     };
   }
@@ -234,10 +229,13 @@ export class FleetUpgradeRepository {
 /** Stores the progress, which the runner otherwise does. */
 async function countMembers(tx: TenantTx, id: string, rollout: Rollout): Promise<void> {
   const rows = await clientOf(tx).fleetUpgradeCluster.findMany({
-    select: { state: true, cause: true, message: true },
+    select: { state: true, cause: true },
     where: { fleetUpgradeId: id },
   });
-  const members = rows.map((row) => ({ state: row.state as MemberState, cause: storedCauseOf(row) }));
+  const members = rows.map((row) => ({
+    state: row.state as MemberState,
+    cause: (row.cause ?? undefined) as MemberCause | undefined,
+  }));
   const message = describeProgress(rulesOf(rollout).doneWord, members);
   await clientOf(tx).fleetUpgrade.updateMany({ where: { id }, data: { message } });
 }
@@ -270,7 +268,7 @@ async function withCounts(tx: TenantTx, rows: readonly FleetUpgrade[]): Promise<
     stopAfter: row.stopAfter,
     reason: row.reason,
     by: row.by,
-    message: withoutTenantNames(row.message),
+    message: row.message,
     startedAt: row.startedAt,
     endedAt: row.endedAt,
     state: row.state as FleetUpgradeState,

@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { storedCauseOf } from '../../domain/fleet-upgrades/older-members';
 import type { FleetUpgradeTerms } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import type { PatchRollout, VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import type { Versions } from '../../domain/versions/resolve-versions';
@@ -125,10 +124,9 @@ export class MaintenanceRepository {
       await tx.$executeRaw`SELECT pg_advisory_xact_lock(hashtextextended('patch-upgrades', 0))`;
       const runs = await tx.fleetUpgrade.findMany({ where: { ...versions, automatic: true } });
       const open = runs.find(({ endedAt }) => endedAt === null);
-      const rows = await tx.fleetUpgradeCluster.findMany({
+      const known = await tx.fleetUpgradeCluster.findMany({
         where: { fleetUpgradeId: { in: runs.map(({ id }) => id) } },
       });
-      const known = rows.map((row) => ({ ...row, cause: storedCauseOf(row) }));
       const served = new Set(
         known
           .filter(({ fleetUpgradeId, state, cause, endedAt }) =>

@@ -32,7 +32,7 @@ export const StuckAnywhereView = z
 const present = (
   row: StoredStuck,
 ): Omit<z.output<typeof StuckView>, 'cluster' | keyof typeof RemedyFields> => {
-  const { kind, name, cause = null, waitsFor, since, message, forceable } = row;
+  const { kind, name, cause, waitsFor, since, message, forceable } = row;
   return { kind, name, cause, waitsFor, since, message, forceable };
 };
 

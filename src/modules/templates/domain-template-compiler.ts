@@ -210,7 +210,7 @@ function ignoreOptOut(compiled: CompiledTemplate): CompiledTemplate {
 
 /** After a failed config rollout the machines still have their earlier fixes, and the next change brings the new ones. */
 const runningRevision = ({ conditions, configRevision, goodConfigRevision }: ReviewedCluster): number =>
-  (conditions.some(({ reason }) => CONFIG_HALTS.includes(reason)) ? goodConfigRevision : configRevision) ?? 0;
+  conditions.some(({ reason }) => CONFIG_HALTS.includes(reason)) ? goodConfigRevision : configRevision;
 
 const invalid = (violations: readonly Violation[]): DomainError =>
   new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {

@@ -4,7 +4,7 @@ import type { MachineFacts } from '../../domain/machines/machine-facts';
 import type { MachineMark } from '../../domain/machines/machine-marks';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
 import type { PlatformConfig } from '../../domain/platform-config/platform-config';
-import type { MachineProjection, StuckObjects } from '../../domain/planner/model/cluster-plan';
+import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
 import type { Presence } from '../../domain/machines/machine-presence';
 import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
@@ -52,7 +52,7 @@ export interface ClusterRow extends StoredCluster {
   /** A conversion is under way, so its new machines and its workers have konnectivity whatever the template says. */
   readonly isConverting?: boolean | undefined;
   /** The revision of its config fixes; undefined if it has none. */
-  readonly configRevision: number | undefined;
+  readonly configRevision: number;
   readonly platformConfigId: string | undefined;
   /** The platform config that the status is about. */
   readonly observedPlatformConfigId: string | undefined;
@@ -74,7 +74,7 @@ export interface ClusterRow extends StoredCluster {
   readonly state: string;
   readonly conditions: readonly Condition[];
   readonly explain: Explain | undefined;
-  readonly stuck: Stored<typeof StuckObjects>;
+  readonly stuck: readonly StuckObject[];
   readonly verdict: StoredVerdict | undefined;
   readonly runningVersions: RunningVersions | undefined;
   readonly endpointHost: string;
@@ -102,7 +102,7 @@ export interface ClusterRow extends StoredCluster {
   readonly goodPatches: readonly PatchRow[] | undefined;
   readonly goodFeatures: ConfigFeatures | undefined;
   /** The revision of the config fixes that went with `goodPatches`. */
-  readonly goodConfigRevision: number | undefined;
+  readonly goodConfigRevision: number;
   readonly revertedSets: Stored<typeof RevertedSets> | undefined;
   readonly manifests: Stored<typeof ManifestRecords>;
 }

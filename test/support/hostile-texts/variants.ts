@@ -48,7 +48,9 @@ const OF_CONTROL_PLANE = { params: { machine: CONTROL_PLANE } };
 const OFFER = { body: { name: 'offered', acceptSharedNetwork: true } };
 const STUCK = {
   kind: 'MachineRequest',
+  cause: 'DeletionDecision',
   waitsFor: 'DeletionDecision',
+  actor: 'platform',
   since: '2026-01-01T00:00:00.000Z',
   message: '',
   action: '',

@@ -16,7 +16,7 @@ import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 
 type Stuck = Schemas['StuckAnywhere'];
-const ACTORS = { platform: 'Platform', tenant: 'Tenant', nobody: 'Nobody', unknown: 'Unknown' } as const;
+const ACTORS = { platform: 'Platform', tenant: 'Tenant', nobody: 'Nobody' } as const;
 const FORCE_END = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}:force-end';
 
 /** Stuck resources across tenants, with suggested actions. */

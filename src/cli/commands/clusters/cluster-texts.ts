@@ -152,7 +152,7 @@ function replacementLine(done: Replacement, now: number): string {
 export const explainText = (explain: Explain, now: number): string =>
   `${[...healthLines(explain, explain.cluster, now), ...explainLines(explain, now)].join('\n')}\n`;
 
-const ACTORS = { tenant: '[tenant] ', platform: '[platform] ', nobody: '', unknown: '' } as const;
+const ACTORS = { tenant: '[tenant] ', platform: '[platform] ', nobody: '' } as const;
 
 export function explainLines(explain: Explain, now: number): string[] {
   const { maintenance, advice } = explain;

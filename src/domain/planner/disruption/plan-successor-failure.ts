@@ -263,13 +263,10 @@ function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   if (tried?.upgrade?.failure === undefined) {
     return haltAgain(snapshot);
   }
-  const { sentAt: at, failure: symptom, successorFault } = tried.upgrade;
-  const message = successorFault ?? `the upgrade of ${tried.hostname} failed`;
+  const { sentAt: at, failure: symptom } = tried.upgrade;
+  const message = `the upgrade of ${tried.hostname} failed`;
   const evidence = { at, generation, symptom, cause: managed ? 'platform' : 'tenant', message } as const;
-  const release = {
-    ...releaseFailure(snapshot, evidence, tried),
-    ...(successorFault && { onSuccessor: true as const }),
-  };
+  const release = releaseFailure(snapshot, evidence, tried);
   return [
     step('RecordFailedChanges', tried.hostname, message, { failedChanges: { ...failedChanges, release } }),
   ];

@@ -82,11 +82,8 @@ export const joinContributions = (parts: readonly Contribution[]): Contribution 
   refused: parts.flatMap((p) => p.refused ?? []),
 });
 
-const StoredStuckObject = Remedy.extend({
-  /** Releases up to 0.6.0 stored none. */
-  actor: Remedy.shape.actor.optional(),
-  /** Releases up to 0.7.0 stored none. */
-  cause: word<WaitCause>().optional(),
+export const StuckObject = Remedy.extend({
+  cause: word<WaitCause>(),
   message: z.string(),
   operatorMessage: z.string().optional(),
   kind: z.enum(['Cluster', 'Machine', 'MachineRequest']),
@@ -99,12 +96,8 @@ const StoredStuckObject = Remedy.extend({
   /** Only a platform operator can force it, even if the machine is a tenant's worker. */
   ofPlatform: z.literal(true).optional(),
 });
-export const StuckObjects = z.array(StoredStuckObject);
-
-export interface StuckObject extends Stored<typeof StoredStuckObject> {
-  readonly actor: Remedy['actor'];
-  readonly cause: WaitCause;
-}
+export type StuckObject = Stored<typeof StuckObject>;
+export const StuckObjects = z.array(StuckObject);
 
 /**
  * The output of a planner that may disrupt the control plane. Its steps run only if it is the one chosen, and at most

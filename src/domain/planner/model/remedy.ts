@@ -13,6 +13,3 @@ export const Remedy = z.object({
   operatorCommand: z.string().optional(),
 });
 export type Remedy = Stored<typeof Remedy>;
-
-/** An earlier release stored no actor and no commands. */
-export type StoredRemedy = Omit<Remedy, 'actor'> & Partial<Pick<Remedy, 'actor'>>;

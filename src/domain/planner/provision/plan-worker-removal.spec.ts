@@ -234,7 +234,7 @@ describe('a request to replace the worker w0', () => {
   const marks = [{ kind: 'replace', machineId: 'request-w0' }];
   const isReplaced = (snapshot: ClusterSnapshot): boolean =>
     isConverged(snapshot, planCluster(snapshot).conditions) &&
-    !awaitsOldMachine({ id: 'o', machineId: 'request-w0' }, { ...snapshot, marks });
+    !awaitsOldMachine({ machineId: 'request-w0' }, { ...snapshot, marks });
   const asked = (given: SnapshotBuilder): SnapshotBuilder => given.marked('w0', { replacementAsked: word });
   const typesOf = (given: SnapshotBuilder): string[] =>
     planCluster(given.build()).steps.map(({ type, target }) => `${type} ${target}`);

@@ -173,7 +173,6 @@ describe('a correction reaches', () => {
       schematicId: 'good',
       bootId: 'now',
       sentAt: ago(UPGRADE_LOST_MS),
-      recordsInstaller: true as const,
     };
     const given = upgrading(pool(3), 'z').marked('z', { upgrade: missed, wantedSchematic: 'good' });
     expect(planCluster(given.build()).steps).toMatchObject([{ type: 'EndUpgrade', failure: null }]);

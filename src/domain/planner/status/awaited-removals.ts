@@ -1,5 +1,4 @@
 /** Decides which removals an operation waits for. A removal can be held for weeks, and must keep no other operation open. */
-import { isReplacementOf } from './refuse-replacement';
 import { firstFew } from '../../shared/first-few';
 import type { ClusterPlan, StuckObject } from '../model/cluster-plan';
 import type { MachineRequestView, MachineView } from '../model/cluster-snapshot';
@@ -15,15 +14,14 @@ interface Records {
 
 /** A replacement ends when its old machine is gone, or when that machine's deletion waits for a person. */
 export function awaitsOldMachine(
-  operation: { readonly id: string; readonly machineId?: string },
+  operation: { readonly machineId?: string },
   { marks, machines, requests }: Records,
 ): boolean {
   const remains = (machineId: string): boolean =>
     machines.some(({ id, requestId = id }) => requestId === machineId) &&
     requests.find(({ id }) => id === machineId)?.undecided === undefined;
   return marks.some(
-    ({ kind, machineId }) =>
-      kind === 'replace' && isReplacementOf(operation, machineId) && remains(machineId),
+    ({ kind, machineId }) => kind === 'replace' && machineId === operation.machineId && remains(machineId),
   );
 }
 

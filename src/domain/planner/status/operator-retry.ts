@@ -2,7 +2,7 @@
 import { isOperatorPause } from '../../access/pause-owner';
 import type { Refusal } from '../../shared/refusal';
 import { CONFIG_HALTS } from '../config/config-conditions';
-import type { StoredRemedy } from '../model/remedy';
+import type { StuckObject } from '../model/cluster-plan';
 import { HALTS } from './condition-queries';
 import { RESIZE_HALTED } from '../observe/changes/standing-failures';
 import type { UpgradeHold } from '../model/stored/rollout';
@@ -12,7 +12,7 @@ interface Halted {
   readonly pause: { readonly by: string } | null | undefined;
   readonly restore: object | null | undefined;
   readonly hold: Pick<UpgradeHold, 'kind'> | undefined;
-  readonly halts: readonly (Pick<StoredRemedy, 'actor'> & { readonly waitsFor: string })[];
+  readonly halts: readonly Pick<StuckObject, 'actor' | 'waitsFor'>[];
   readonly conditions: readonly { readonly reason: string }[];
 }
 

@@ -5,7 +5,7 @@ import { DomainError } from '../../shared/errors';
 import type { WaitCause } from '../model/wait';
 
 interface Cluster {
-  readonly stuck: readonly Omit<StuckObject, 'since' | 'actor' | 'cause'>[];
+  readonly stuck: readonly Omit<StuckObject, 'since'>[];
 }
 
 interface Machine {

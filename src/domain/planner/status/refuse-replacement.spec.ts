@@ -15,7 +15,6 @@ test.each<[string, string, string | undefined, Partial<Replacements>]>([
   ['control-plane', 'a worker that is gone', undefined, {}],
   ['control-plane', 'a member', PENDING, { asked: [machineOf('old', 'control-plane')] }],
   ['control-plane', 'a member that is gone', PENDING, { replacedMembers: ['old'] }],
-  ['control-plane', 'an unnamed machine', PENDING, { running: [{ id: 'first', machineId: null }] }],
   ['worker', 'a worker', PENDING, { asked: [machineOf('old', 'worker')] }],
   ['worker', 'a worker that is gone', PENDING, {}],
 ])('the replacement of a %s machine beside that of %s has the refusal %s', (role, _, code, given) => {

@@ -31,9 +31,6 @@ export interface Replacements {
   readonly replacedMembers: readonly string[];
 }
 
-/** An operation of a release up to 0.6.0 names no machine, and stands for every request. */
-export const isReplacementOf = ({ machineId }: Operation, id: string): boolean => (machineId ?? id) === id;
-
 /**
  * Finds the replacements that cannot run beside the machine's. A worker may wait for its tenant without a limit, so it
  * holds up no control-plane machine, and no other worker once it is stranded. Its operation outlasts its request,
@@ -48,12 +45,12 @@ export function findCompeting(
     stuck.some((one) => one.name === name && one.waitsFor === STRANDED_DATA);
   const competes = (other: Machine): boolean =>
     other.role !== 'worker' || (role === 'worker' && !isStranded(other));
-  const mayReplaceMember = ({ machineId }: Operation): boolean =>
-    typeof machineId !== 'string' || replacedMembers.includes(machineId);
   return {
-    running: running.filter((operation) => {
-      const own = asked.filter(({ id }) => isReplacementOf(operation, id));
-      return own.length > 0 ? own.some(competes) : role === 'worker' || mayReplaceMember(operation);
+    running: running.filter(({ machineId }) => {
+      const own = asked.find(({ id }) => id === machineId);
+      return own === undefined
+        ? role === 'worker' || replacedMembers.some((id) => id === machineId)
+        : competes(own);
     }),
     asked: asked.filter(competes),
   };

@@ -1,5 +1,5 @@
 /** Builds a remedy, and words it for one reader. */
-import type { Remedy, StoredRemedy } from '../model/remedy';
+import type { Remedy } from '../model/remedy';
 import { isForViewers, withTenant, type OperatorCommand, type TenantCommand } from './advised-commands';
 
 /** What the tenant is told, although it may be for another side to act. */
@@ -34,22 +34,22 @@ export const platformActs = (text: string, command?: OperatorCommand): Remedy =>
 export const followedBy = (text: string, action: string): string => `${text.replace(/\.$/, '')}. ${action}`;
 
 export interface ReadRemedy {
-  readonly actor: Remedy['actor'] | 'unknown';
+  readonly actor: Remedy['actor'];
   readonly action: string;
   readonly command: string | null;
 }
 
-export function readAsTenant({ actor, action, command }: StoredRemedy, mayChange: boolean): ReadRemedy {
+export function readAsTenant({ actor, action, command }: Remedy, mayChange: boolean): ReadRemedy {
   const needsOther = !mayChange && actor === 'tenant' && command !== undefined && !isForViewers(command);
   return {
-    actor: actor ?? 'unknown',
+    actor,
     action: needsOther ? `This needs a member who can change the cluster. ${action}` : action,
     command: command ?? null,
   };
 }
 
-export function readAsOperator(remedy: StoredRemedy, tenant: string): ReadRemedy {
-  const { actor = 'unknown', action, operatorAction, operatorCommand } = remedy;
+export function readAsOperator(remedy: Remedy, tenant: string): ReadRemedy {
+  const { actor, action, operatorAction, operatorCommand } = remedy;
   const ofTenant = actor === 'tenant' ? `The tenant must act, and has this advice: ${action}` : action;
   return {
     actor,

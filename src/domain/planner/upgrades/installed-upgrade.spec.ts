@@ -84,7 +84,7 @@ test.each([
   [INSTALLER_RUN_MS - 1, []],
   [INSTALLER_RUN_MS, ['EndUpgrade']],
 ])('an upgrade whose installer was interrupted and began %i ms ago gets the steps %j', (agoMs, types) => {
-  const upgrade = { ...sent(agoMs), recordsInstaller: true } as const;
+  const upgrade = sent(agoMs);
   const given = installed({ state: 'started', startedAt: later(-agoMs) }).marked('b', { upgrade });
   expect(planOf(given).steps.map(({ type }) => type)).toEqual(types);
 });
@@ -98,27 +98,9 @@ test.each<[string, Partial<InstallerRun>, string | null]>([
     'RolledBack',
   ],
 ])('the return of the old version after an installer that %s', (_what, run, failure) => {
-  const upgrade = { ...sent(UPGRADE_LOST_MS), recordsInstaller: true } as const;
+  const upgrade = sent(UPGRADE_LOST_MS);
   const given = installed(run).marked('b', { upgrade }).seen('b', { bootId: 'next' });
   expect(planOf(given).steps).toMatchObject([{ type: 'EndUpgrade', failure }]);
-});
-
-test.each<[string, boolean, SnapshotBuilder]>([
-  ['Talos 1.13', true, behind().marked('b', { upgrade: sent(0) })],
-  [
-    'Talos 1.12',
-    false,
-    behind()
-      .marked('b', { upgrade: sent(0) })
-      .seen('b', { talosVersion: '1.12.11' }),
-  ],
-  [
-    'a successor',
-    false,
-    behind().marked('b', { upgrade: { ...sent(0), failure: 'RolledBack', successorFault: 'no boot' } }),
-  ],
-])('after an upgrade that release 0.7.0 sent to %s, an image may be installed: %s', (_what, may, given) => {
-  expect(messageOf(given)?.includes(`b may start Talos ${NEW} at its next reboot`)).toBe(may);
 });
 
 test.each([

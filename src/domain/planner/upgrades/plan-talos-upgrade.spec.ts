@@ -20,7 +20,7 @@ const waitingOf = (given: SnapshotBuilder): string[] =>
   planCluster(given.build()).explain.waiting.map(({ on, message }) => `${on}: ${message}`);
 
 const sent = (over: Partial<SentUpgrade> = {}): { upgrade: SentUpgrade } => ({
-  upgrade: { kind: 'upgrade', target: NEW, sentAt: T0, bootId: 'boot', recordsInstaller: true, ...over },
+  upgrade: { kind: 'upgrade', target: NEW, sentAt: T0, bootId: 'boot', ...over },
 });
 
 /** Three etcd members, of which `a` is the leader. The named machines run the old Talos version. */

@@ -221,32 +221,6 @@ describe('a replacement', () => {
     ['keeps the old machine while the new one waits for an extension service', withBlockedVoter(60), []],
     ['halts if that lasts', withBlockedVoter(600), HALT],
   ]);
-
-  test('that failed under release 0.7.0 stays halted, and its evidence moves to the cluster', () => {
-    const successorFault = 'the new machine b did not become healthy';
-    const upgrade = {
-      kind: 'upgrade',
-      target: TARGET,
-      sentAt: T0,
-      bootId: 'boot',
-      failure: 'RolledBack',
-    } as const;
-    const plan = planCluster(
-      due()
-        .marked('a', { upgrade: { ...upgrade, successorFault } })
-        .build(),
-    );
-    expect(plan.steps).toMatchObject([
-      {
-        type: 'RecordFailedChanges',
-        failedChanges: { release: { talosVersion: TARGET, workingVersion: '1.13.9', onSuccessor: true } },
-      },
-    ]);
-    expect(plan.conditions.find(({ type }) => type === 'TalosUpToDate')).toMatchObject({
-      reason: 'RolledBack',
-      message: `${successorFault}; the upgrade to ${TARGET} has halted`,
-    });
-  });
 });
 
 describe('one of two voters is lost:', () => {

@@ -10,11 +10,7 @@ import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { existing, existingMachine } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
-import {
-  findCompeting,
-  isReplacementOf,
-  refuseUnlessReplaceable,
-} from '../../../domain/planner/status/refuse-replacement';
+import { findCompeting, refuseUnlessReplaceable } from '../../../domain/planner/status/refuse-replacement';
 import { refuse } from '../evaluate-cluster-actions';
 
 /**
@@ -53,7 +49,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'remediate' }, machine);
       const unfinished = await this.repository.listUnfinished(tx, cluster.id, 'remediate');
       const replacements = await this.machines.readReplacements(tx, cluster.id, unfinished);
-      const running = unfinished.find((one) => isReplacementOf(one, machine.id));
+      const running = unfinished.find(({ machineId }) => machineId === machine.id);
       if (running !== undefined && isAsked(machine)) {
         return running;
       }

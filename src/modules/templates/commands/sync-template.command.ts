@@ -258,7 +258,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
 function configFixes({ existing, spec }: SyncPlan): { configRevision?: number } {
   const isDue =
     existing === undefined ||
-    ((existing.configRevision ?? 0) < NEWEST_CONFIG_REVISION &&
+    (existing.configRevision < NEWEST_CONFIG_REVISION &&
       takesConfigFixes(existing.spec, spec, existing.konnectivityDefault));
   return isDue ? { configRevision: NEWEST_CONFIG_REVISION } : {};
 }

@@ -71,10 +71,10 @@ export interface StoredCluster {
   readonly configRevision?: number;
 }
 
-export interface ReviewedCluster extends Omit<StoredCluster, 'configRevision'> {
+export interface ReviewedCluster extends StoredCluster {
   readonly hiddenNodes: boolean;
-  readonly configRevision: number | null;
-  readonly goodConfigRevision: number | null;
+  readonly configRevision: number;
+  readonly goodConfigRevision: number;
   readonly conditions: readonly Condition[];
 }
 

@@ -83,7 +83,7 @@ export class StandbyRepository {
     return this.prisma.$queryRaw<Standby[]>`
       SELECT id::text, name, spec, endpoint_host AS "endpointHost", state, conditions, created_at AS "createdAt",
              hidden_nodes AS "hiddenNodes", konnectivity_default AS "konnectivityDefault",
-             embedded_discovery AS "embeddedDiscovery", coalesce(config_revision, 0) AS "configRevision",
+             embedded_discovery AS "embeddedDiscovery", config_revision AS "configRevision",
              delete_requested_at IS NOT NULL AS "isDeleting", recovery IS NOT NULL AS "isHeld",
              CASE standby_timeline = (SELECT timeline FROM journal_state)
                WHEN true THEN 'current' WHEN false THEN 'earlier' END AS timeline,

@@ -392,7 +392,6 @@ describe('while a budget holds the worker x', () => {
 
   it.each([
     ['its replacement stays open', 'remediate', { machineId: 'request-x' }, 'Replacement', 'Running'],
-    ['a replacement that names no machine stays open', 'remediate', {}, 'Replacement', 'Running'],
     ["another machine's replacement ends", 'remediate', { machineId: 'other' }, 'Replacement', 'Succeeded'],
     ['a rotation ends', 'rotate-ca', {}, 'Replacement', 'Succeeded'],
     ['a restore ends', 'restore', {}, 'Replacement', 'Succeeded'],

@@ -81,7 +81,7 @@ export function endTalosRollback(
   return store.withEvent(event).changeMachine(lease, machineId, {
     talosRollback: { ...rollback, outcome, endedAt: now() },
     ...(isUpgraded && {
-      upgrade: { kind: 'upgrade', ...image, from, bootId, recordsInstaller: true, sentAt: now() },
+      upgrade: { kind: 'upgrade', ...image, from, bootId, sentAt: now() },
     }),
   });
 }

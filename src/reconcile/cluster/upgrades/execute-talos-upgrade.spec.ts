@@ -167,9 +167,12 @@ test('an upgrade of a machine that has rebooted since its probe does nothing, an
 test.each([
   ['is ended as lost', [{ type: 'EndUpgrade', machineId: 'm', failure: null }, UPGRADE]],
   ['is retried twice', [UPGRADE, UPGRADE]],
-])('an upgrade that release 0.7.0 sent in this boot, and that %s, runs no installer', async (_how, steps) => {
+])('an upgrade whose installer began in this boot, and that %s, runs no second one', async (_how, steps) => {
   const sentAt = later(-INSTALLER_RUN_MS);
-  const worker = new Worker({ upgrade: { kind: 'upgrade', target: NEW, bootId: 'boot', sentAt } });
+  const worker = new Worker({
+    upgrade: { kind: 'upgrade', target: NEW, bootId: 'boot', sentAt },
+    installerRun: { ...INSTALLED, state: 'started', startedAt: sentAt },
+  });
   for (const step of steps) {
     await worker.run(step);
   }

@@ -13,7 +13,7 @@ import { stageTuning } from '../config/stage-tuning';
 import { probeMachines, withFacts } from '../observe/probe-machines';
 import { readInstallerVariant, registerOwnSchematic } from '../provision/prepare-installer';
 import { findMachine, findSet, targetOf } from '../step-target';
-import { guardInstaller, keepUnrecordedRun } from './guard-installer';
+import { guardInstaller } from './guard-installer';
 import { WorkerLags } from '../../../domain/shared/worker-lags';
 import { describeWait } from '../../../domain/planner/status/causes/read-wait';
 import { installerStoreOf } from '../../../domain/machines/installer-store';
@@ -42,15 +42,7 @@ export async function upgradeTalos(
     }
   };
   const schematic = schematicId === undefined ? {} : { schematicId };
-  const sent = {
-    kind: 'upgrade',
-    target: to,
-    bootId,
-    recordsInstaller: true,
-    from,
-    ...schematic,
-  } as const;
-  await keepUnrecordedRun(tools, lease, machine);
+  const sent = { kind: 'upgrade', target: to, bootId, from, ...schematic } as const;
   await handOver();
   const what = from === to ? `another image of Talos ${to}` : `Talos ${from} to ${to}`;
   await store
@@ -159,7 +151,6 @@ export async function endUpgrade(
   lease: Lease,
 ): Promise<void> {
   const machine = findMachine(rows, step.machineId);
-  await keepUnrecordedRun(tools, lease, machine);
   // A renewal changes nothing that a halt could protect or a rollback undo, so the repairs take over.
   if (machine.upgrade?.kind === 'renewal' && step.failure !== null) {
     return tools.store

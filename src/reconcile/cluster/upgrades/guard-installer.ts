@@ -1,6 +1,5 @@
 /** Lets a machine's installer switch its boot slots at most once in each boot; see `installer-run.ts`. */
 import { beginRun, mayStillRun, type InstallerImage } from '../../../domain/machines/installer-run';
-import { pendingRun } from '../../../domain/planner/observe/changes/observe-installed-image';
 import { DomainError } from '../../../domain/shared/errors';
 import type { InstallerGuard } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
@@ -15,7 +14,7 @@ export function guardInstaller(
   image: InstallerImage,
   plannedBootId?: string,
 ): InstallerGuard {
-  const last = pendingRun(machine) ?? machine.installerRun;
+  const last = machine.installerRun;
   return {
     hasRun(bootId) {
       if (plannedBootId !== undefined && bootId !== plannedBootId) {
@@ -35,16 +34,4 @@ export function guardInstaller(
         });
     },
   };
-}
-
-/** Stores a run that only an earlier release's upgrade record implies. Call it before that record is replaced or cleared. */
-export async function keepUnrecordedRun(
-  { store }: StepTools,
-  lease: Lease,
-  machine: MachineRow,
-): Promise<void> {
-  const run = pendingRun(machine);
-  if (run !== undefined && run !== machine.installerRun) {
-    await store.changeMachine(lease, machine.id, { installerRun: run });
-  }
 }

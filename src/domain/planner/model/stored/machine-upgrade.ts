@@ -35,11 +35,7 @@ const SentReboot = z.object({
   schematicId: z.string().optional(),
   /** The machine's boot ID before the upgrade. A different boot ID means that it has rebooted. */
   bootId: z.string(),
-  /** Any installer that ran for it is in `installerRun`. Releases up to 0.7 did not record that. */
-  recordsInstaller: z.literal(true).optional(),
   failure: z.enum(['RolledBack', 'UpgradeTimedOut']).optional(),
-  /** This machine was not touched. The one that was to replace it failed in this way. Only release 0.7.0 stored this. */
-  successorFault: z.string().optional(),
 });
 
 /** A Talos upgrade or another reboot in progress. Recorded before the call, and removed when the machine is back. */

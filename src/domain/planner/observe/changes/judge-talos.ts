@@ -67,14 +67,14 @@ export function describeHalt(snapshot: ClusterSnapshot): Cause | undefined {
     const halt = haltedRelease(snapshot.cluster);
     return halt && { reason: haltReasonOf(halt), message: halt.message };
   }
-  const { failure: reason, successorFault } = upgrade;
+  const reason = upgrade.failure;
   const rollback = rollbackOfUpgrade(first);
   if (rollback?.outcome === 'returned') {
     const message = `${namesOf(failed)} did not work with Talos ${rollback.version}, and has returned to ${rollback.to}`;
     return { reason, message };
   }
   const what = reason === 'RolledBack' ? 'booted its previous image' : 'did not come back in working order';
-  return { reason, message: successorFault ?? `${namesOf(failed)} ${what}` };
+  return { reason, message: `${namesOf(failed)} ${what}` };
 }
 
 function describeProgress(

@@ -56,7 +56,7 @@ export function readDeparture(records: Records, machine: Machine): Departure {
   if (request?.deprovisionRequestedAt === undefined) {
     return isDepartureUnderWay(stored) ? IN_SERVICE : stored;
   }
-  // A server of release 0.6.0 begins and wipes without storing a state.
+  // Some writers set only `deprovisionRequestedAt`, and releases up to 0.6.0 never stored a state.
   const departure = isDepartureUnderWay(stored) ? stored : infer(records, set, request, machine);
   return wasReset(machine) || request.gateOpenedAt !== undefined
     ? { ...departure, state: 'Wiping' }

@@ -45,8 +45,7 @@ export const HALT_CAUSES: CauseRules<HaltWait> = {
   },
   TalosUpgradeFailed: {
     summary: 'a machine booted its previous image, or did not come back',
-    text: ({ upgrade }) =>
-      `${upgrade.successorFault ?? `the upgrade to ${upgrade.target} failed`}; the rollout is halted`,
+    text: ({ upgrade }) => `the upgrade to ${upgrade.target} failed; the rollout is halted`,
     actor: 'either',
     remedy: RETRY,
     advise: ({ machine }, snapshot) =>
