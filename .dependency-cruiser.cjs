@@ -62,6 +62,7 @@ const FLOORS = {
     'checks',
     'exports',
     'standbys',
+    'usage',
     'fleet-upgrades',
     'moves',
     'notifications',

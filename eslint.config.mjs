@@ -4,6 +4,7 @@ import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 import { maxCodeLines } from './tools/check/max-code-lines.mjs';
 import { noMessageReading } from './tools/check/no-message-reading.mjs';
+import { sqlHasAHome } from './tools/check/sql-has-a-home.mjs';
 
 const banned = {
   processEnv: {
@@ -98,7 +99,13 @@ export default defineConfig(
     files: ['**/*.{ts,tsx,mts,cjs}'],
     languageOptions: { parser: tseslint.parser },
     plugins: {
-      quorate: { rules: { 'max-code-lines': maxCodeLines, 'no-message-reading': noMessageReading } },
+      quorate: {
+        rules: {
+          'max-code-lines': maxCodeLines,
+          'no-message-reading': noMessageReading,
+          'sql-has-a-home': sqlHasAHome,
+        },
+      },
     },
     rules: {
       // eslint-suppressions.json counts the older violations of these two. After fixing one, run
@@ -135,6 +142,17 @@ export default defineConfig(
       'src/domain/support-bundles/placeholders.ts',
     ],
     rules: { 'quorate/no-message-reading': 'error' },
+  },
+  {
+    files: ['src/**/*.ts'],
+    ignores: [
+      '**/*.spec.ts',
+      'src/modules/**/*.repository.ts',
+      'src/{database,infrastructure/prisma,embedded}/**',
+      // This one replaces a statement of BullMQ's own.
+      'src/infrastructure/bullmq/queue-connection.ts',
+    ],
+    rules: { 'quorate/sql-has-a-home': 'error' },
   },
   {
     // Process entry points, and the server's configuration reader.

@@ -21,7 +21,9 @@ const {
 } = require('../dist/infrastructure/prisma/backups/prisma-backup-schedule.repository.js');
 const { SystemPrisma } = require('../dist/database/prisma/prisma-clients.js');
 const { WrappingKey } = require('../dist/infrastructure/secrets/envelope.js');
-const { PrismaSecretRepository } = require('../dist/infrastructure/secrets/prisma-secret.repository.js');
+const {
+  PrismaSecretRepository,
+} = require('../dist/infrastructure/prisma/secrets/prisma-secret.repository.js');
 const { GrpcEtcdSnapshots } = require('../dist/infrastructure/talos/grpc-etcd-snapshots.js');
 const { BackupArchive } = require('../dist/reconcile/backup/backup-archive.js');
 const { BackupKeys } = require('../dist/reconcile/backup/backup-keys.js');

@@ -124,6 +124,12 @@ const gates = [
     run: program(process.execPath, 'tools/causes.mjs', '--check'),
   },
   {
+    name: 'functions',
+    says: 'docs/reference/database-functions.md is current',
+    reads: ['prisma', 'docs/reference/database-functions.md', 'tools/database-functions.mjs'],
+    run: program(process.execPath, 'tools/database-functions.mjs', '--check'),
+  },
+  {
     name: 'problems',
     says: 'docs/reference/problems.md is current',
     run: program(process.execPath, 'tools/problems.mjs', '--check'),

@@ -8,6 +8,7 @@ const STEPS = [
   ['tools/setup.mjs', 'check'],
   ['tools/problems.mjs'],
   ['tools/causes.mjs'],
+  ['tools/database-functions.mjs'],
   ['tools/settings.mjs'],
   ['tools/template-schema.mjs'],
   ['node_modules/jest/bin/jest.js', 'cli-reference', '--selectProjects', 'unit'],

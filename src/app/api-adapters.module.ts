@@ -1,7 +1,7 @@
 /** Binds the ports of the API's modules to their adapters. */
 import { Global, Module, type Provider } from '@nestjs/common';
 import { CqrsModule } from '@nestjs/cqrs';
-import { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
+import { TenantBuckets } from '../infrastructure/prisma/backups/tenant-buckets';
 import { BullmqQueueReader } from '../infrastructure/bullmq/bullmq-queue-reader';
 import { HttpBootImages } from '../infrastructure/image-factory/http-boot-images';
 import { HttpExtensionCatalogue } from '../infrastructure/image-factory/http-extension-catalogue';
@@ -18,8 +18,8 @@ import { PgChangeSignal } from '../infrastructure/prisma/events/pg-change-signal
 import { PrismaChangeFeed } from '../infrastructure/prisma/events/prisma-change-feed';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { BundleAuditTokens } from '../infrastructure/secrets/bundle-audit-tokens';
-import { PrismaSecretKeyUse } from '../infrastructure/secrets/prisma-secret-key-use';
-import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { PrismaSecretKeyUse } from '../infrastructure/prisma/secrets/prisma-secret-key-use';
+import { StoredPlatformConfigs } from '../infrastructure/prisma/secrets/stored-platform-configs';
 import { TalosComponentLogs } from '../infrastructure/talos/talos-component-logs';
 import { ThreadedTemplateRunner } from '../infrastructure/templates/threaded-template-runner';
 import { AuditTrail } from '../modules/audit/audit-trail';

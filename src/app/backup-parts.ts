@@ -3,7 +3,7 @@ import { ArchivedBackupContents } from '../infrastructure/backup/archived-backup
 import { DirectoryBackupStore } from '../infrastructure/backup/directory-backup-store';
 import { PlacedBackupStore } from '../infrastructure/backup/placed-backup-store';
 import { S3BackupStore } from '../infrastructure/backup/s3-backup-store';
-import { TenantBuckets } from '../infrastructure/backup/tenant-buckets';
+import { TenantBuckets } from '../infrastructure/prisma/backups/tenant-buckets';
 import type { SystemPrisma } from '../database/prisma/prisma-clients';
 import { PrismaBackupScheduleRepository } from '../infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { GrpcEtcdSnapshots } from '../infrastructure/talos/grpc-etcd-snapshots';

@@ -14,7 +14,14 @@ import { makePlatformArchive } from './backup-parts';
 import { JobsModule } from './jobs.module';
 
 /** These jobs only observe, or save tenants' data. A loss holds all others. */
-const GOES_ON: readonly JobName[] = ['sweep', 'clockRepair', 'backups', 'backupInspection', 'auditDelivery'];
+const GOES_ON: readonly JobName[] = [
+  'sweep',
+  'clockRepair',
+  'backups',
+  'backupInspection',
+  'auditDelivery',
+  'usage',
+];
 /** These delete from the store, so they also wait while the check waits for it. */
 const PRUNES: readonly JobName[] = ['backupCleanup', 'platformBackups'];
 

@@ -6,7 +6,7 @@ import { SystemPrisma } from '../database/prisma/prisma-clients';
 import { ExclusiveRuns } from '../infrastructure/prisma/reconcile/exclusive-runs';
 import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
 import { KUBERNETES_FEED } from '../modules/releases/ports/release-feed';
-import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { StoredPlatformConfigs } from '../infrastructure/prisma/secrets/stored-platform-configs';
 import { ConfigUpgrades } from '../modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradesModule } from '../modules/fleet-upgrades/fleet-upgrades.module';
 import { FleetUpgradeRunner } from '../modules/fleet-upgrades/run-fleet-upgrades';

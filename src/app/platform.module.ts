@@ -15,10 +15,10 @@ import { PrismaAuditLog } from '../database/prisma/prisma-audit-log';
 import { PrismaOutbox } from '../database/prisma/prisma-outbox';
 import { AppPrisma, SystemPrisma } from '../database/prisma/prisma-clients';
 import { PrismaTenantUnitOfWork } from '../database/prisma/prisma-tenant-unit-of-work';
-import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../infrastructure/prisma/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../infrastructure/secrets/stored-cluster-secrets';
 import { StoredLinkKeys } from '../infrastructure/secrets/stored-link-keys';
-import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { StoredPlatformConfigs } from '../infrastructure/prisma/secrets/stored-platform-configs';
 import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { SharedRates } from '../modules/access/shared-rates';
 import { LinkKeyRepository } from '../modules/link/link-keys';
@@ -37,7 +37,7 @@ import { useLinkDialer } from '../platform/network/machine-dialer';
 import { ClusterSecrets } from '../reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../reconcile/ports/secret.repository';
 import { connectSharedRates } from './connect-shared-rates';
-import { budgetName } from './connection-budget';
+import { budgetName } from '../infrastructure/prisma/connection-budget';
 import { checkExampleCredentials } from './example-credentials';
 import { secretKeys } from './secret-keys';
 
@@ -146,7 +146,7 @@ export class PlatformModule implements OnModuleInit {
 
   async onModuleInit(): Promise<void> {
     useLinkDialer(this.config.values);
-    this.health.register('database', () => this.system.$queryRaw`SELECT 1`);
+    this.health.register('database', () => this.system.ping());
     this.lifecycle.register({
       name: 'database',
       stage: 'database',

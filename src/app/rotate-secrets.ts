@@ -2,7 +2,7 @@
 import 'reflect-metadata';
 import { counted } from '../domain/shared/counted';
 import { SystemPrisma } from '../database/prisma/prisma-clients';
-import { PrismaSecretRepository } from '../infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../infrastructure/prisma/secrets/prisma-secret.repository';
 import { loadConfig } from '../platform/config/config';
 import { secretKeys } from './secret-keys';
 

@@ -27,7 +27,8 @@ import { ReconcilePool } from '../infrastructure/prisma/reconcile/reconcile-pool
 import { dueKeys } from '../infrastructure/prisma/reconcile/reconcile-sweep';
 import { WorkerStandby } from '../infrastructure/prisma/reconcile/worker-standby';
 import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
-import { StoredPlatformConfigs } from '../infrastructure/secrets/stored-platform-configs';
+import { recordUsage } from '../infrastructure/prisma/usage/record-usage';
+import { StoredPlatformConfigs } from '../infrastructure/prisma/secrets/stored-platform-configs';
 import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
 import { GrpcMachineWatches } from '../infrastructure/talos/grpc-machine-watches';
 import { GrpcTalosMachines } from '../infrastructure/talos/grpc-talos-machines';
@@ -69,7 +70,7 @@ import { imageFactoryOptions } from './image-factory-options';
 
 const now = (): Date => new Date();
 
-/** These jobs change what reconcilers work on, or delete records, so they are left to the release that reconciles. */
+/** These jobs must follow the rules of one release, so they are left to the release that reconciles. */
 const NOT_ON_STANDBY: readonly JobName[] = [
   'fleetUpgrades',
   'patchUpgrades',
@@ -78,6 +79,7 @@ const NOT_ON_STANDBY: readonly JobName[] = [
   'standbys',
   'prune',
   'platformBackups',
+  'usage',
 ];
 
 const providers = [
@@ -237,6 +239,7 @@ export class WorkerModule implements OnModuleInit {
     private readonly health: HealthRegistry,
     private readonly metrics: Metrics,
     private readonly keys: RsaKeyPool,
+    private readonly prisma: SystemPrisma,
     private readonly pool: ReconcilePool,
     private readonly queue: BullmqReconcileQueue,
     private readonly talos: GrpcTalosMachines,
@@ -283,6 +286,7 @@ export class WorkerModule implements OnModuleInit {
       this.metrics.hinted('sweep', keys.length);
       await this.queue.enqueue(keys);
     });
+    jobs.register('usage', () => recordUsage(this.prisma));
     jobs.register('clockRepair', () => this.clockRepair.run());
     jobs.register('prune', () =>
       this.exclusive.run('prune', async (session) => {
@@ -300,6 +304,8 @@ export class WorkerModule implements OnModuleInit {
     this.idle.start();
     // Do not wait for the next tick: this may be the first worker after an outage.
     await this.jobs.run('sweep');
+    // The release that reconciled until now may have recorded no usage.
+    void this.jobs.run('usage');
   }
 
   private registerParts(): void {

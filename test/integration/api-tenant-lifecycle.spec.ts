@@ -6,6 +6,7 @@ import { NotificationRepository } from '../../src/modules/notifications/notifica
 import { queueNotifications } from '../../src/modules/notifications/queue-notifications';
 import { ACCESS_MATRIX } from '../../src/domain/access/access-matrix';
 import { FakeTerminal } from '../fakes/terminal';
+import { recordUsage } from '../../src/infrastructure/prisma/usage/record-usage';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 import type { AddressInfo } from 'node:net';
 import { eventually } from '../support/reconcile-fixture';
@@ -263,9 +264,9 @@ describe('deletion', () => {
       .url as string;
     expect((await staff('DELETE', 'tenants/gone')).body.code).toBe('TENANT_HAS_CLUSTERS');
     const itsRows = `tenant_id = (SELECT id FROM tenants WHERE name = 'gone')`;
-    await api.sql.query(
-      `UPDATE clusters SET bootstrapped_at = now() WHERE ${itsRows}; DELETE FROM clusters WHERE ${itsRows}`,
-    );
+    await api.sql.query(`UPDATE clusters SET bootstrapped_at = now() WHERE ${itsRows}`);
+    await recordUsage(api.app.get(SystemPrisma));
+    await api.sql.query(`DELETE FROM clusters WHERE ${itsRows}`);
 
     expect((await staff('DELETE', 'tenants/gone')).status).toBe(204);
     expect([(await admin('GET', 'whoami')).status, (await accept(invited)).body.code]).toEqual([
@@ -382,6 +383,7 @@ test("the portal guide's commands lead from a new customer to a bill, and past a
     // What the workers would do, in an earlier year.
     const { id } = (await user('GET', 'tenants/initech/clusters/shop')).body;
     await api.sql.query(`UPDATE clusters SET bootstrapped_at = now() WHERE id = $1`, [id]);
+    await recordUsage(api.app.get(SystemPrisma));
     await api.sql.query(`UPDATE usage_periods SET started_at = '2020-01-01Z' WHERE cluster_id = $1`, [id]);
     await api.publish();
     await queueNotifications(new NotificationRepository(api.app.get(SystemPrisma)));

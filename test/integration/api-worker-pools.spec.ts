@@ -4,6 +4,7 @@ import { readClusterRecords } from '../../src/database/statements/read-cluster-r
 import { rowsOf } from '../../src/database/statements/read-cluster-state';
 import { ManagedMachineNames } from '../../src/modules/talos-access/talos-cluster.repository';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { recordUsage } from '../../src/infrastructure/prisma/usage/record-usage';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { until } from '../support/simulated-cloud';
 import { OfferedClassRepository } from '../../src/modules/machines/offered-classes/offered-class.repository';
@@ -158,11 +159,20 @@ test('workers count as usage from their creation until their removal, for their 
      SELECT id, ordered_by, cluster_id, 'workers', name, 'worker', false, 'Requested', false FROM machine_requests WHERE offered_class = 'small'`,
   );
   const usage = async (): Promise<unknown> => (await acme('GET', 'usage?from=2020-01-01')).body.workers;
+  await recordUsage(api.app.get(SystemPrisma));
   expect(await usage()).toEqual([]);
-  await api.sql.query(
-    `UPDATE cluster_machines SET state = 'Booting'; UPDATE cluster_machines SET state = 'Running'; DELETE FROM cluster_machines`,
-  );
-  await api.sql.query(`UPDATE worker_usage_periods SET started_at = ended_at - interval '90 minutes'`);
+  // Each change is recorded late, so its time must come from the stored rows.
+  const exists = [{ type: 'Exists', status: 'True', lastTransitionTime: '2025-01-01T10:00:00Z' }];
+  for (const change of [
+    `UPDATE cluster_machines SET state = 'Booting', conditions = '${JSON.stringify(exists)}'`,
+    `UPDATE cluster_machines SET state = 'Running'`,
+    `WITH removed AS (DELETE FROM cluster_machines RETURNING tenant_id, id)
+     INSERT INTO outbox (tenant_id, kind, object_id, change, created_at)
+     SELECT tenant_id, 'ClusterMachine', id, 'deleted', '2025-01-01T11:30Z' FROM removed`,
+  ]) {
+    await api.sql.query(change);
+    await recordUsage(api.app.get(SystemPrisma));
+  }
   expect(await usage()).toEqual([
     expect.objectContaining({ cluster: 'shop', machineClass: 'small', hours: 3 }),
   ]);

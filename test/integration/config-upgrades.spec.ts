@@ -3,7 +3,7 @@ import { WEEKDAYS } from '../../src/domain/clusters/maintenance-window';
 import { operatorPatch } from '../../src/domain/platform-config/operator-patch';
 import { NEWEST_PLATFORM_REVISION } from '../../src/domain/platform-config/platform-config';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
-import { StoredPlatformConfigs } from '../../src/infrastructure/secrets/stored-platform-configs';
+import { StoredPlatformConfigs } from '../../src/infrastructure/prisma/secrets/stored-platform-configs';
 import { ConfigUpgrades } from '../../src/modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { FleetRepository } from '../../src/modules/fleet/fleet.repository';

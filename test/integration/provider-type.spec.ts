@@ -1,5 +1,5 @@
 /** `quorate-admin provider check-type`. */
-import { checkProviderType } from '../../src/app/admin/provider-commands';
+import { checkProviderType } from '../../src/infrastructure/prisma/providers/check-provider-type';
 import { createTestApi, type TestApi } from '../support/api';
 
 let api: TestApi;

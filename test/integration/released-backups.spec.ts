@@ -10,7 +10,7 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import type { ClusterSnapshot } from '../../src/domain/planner/model/cluster-snapshot';
 import { planCluster } from '../../src/domain/planner/plan-cluster';
 import { replayBundle } from '../../src/domain/support-bundles/replay-bundle';
-import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { ClusterInspector } from '../../src/modules/clusters/ports/cluster-inspector';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';

@@ -18,7 +18,7 @@ import {
   MigrationReplay,
 } from '../../src/infrastructure/prisma/platform-backups/replay-migrations';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
-import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';

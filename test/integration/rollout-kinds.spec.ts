@@ -5,7 +5,7 @@ import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { operatorPatch } from '../../src/domain/platform-config/operator-patch';
 import { DomainError, ERROR_KINDS } from '../../src/domain/shared/errors';
 import { formatTime } from '../../src/domain/shared/format-time';
-import { StoredPlatformConfigs } from '../../src/infrastructure/secrets/stored-platform-configs';
+import { StoredPlatformConfigs } from '../../src/infrastructure/prisma/secrets/stored-platform-configs';
 import { ConfigUpgrades } from '../../src/modules/fleet-upgrades/config-upgrades';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { PatchUpgrades } from '../../src/modules/maintenance/patch-upgrades';

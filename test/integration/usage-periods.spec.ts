@@ -4,12 +4,15 @@ import { Client } from 'pg';
 import { BUILT_IN_TIERS } from '../../src/domain/sizes/size-tiers';
 import { migrate } from '../../src/embedded/database/migrate';
 import { readMigrations } from '../../src/embedded/database/migration-files';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { recordUsage } from '../../src/infrastructure/prisma/usage/record-usage';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 
 const MIGRATIONS = [
   '20270101150001_usage_of_what_runs',
   '20270101171501_usage_of_changed_resizes',
   '20270105060001_usage_of_undone_resizes',
+  '20270108170000_usage_without_triggers',
 ];
 const OWNER = `o_${randomBytes(6).toString('hex')}`;
 const TEMPLATE = `${OWNER}_template`;
@@ -17,6 +20,8 @@ const server = new Client(process.env['TEST_POSTGRES_URL']);
 let api: TestApi;
 let token: string;
 let staff: string;
+/** False while the previous release reconciles, which calls no `recordUsage`. */
+let isNewWorker = false;
 
 const asOwner = (database: string): string =>
   Object.assign(new URL(process.env['TEST_POSTGRES_URL'] ?? ''), {
@@ -24,6 +29,9 @@ const asOwner = (database: string): string =>
     username: OWNER,
     password: 'owner',
   }).href;
+
+/** What a worker does after each write of a cluster's status. */
+const record = async (): Promise<void> => (isNewWorker ? recordUsage(api.app.get(SystemPrisma)) : undefined);
 
 async function sync(name: string, size: string): Promise<void> {
   const template = managedTemplate(name).replace('size: xs', `size: ${size}`);
@@ -40,6 +48,7 @@ async function ask(action: 'pause' | 'resume' | 'delete', name: string, as = tok
     ? api.send('DELETE', path, { token: as })
     : api.send('POST', `${path}:${action}`, { token: as, body }));
   expect(answer.status).toBeLessThan(300);
+  await record();
 }
 
 /** The status that a worker of this or the previous release writes. */
@@ -55,6 +64,7 @@ async function observe(name: string, isSized: boolean, since = new Date()): Prom
     `UPDATE clusters SET observed_generation = generation, conditions = $2, bootstrapped_at = coalesce(bootstrapped_at, now()) WHERE name = $1`,
     [name, JSON.stringify([sized])],
   );
+  await record();
 }
 
 async function addMachine(name: string, size: string, phase = 'Provisioned'): Promise<void> {
@@ -128,6 +138,8 @@ beforeAll(async () => {
   await fillBeforeUpgrade();
   reportedBefore = (await api.sql.query(FORMER_REPORT)).rows;
   await migrate(asOwner(api.sql.database ?? ''));
+  isNewWorker = true;
+  await record();
 });
 afterAll(async () => {
   await api.close();
@@ -162,6 +174,82 @@ describe('the upgrade', () => {
     ['held', ['m', 'm...']],
   ])('leaves a %s cluster with the periods %j', async (name, expected) => {
     expect(await periodsOf(`old-${name}`)).toEqual(expected);
+  });
+});
+
+describe('what 0.8.0 does after the migration, when nothing records usage,', () => {
+  const day = (number: number): string => `2025-03-0${number}T00:00:00Z`;
+  const hoursOf = async (name: string): Promise<unknown[]> =>
+    (await report('?from=2025-03-01&to=2025-03-09'))
+      .filter(({ cluster }) => cluster === name)
+      .map(({ tier, hours, deleted }) => [tier, hours, deleted]);
+  const store = (table: string, columns: string, name: string): Promise<unknown> =>
+    api.sql.query(
+      `UPDATE ${table} SET ${columns} WHERE ${table === 'clusters' ? 'id' : 'cluster_id'} = (SELECT id FROM clusters WHERE name = $1)`,
+      [name],
+    );
+
+  /** Requests the size m on the second day, and reaches it on the third. */
+  async function resize(name: string): Promise<void> {
+    await sync(name, 'm');
+    await store('machine_sets', `former_sizes = jsonb_set(former_sizes, '{0,until}', '"${day(2)}"')`, name);
+    await observe(name, true, new Date(day(3)));
+  }
+
+  beforeAll(async () => {
+    for (const name of ['late-resized', 'late-deleting', 'late-gone', 'late-held']) {
+      await create(name, 'xs');
+      await store('usage_periods', `started_at = '${day(1)}'`, name);
+    }
+    await ask('pause', 'late-held');
+    await ask('delete', 'late-held');
+    isNewWorker = false;
+    for (const name of ['late-created', 'late-grown']) {
+      await create(name, 'xs');
+      await store('clusters', `bootstrapped_at = '${day(1)}'`, name);
+    }
+    await resize('late-resized');
+    await resize('late-grown');
+    await ask('resume', 'late-held');
+    for (const name of ['late-deleting', 'late-gone', 'late-held']) {
+      await ask('delete', name);
+      await store('clusters', `delete_requested_at = '${day(4)}'`, name);
+      await store('operations', `created_at = '${day(4)}'`, name);
+    }
+    await api.sql.query(`DELETE FROM clusters WHERE name IN ('late-gone', 'late-held')`);
+    isNewWorker = true;
+    // Two workers take over at once.
+    await Promise.all([record(), record()]);
+  });
+
+  test.each([
+    ['a creation counts from its bootstrap', 'late-created', [['xs', 192, false]]],
+    [
+      'a resize counts from when it was reached',
+      'late-resized',
+      [
+        ['xs', 48, false],
+        ['m', 144, false],
+      ],
+    ],
+    [
+      'a creation and then a resize count at both sizes',
+      'late-grown',
+      [
+        ['xs', 48, false],
+        ['m', 144, false],
+      ],
+    ],
+    ['a deletion under way ends the period at its request', 'late-deleting', [['xs', 72, true]]],
+    ['a finished deletion ends the period at its request', 'late-gone', [['xs', 72, true]]],
+    ["a deletion that the tenant's pause held counts until the resume", 'late-held', [['xs', 192, true]]],
+  ])('is made up for: %s', async (_, name, hours) => {
+    expect(await hoursOf(name)).toEqual(hours);
+  });
+
+  test("leaves that release's report the function that it calls", async () => {
+    const { rows } = await api.sql.query(`SELECT usage_has_ended(now(), NULL) AS ended`);
+    expect(rows).toEqual([{ ended: true }]);
   });
 });
 
@@ -300,6 +388,7 @@ describe('a deletion', () => {
 test('a restore, during which etcd is not bootstrapped, counts as one period until a deletion', async () => {
   await create('down', 'm');
   await api.sql.query(`UPDATE clusters SET bootstrapped_at = NULL, conditions = '[]' WHERE name = 'down'`);
+  await record();
   expect(await periodsOf('down')).toEqual(['m...']);
   await ask('delete', 'down');
   expect(await periodsOf('down')).toEqual(['m']);

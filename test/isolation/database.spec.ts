@@ -1,4 +1,5 @@
 /** Tests row-level security: the database isolates tenants even if a query forgets to. */
+import { readFileSync } from 'node:fs';
 import { Client, Pool } from 'pg';
 import { newId } from '../../src/platform/ids';
 import { createTestDatabase, type TestDatabase } from '../support/database';
@@ -24,8 +25,6 @@ const OPEN_TO_CLUSTER_TOKENS = [
   'outbox',
   'remediations',
 ];
-/** The tables that their owner may access in `record_usage`. */
-const OPEN_TO_USAGE = ['machine_request_sets', 'machine_requests', 'machine_sets', 'usage_periods'];
 /** The tables that their owner may access in `claim_standby`. */
 const OPEN_TO_CLAIMS = [
   'tenants',
@@ -34,7 +33,6 @@ const OPEN_TO_CLAIMS = [
   'machine_sets',
   'config_patches',
   'machine_requests',
-  'usage_periods',
   'cluster_machines',
   'operations',
   'events',
@@ -112,6 +110,15 @@ describe('row-level security', () => {
     return rows.map((row) => row.table_name);
   };
 
+  test('docs/reference/database-functions.md names exactly the functions and triggers that exist', async () => {
+    const { rows } = await admin.query<{ name: string }>(`
+      SELECT proname AS name FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+      UNION ALL SELECT relname || '.' || tgname FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid
+      WHERE relnamespace = 'public'::regnamespace AND NOT tgisinternal AND tgname <> 'journal'`);
+    const page = readFileSync(`${__dirname}/../../docs/reference/database-functions.md`, 'utf8');
+    expect(page.match(/(?<=^### ).+/gm)?.sort()).toEqual(rows.map(({ name }) => name).sort());
+  });
+
   test('every table with tenant_id has forced row-level security and a policy for each role', async () => {
     const { rows } = await admin.query<{
       relname: string;
@@ -133,7 +140,6 @@ describe('row-level security', () => {
       ...(OPEN_TO_SUPPORT.includes(table) ? ['support_access'] : []),
       'system_access',
       'tenant_isolation',
-      ...(OPEN_TO_USAGE.includes(table) ? ['usage_record'] : []),
       ...(['machines', 'reconcile_keys'].includes(table) ? ['verdict_age'] : []),
     ];
     expect(rows).toEqual(

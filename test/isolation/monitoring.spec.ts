@@ -16,6 +16,7 @@ import { EventRepository } from '../../src/modules/events/event.repository';
 import { SizeRepository } from '../../src/modules/sizes/size.repository';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import type { ResponseOf } from '../../src/platform/http/route';
+import { recordUsage } from '../../src/infrastructure/prisma/usage/record-usage';
 import { type Answered, createTestApi, managedTemplate, TENANTS, type TestApi } from '../support/api';
 
 const MINUTE = 60_000;
@@ -233,13 +234,16 @@ describe('sizing advice', () => {
 
 describe('usage', () => {
   test('follows a resize, is clipped to the period, and outlives the cluster', async () => {
-    await prisma.$executeRaw`UPDATE clusters SET generation = 2, observed_generation = 2, conditions = '[{"type": "ControlPlaneSized", "status": "True"}]', spec = jsonb_set(spec, '{controlPlane,source,size}', '"m"') WHERE id = ${ids.acme}::uuid`;
+    await recordUsage(prisma);
+    await prisma.$executeRaw`UPDATE clusters SET generation = 2, observed_generation = 2, conditions = '[{"type": "ControlPlaneSized", "status": "True", "lastTransitionTime": "2020-01-01T00:00:00Z"}]', spec = jsonb_set(spec, '{controlPlane,source,size}', '"m"') WHERE id = ${ids.acme}::uuid`;
+    await recordUsage(prisma);
     await api.sql.query(
       `UPDATE usage_periods SET started_at = CASE tier WHEN 'xs' THEN '2025-01-30Z'::timestamptz ELSE '2025-02-02Z' END,
          ended_at = CASE WHEN ended_at IS NOT NULL THEN '2025-02-02Z'::timestamptz END`,
     );
     const where = { id: ids.acme };
     await prisma.cluster.update({ where, data: { deleteRequestedAt: new Date('2025-02-02T01:30Z') } });
+    await recordUsage(prisma);
     const items = [
       { tier: 'xs', hours: 24, deleted: true },
       { tier: 'm', hours: 1.5, deleted: true },

@@ -9,6 +9,8 @@ import { PoolKeeper } from '../../src/modules/standbys/pool-keeper';
 import { StandbyRepository } from '../../src/modules/templates/standbys/standby.repository';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { newId } from '../../src/platform/ids';
+import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { recordUsage } from '../../src/infrastructure/prisma/usage/record-usage';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';
 import { fittingTemplate, selectFrom } from '../support/standbys';
@@ -223,6 +225,7 @@ test("a claim moves the cluster, fences its reconciler, and leaves none of the p
   });
   await select(`UPDATE operations SET state = 'Succeeded'`);
   await select(`UPDATE reconcile_keys SET owner = 'worker', fence = 7, lease_expires_at = 'infinity'`);
+  await recordUsage(api.app.get(SystemPrisma));
   const before = await select('SELECT name, endpoint_host, now() FROM clusters');
 
   const synced = await post('acme', 'sync', fittingTemplate('shop'));
@@ -233,6 +236,7 @@ test("a claim moves the cluster, fences its reconciler, and leaves none of the p
       before[2],
     ),
   ).toEqual([before[0], before[1], 'shop', 1, true]);
+  await recordUsage(api.app.get(SystemPrisma));
   const { acme, platform } = api.tenantIds;
   const owners: Record<string, unknown[]> = {};
   for (const table of Object.values(AT_CLAIM).flat()) {

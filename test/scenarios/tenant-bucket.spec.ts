@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import S3rver from 's3rver';
 import { PlacedBackupStore } from '../../src/infrastructure/backup/placed-backup-store';
-import { TenantBuckets } from '../../src/infrastructure/backup/tenant-buckets';
+import { TenantBuckets } from '../../src/infrastructure/prisma/backups/tenant-buckets';
 import { OpenNetworks } from '../../src/platform/network/open-networks';
 import { BACKUP_WORKER_DEFAULTS, BackupWorker } from '../../src/reconcile/backup/backup-worker';
 import type { BackupTask } from '../../src/reconcile/backup/backup-schedule.repository';

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
+import { RELEASE } from '../../src/platform/release';
 import { READY_MS, until } from '../e2e/support/installation';
 import { freeBasePort } from '../support/free-port';
 import { guardedPod } from '../support/guarded-pod';
@@ -17,10 +18,16 @@ const PREVIOUS_REVISION = 5;
 const EARLIER_TALOS = '1.13.8';
 /** The cluster with konnectivity. It has no workers, because simulated ones run no agents. */
 const PROXIED = 'proxied';
+/** The last release resizes and deletes these clusters after the migration. */
+const RESIZED = 'resized';
+const DELETED = 'deleted';
 const SITES = ['platform', 'demo'] as const;
 const pollers: Promise<number>[] = [];
 const failures: string[] = [];
+/** The release that answered each call of the client that keeps calling the API. */
+const answeredBy: (string | null)[] = [];
 let polling = true;
+let previous: string;
 let issuer: TestIssuer;
 /** The tokens of a script, a group's login and a personal login, all from the last release. */
 let earlierTokens: string[];
@@ -49,19 +56,62 @@ function api(path: string, body?: object, writer?: 'command'): Promise<Record<st
   });
 }
 
-function poll(call: (count: number) => Promise<unknown>): void {
+function poll(call: (count: number) => Promise<unknown>, pauseMs = 1_000): void {
   const loop = async (): Promise<number> => {
     let calls = 0;
     for (; polling; calls += 1) {
       await call(calls).catch((error: unknown) =>
         failures.push(`${new Date().toISOString()} ${String(error)}`),
       );
-      await sleep(1_000);
+      await sleep(pauseMs);
     }
     return calls;
   };
   pollers.push(loop());
 }
+
+/** Reads from the API without a pause for the upgrade. Only a broken connection is retried, never an error status. */
+function keepCallingApi(paths: readonly string[]): void {
+  const headers = { authorization: `Bearer ${installation.seed.demoToken}` };
+  poll(async (count) => {
+    const url = `${installation.url}/api/v1/tenants/demo/${paths[count % paths.length]}`;
+    const response = await retryOnce(() => fetch(url, { headers, signal: AbortSignal.timeout(30_000) }));
+    expect([url, response.status, await response.json()]).toEqual([url, 200, expect.any(Object)]);
+    answeredBy.push(response.headers.get('x-quorate-version'));
+  }, 200);
+}
+
+/** Runs a step of the upgrade, and demands that the API client got answers meanwhile. */
+async function whileServing(step: Promise<unknown>): Promise<void> {
+  const before = answeredBy.length;
+  await step;
+  expect(answeredBy.length).toBeGreaterThan(before);
+}
+
+/** The names of the workers' sessions, without the number of this release. */
+const workerSessions = async (): Promise<string> =>
+  (
+    await sql.query<{ name: string }>(`
+      SELECT split_part(application_name, ' ', 1) AS name FROM pg_stat_activity
+      WHERE datname = current_database() AND application_name ~ '^quorate-(leader|standby)' ORDER BY 1`)
+  ).rows
+    .map(({ name }) => name)
+    .join(' ');
+
+const untilSessions = (names: string): Promise<boolean> =>
+  until(names, READY_MS, async () => (await workerSessions()) === names || undefined);
+
+/** The periods of a cluster that the last release has changed since the migration, and whether each has the right times. */
+const lateUsage = (): Promise<object[]> =>
+  rows(`
+    SELECT u.cluster_name AS name, u.tier,
+      CASE WHEN u.started_at = sized.at THEN 'resize' WHEN u.started_at = c.bootstrapped_at THEN 'bootstrap' ELSE 'before' END AS "from",
+      CASE WHEN u.ended_at IS NULL THEN 'open' WHEN u.ended_at = sized.at THEN 'resize'
+           WHEN u.ended_at = date_trunc('milliseconds', o.created_at) THEN 'deletion' END AS "to"
+    FROM usage_periods u LEFT JOIN clusters c ON c.id = u.cluster_id
+      LEFT JOIN operations o ON o.cluster_id = u.cluster_id AND o.kind = 'delete',
+      LATERAL (SELECT (jsonb_path_query_first(c.conditions, '$[*] ? (@.type == "ControlPlaneSized").lastTransitionTime') #>> '{}')::timestamptz AS at) sized
+    WHERE u.cluster_name IN ('both-releases', '${RESIZED}', '${DELETED}') ORDER BY 1, u.started_at`);
 
 function kubectl(name: string, ...args: string[]): Promise<unknown> {
   const { dir } = installation;
@@ -222,7 +272,7 @@ beforeAll(async () => {
   issuer = corp;
   installation = new ReplicatedInstallation(database, port, corp.env);
   const { stdout } = await run(process.execPath, [`${CURRENT_RELEASE}/tools/previous-release.mjs`]);
-  const previous = stdout.trim();
+  previous = stdout.trim();
   await installation.startServices();
   await installation.migrate(previous);
   for (const slot of [1, 2]) {
@@ -239,6 +289,8 @@ beforeAll(async () => {
   earlierTokens = await grantRoles();
   await sync('existing');
   await sync('untouched', 'xs');
+  await sync(RESIZED, 'xs', 0);
+  await sync(DELETED, 'xs', 0);
   await sync('single', 'xs', 1, EARLIER_TALOS);
   await sync(PROXIED, 'xs', 0, EARLIER_TALOS);
   await operationsFinish();
@@ -253,7 +305,7 @@ afterAll(async () => {
   await database.drop();
 });
 
-test('no machine reboots, no operation fails, a waiting removal and a replacement continue, and no kubectl call fails after one retry', async () => {
+test('no machine reboots, no operation fails, a waiting removal and a replacement continue, no API call gets an error, usage is complete, and no kubectl call fails after one retry', async () => {
   await pollWithKubectl('single');
   await pollWithKubectl('existing');
   poll(async () => {
@@ -274,16 +326,29 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
     'events',
     'clusters/existing',
     'clusters/existing/explain',
+    'usage',
   ];
-  poll((count) => api(reads[count % reads.length] ?? ''));
+  keepCallingApi(reads);
 
-  await Promise.all([sync('during-migration'), installation.migrate(CURRENT_RELEASE)]);
-  await replace(ROLES, 1);
+  await whileServing(Promise.all([sync('during-migration'), installation.migrate(CURRENT_RELEASE)]));
+  await whileServing(replace(ROLES, 1));
 
   // One replica of each release per role.
   await sync('both-releases');
   await sync('existing', 'm', 2);
+  await sync(RESIZED, 's', 0);
+  const deletion = await fetch(`${installation.url}/api/v1/tenants/demo/clusters/${DELETED}`, {
+    method: 'DELETE',
+    headers: { authorization: `Bearer ${installation.seed.demoToken}` },
+  });
+  expect(deletion.status).toBe(202);
   await operationsFinish('single');
+  // The old worker has done all of that, and has recorded no usage.
+  expect(await workerSessions()).toBe('quorate-leader-8 quorate-standby');
+  expect(await lateUsage()).toEqual([
+    { name: DELETED, tier: 'xs', from: 'before', to: 'open' },
+    { name: RESIZED, tier: 'xs', from: 'before', to: 'open' },
+  ]);
 
   // The last old worker stops in the middle of a creation and of an upgrade by replacement. The other old replicas then
   // read what new workers write.
@@ -295,14 +360,17 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   await installation.stop('worker/2');
   expect(await rows(PROXIED_MACHINES)).toHaveLength(2);
   await sql.query('DROP FUNCTION keep_member CASCADE');
+  await whileServing(untilSessions('quorate-leader quorate-leader'));
   // Either release may answer, and the last one records an edit only if its writer is named, as the CLI does.
   await api('clusters/existing:scale', { machines: { workers: 1 } }, 'command');
   await operationsFinish('single');
 
   await sync('last-replicas');
-  await replace(
-    ROLES.filter((role) => role !== 'worker'),
-    2,
+  await whileServing(
+    replace(
+      ROLES.filter((role) => role !== 'worker'),
+      2,
+    ),
   );
   for (const site of SITES) {
     await installation.stop(`agent/${site}`);
@@ -331,9 +399,16 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   expect(await rows(`SELECT cluster_name FROM usage_periods WHERE ended_at IS NULL ORDER BY 1`)).toEqual(
     await rows('SELECT name AS cluster_name FROM clusters ORDER BY 1'),
   );
+  expect(await lateUsage()).toEqual([
+    { name: 'both-releases', tier: 'm', from: 'bootstrap', to: 'open' },
+    { name: DELETED, tier: 'xs', from: 'before', to: 'deletion' },
+    { name: RESIZED, tier: 'xs', from: 'before', to: 'resize' },
+    { name: RESIZED, tier: 's', from: 'resize', to: 'open' },
+  ]);
 
   polling = false;
   expect(Math.min(...(await Promise.all(pollers)))).toBeGreaterThan(5);
+  expect([answeredBy[0], answeredBy.at(-1)]).toEqual(['0.8.0', RELEASE]);
   expect({
     failures,
     crashed: installation.crashed(),
@@ -341,9 +416,9 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
     operations: await rows(
       `SELECT cluster_name, state, message, error FROM operations WHERE state <> 'Succeeded'`,
     ),
-    // Each machine gets one config, at its creation.
+    // Each machine gets one config, at its creation. Only a resize changes it.
     reconfigured: await rows(
-      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' GROUP BY 1 HAVING count(*) > 1`,
+      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' AND target NOT LIKE '${RESIZED}-%' GROUP BY 1 HAVING count(*) > 1`,
     ),
   }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
 });
@@ -378,4 +453,20 @@ test('a one-machine control plane of the last release takes its first patch rele
   expect(await upgradeSteps('single')).toEqual([{ type: 'BeginUpgradeReplacement' }]);
   expect(await rows(`SELECT message, error FROM operations WHERE state <> 'Succeeded'`)).toEqual([]);
   await kubectl('single', 'get', 'configmap', 'kept');
+});
+
+test('after a rollback of one worker only that one reconciles, and the new ones take over again when it stops', async () => {
+  await installation.startReplica(previous, 'worker', 1, { WORKER_NAME: 'old' });
+  await untilSessions('quorate-leader-8 quorate-standby quorate-standby');
+
+  await sync('rolled-back', 'xs', 0);
+  await operationsFinish();
+  const steps = `FROM step_journal j JOIN clusters c ON c.id = j.cluster_id WHERE c.name = 'rolled-back'`;
+  expect(await rows(`SELECT DISTINCT owner ${steps}`)).toEqual([{ owner: 'old' }]);
+  await installation.stop('worker/1');
+
+  await untilRows('its usage is recorded', `SELECT FROM usage_periods WHERE cluster_name = 'rolled-back'`);
+  await sync('rolled-forward', 'xs', 0);
+  await operationsFinish();
+  expect(installation.crashed()).toEqual([]);
 });

@@ -9,7 +9,7 @@ import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-
 import { PrismaBackupScheduleRepository } from '../../src/infrastructure/prisma/backups/prisma-backup-schedule.repository';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
-import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { newId } from '../../src/platform/ids';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';

@@ -30,7 +30,7 @@ import { ProviderRepository } from '../../src/modules/providers/agents/provider.
 import { ProviderMachineRepository } from '../../src/modules/providers/machines/provider-machine.repository';
 import { PrismaTenantUnitOfWork } from '../../src/database/prisma/prisma-tenant-unit-of-work';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
-import { PrismaSecretRepository } from '../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { hashToken } from '../../src/platform/api-token';
 import { PowerOperationRepository } from '../../src/modules/providers/machines/power-operation.repository';
 import { AgentPower } from '../../src/modules/providers/machines/agent-power';

@@ -8,7 +8,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { S3BackupStore } from '../../src/infrastructure/backup/s3-backup-store';
-import { TenantBuckets } from '../../src/infrastructure/backup/tenant-buckets';
+import { TenantBuckets } from '../../src/infrastructure/prisma/backups/tenant-buckets';
 import { GrpcDiscovery } from '../../src/infrastructure/discovery/grpc-discovery';
 import { fetchText } from '../../src/infrastructure/image-factory/call-image-factory';
 import { GuardedWebhookNetworks } from '../../src/infrastructure/notifications/guarded-webhook-networks';

@@ -7,7 +7,7 @@ import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { ConfigError } from '../../platform/config/config';
 import { newId } from '../../platform/ids';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
-import { findEtcdBackups } from './find-etcd-backups';
+import { findEtcdBackups } from '../../infrastructure/prisma/platform-backups/find-etcd-backups';
 import type { OpenPlatform } from './open-platform';
 import { confirmDiscard, findOutdatedDatabase, listDiscarded } from './preview-discard';
 

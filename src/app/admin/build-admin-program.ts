@@ -3,7 +3,7 @@ import { declarePlatform } from './platform-commands';
 import { declareToken } from './token-commands';
 import { declareCa } from './ca-commands';
 import { declareProvider } from './provider-commands';
-import { declareCheckInstall } from './check-install';
+import { declareCheckInstall } from '../../infrastructure/prisma/doctor/check-install';
 import { declareDoctor } from './doctor-command';
 
 export function buildAdminProgram(env: NodeJS.ProcessEnv, say: (line: string) => void): Command {

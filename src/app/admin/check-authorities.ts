@@ -6,6 +6,7 @@ import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
 import { formatTime } from '../../domain/shared/format-time';
 import { DAY_MS } from '../../domain/shared/units';
 import { CA_VALIDITY_MS } from '../../infrastructure/pki/certificate-authority';
+import { clustersWithSecretsOutside } from '../../infrastructure/prisma/doctor/find-secrets';
 import { ConfigError } from '../../platform/config/config';
 import { INSTALLATION_CAS } from './installation-cas';
 import type { OpenPlatform } from './open-platform';
@@ -91,8 +92,5 @@ const pemsOf = ({ certs: { os, k8s, etcd, k8sAggregator } }: SecretsBundle): str
 function listSuspects(system: SystemPrisma, now: number): Promise<{ id: string; name: string }[]> {
   const old = new Date(now - CA_VALIDITY_MS + WARN_MS + DAY_MS);
   const future = new Date(now + CLOCK_SKEW_MS);
-  return system.$queryRaw`
-    SELECT c.id::text, t.name || '/' || c.name AS name
-    FROM secrets s JOIN clusters c ON c.id = s.cluster_id JOIN tenants t ON t.id = c.tenant_id
-    WHERE s.created_at < ${old} OR greatest(s.created_at, s.sealed_at) > ${future} ORDER BY 2`;
+  return clustersWithSecretsOutside(system, old, future);
 }

@@ -6,7 +6,6 @@ import { Redis } from 'ioredis';
 import { detectDrill } from '../../database/prisma/detect-drill';
 import { readOperatorPatch } from '../../domain/platform-config/operator-patch';
 import { warnOfPinnedImages } from '../../domain/platform-config/platform-images';
-import { isDatabaseFull } from '../../platform/unwritable-database';
 import { redisOptions } from '../../infrastructure/bullmq/redis-url';
 import {
   checkPooling,
@@ -32,22 +31,28 @@ import { newId } from '../../platform/ids';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { storeOf } from '../backup-parts';
 import { checkUpgrade } from './check-upgrade';
-import { checkConnectionBudget } from '../connection-budget';
+import { checkConnectionBudget } from '../../infrastructure/prisma/connection-budget';
 import { activeExampleTokens, examplePasswords, exampleSettings } from '../example-credentials';
 import { secretKeys } from '../secret-keys';
 import { checkAuthorities } from './check-authorities';
 import { issuerChecks } from './check-issuers';
 import { discoveryRecordChecks } from './check-discovery-record';
-import { checkJobs } from './check-jobs';
+import { checkDisk, checkLogin, checkQueueSchema } from '../../infrastructure/prisma/doctor/check-database';
+import { hasSecretsOfOtherKeys } from '../../infrastructure/prisma/doctor/find-secrets';
+import { checkJobs } from '../../infrastructure/prisma/doctor/check-jobs';
 import { checkJournal } from './check-journal';
-import { findBacklog } from './check-backlog';
-import { checkProbes } from './check-probes';
+import { findBacklog } from '../../infrastructure/prisma/doctor/check-backlog';
+import { checkProbes } from '../../infrastructure/prisma/doctor/check-probes';
 import { openPlatform } from './open-platform';
-import { checkIsolation, checkProviders, findAgentProblems } from './check-provider-agents';
-import { findExposedClusters } from './check-exposed-clusters';
-import { findStaleCatalogues } from './check-releases';
+import {
+  checkIsolation,
+  checkProviders,
+  findAgentProblems,
+} from '../../infrastructure/prisma/doctor/check-provider-agents';
+import { findExposedClusters } from '../../infrastructure/prisma/doctor/check-exposed-clusters';
+import { findStaleCatalogues } from '../../infrastructure/prisma/doctor/check-releases';
 import { findMisspelledSettings } from './check-setting-names';
-import { findSilentAuditLogs } from './check-silent-audit-logs';
+import { findSilentAuditLogs } from '../../infrastructure/prisma/doctor/check-silent-audit-logs';
 
 export interface Check {
   readonly name: string;
@@ -212,35 +217,9 @@ const checksOf = (env: NodeJS.ProcessEnv, values: ConfigValues, resolve: Resolve
   ...discoveryRecordChecks(values, resolve),
 ];
 
-async function checkLogin(url: string, isSystem: boolean): Promise<void> {
-  const { rows } = await withClient(url, (client) =>
-    client.query<{ seesAll: boolean }>(
-      `SELECT rolsuper OR rolbypassrls OR coalesce(pg_has_role(to_regrole('quorate_system'), 'USAGE'), false) AS "seesAll"
-       FROM pg_roles WHERE rolname = current_user`,
-    ),
-  );
-  if (rows[0]?.seesAll !== isSystem) {
-    throw new ConfigError(
-      isSystem
-        ? 'This role cannot work across tenants. Log in as quorate_system.'
-        : "This role sees every tenant's rows. Log in as quorate_app.",
-    );
-  }
-}
-
 async function checkMode({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<string | undefined> {
   await withClient(DATABASE_SYSTEM_URL, detectDrill);
   return drillMode.isOn ? DRILL_NOTICE : undefined;
-}
-
-/** Writes a few pages and rolls back. The queue's check reports any other reason for which that fails. */
-async function checkDisk({ DATABASE_SYSTEM_URL }: ConfigValues): Promise<void> {
-  const write = 'BEGIN; CREATE TABLE bullmq.doctor AS SELECT generate_series(1, 1000); ROLLBACK';
-  await withClient(DATABASE_SYSTEM_URL, (client) => client.query(write)).catch((error: unknown) => {
-    if (isDatabaseFull(error)) {
-      throw error;
-    }
-  });
 }
 
 async function checkSecrets(values: ConfigValues): Promise<void> {
@@ -252,7 +231,7 @@ async function checkSecrets(values: ConfigValues): Promise<void> {
     if (!(await installation.isSeeded())) {
       throw new ConfigError('The database is not seeded. Run "node dist/app/seed.js".');
     }
-    if ((await prisma.secret.count({ where: { keyId: { notIn: [current.id, second.id] } } })) > 0) {
+    if (await hasSecretsOfOtherKeys(prisma, [current.id, second.id])) {
       throw new ConfigError(
         'Stored secrets were encrypted with another key. Set it as SECRETS_KEY or SECRETS_KEY_SECOND.',
       );
@@ -283,10 +262,7 @@ function queueCheck({ QUEUE_URL, DATABASE_SYSTEM_URL }: ConfigValues): Check {
         name: 'queue',
         needs: 'schema',
         fix: 'Run "GRANT ALL ON SCHEMA bullmq TO quorate_system" as the schema owner.',
-        run: () =>
-          withClient(DATABASE_SYSTEM_URL, (client) =>
-            client.query('BEGIN; CREATE TABLE bullmq.doctor (); ROLLBACK'),
-          ),
+        run: () => checkQueueSchema(DATABASE_SYSTEM_URL),
       };
 }
 

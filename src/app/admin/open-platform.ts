@@ -7,11 +7,13 @@ import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { PrismaOutbox } from '../../database/prisma/prisma-outbox';
 import { PrismaRecoveredClusters } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
 import { PrismaTenantUnitOfWork } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { PrismaSecretRepository } from '../../infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../infrastructure/prisma/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../infrastructure/secrets/stored-cluster-secrets';
 import { ClientIdentities } from '../../infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../infrastructure/talos/grpc-talos-machines';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { TenantRepository } from '../../modules/access/tenant.repository';
+import { PLATFORM_TENANT } from '../../modules/tenancy/bootstrap-installation.command';
 import { ConfigError, loadConfig, sessionUrls } from '../../platform/config/config';
 import { loadOwnerUrl } from '../../platform/config/owner-login';
 import { newId } from '../../platform/ids';
@@ -20,9 +22,9 @@ import type { PlatformRecords } from '../../reconcile/ports/platform-records';
 import type { PlatformBackupParts } from '../../reconcile/backup/platform-backups';
 import { makePlatformArchive, storeOf } from '../backup-parts';
 import { secretKeys } from '../secret-keys';
-import type { EtcdBackupTools } from './find-etcd-backups';
+import type { EtcdBackupTools } from '../../infrastructure/prisma/platform-backups/find-etcd-backups';
 import { BackupKeys } from '../../reconcile/backup/backup-keys';
-import type { AdoptionTools } from './adopt-machines';
+import type { AdoptionTools } from '../../infrastructure/prisma/platform-backups/adopt-machines';
 import { useLinkDialer } from '../../platform/network/machine-dialer';
 
 const now = (): Date => new Date();
@@ -89,8 +91,8 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
       secrets: new StoredClusterSecrets({ store: secrets(), serviceAccountKeys, now }),
     }),
     inPlatformTenant: async (work) => {
-      const platform = await system.tenant.findFirst({ where: { kind: 'platform' } });
-      if (platform === null) {
+      const platform = await new TenantRepository(system).find(PLATFORM_TENANT);
+      if (platform === undefined) {
         throw new ConfigError('the database is not seeded; run node dist/app/seed.js first');
       }
       return new PrismaTenantUnitOfWork(app).run(platform.id, work);

@@ -8,7 +8,7 @@ import type { RecoveredCluster } from '../../infrastructure/prisma/platform-back
 import { drillMode } from '../../platform/drill-mode';
 import { headOf } from '../../reconcile/backup/platform-records-format';
 import { acceptLoss, type AcceptOptions } from './accept-loss';
-import { adoptIntoItsCluster } from './adopt-machines';
+import { adoptIntoItsCluster } from '../../infrastructure/prisma/platform-backups/adopt-machines';
 import { openPlatform, type OpenPlatform } from './open-platform';
 import { restore, type RestoreOptions } from './restore-platform';
 

@@ -1,18 +1,7 @@
 /** `quorate-admin provider`: keeps an agent from joining a provider whose machines it would report as missing. */
 import type { Command } from 'commander';
-import { withClient } from '../../infrastructure/prisma/database-checks';
+import { checkProviderType } from '../../infrastructure/prisma/providers/check-provider-type';
 import { loadConfig } from '../../platform/config/config';
-
-const OTHERS = `
-  WITH p AS (
-    SELECT p.id FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform' WHERE p.name = $1),
-  refs AS (
-    SELECT provider_machine_ref AS ref FROM machines WHERE provider_id IN (SELECT id FROM p) AND gone_at IS NULL
-    UNION SELECT provider_machine_ref FROM machine_requests
-      WHERE provider_id IN (SELECT id FROM p) AND phase <> 'Deprovisioned')
-  SELECT (SELECT count(*)::int FROM refs WHERE NOT starts_with(ref, $2 || '.')) AS machines,
-    ARRAY(SELECT name FROM provider_agents
-      WHERE provider_id IN (SELECT id FROM p) AND revoked_at IS NULL AND NOT starts_with(name, $2) ORDER BY 1) AS agents`;
 
 export function declareProvider(program: Command, env: NodeJS.ProcessEnv): void {
   program
@@ -27,22 +16,4 @@ export function declareProvider(program: Command, env: NodeJS.ProcessEnv): void 
         await checkProviderType(loadConfig(env).values.DATABASE_SYSTEM_URL, name, type);
       }
     });
-}
-
-/** A provider that does not exist yet passes. */
-export async function checkProviderType(url: string, name: string, type: string): Promise<void> {
-  const { rows } = await withClient(url, (client) =>
-    client.query<{ machines: number; agents: string[] }>(OTHERS, [name, type]),
-  );
-  const { machines = 0, agents: [agent] = [] } = rows[0] ?? {};
-  if (machines > 0) {
-    throw new Error(
-      `The provider ${name} has machines of another type (${machines}), which a ${type} agent would report as missing. Delete their clusters, or create a new provider for ${type}.`,
-    );
-  }
-  if (agent !== undefined) {
-    throw new Error(
-      `The provider ${name} has the agent ${agent}, which may be of another type. Stop it, and run: quorate provider revoke-agent ${name} ${agent} --tenant platform`,
-    );
-  }
 }

@@ -10,7 +10,7 @@ import { headOf } from '../../reconcile/backup/platform-records-format';
 import { backupHeads, CREDENTIALS, readChanges, revocationsOf } from '../../reconcile/backup/read-timeline';
 import type { Revocations } from '../../reconcile/ports/journal-checks';
 import { chooseBackup } from './choose-backup';
-import { findEtcdBackups } from './find-etcd-backups';
+import { findEtcdBackups } from '../../infrastructure/prisma/platform-backups/find-etcd-backups';
 import type { OpenPlatform } from './open-platform';
 import {
   confirmDiscard,

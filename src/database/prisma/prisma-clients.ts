@@ -72,4 +72,9 @@ export class SystemPrisma extends PrismaClient {
     const adapter = new PrismaPg(pool, { ...namingOf(options), disposeExternalPool: true });
     super({ adapter, transactionOptions, errorFormat });
   }
+
+  /** Rejects if the database does not answer. */
+  ping(): Promise<unknown> {
+    return this.$queryRaw`SELECT 1`;
+  }
 }

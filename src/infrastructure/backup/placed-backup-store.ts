@@ -1,6 +1,6 @@
 import { DomainError } from '../../domain/shared/errors';
 import { BackupStore } from '../../reconcile/ports/backup-store';
-import type { TenantBuckets } from './tenant-buckets';
+import type { TenantBuckets } from '../prisma/backups/tenant-buckets';
 
 /** Routes each backup to the platform's store or its tenant's bucket. */
 export class PlacedBackupStore extends BackupStore {

@@ -30,6 +30,7 @@ export class JobIntervals {
   supportWarnings = 3_600_000;
   tokenWarnings = 3_600_000;
   sharedKeys = 3_600_000;
+  usage = 3_600_000;
   sizeAdvice = 300_000;
   standbys = 10_000;
   auditDelivery = 15_000;

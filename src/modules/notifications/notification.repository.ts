@@ -8,7 +8,7 @@ import {
 import type { PublishedEvent, RoutedNotification, Subscriber } from '../../domain/notifications/route-event';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { newId } from '../../platform/ids';
-import { LINE, nextDeliveries } from '../../database/statements/next-deliveries';
+import { LINE, nextDeliveries } from './next-deliveries.repository';
 import { SECRET_PREFIX } from './webhook-secrets';
 import type { WebhookRow } from './webhook.repository';
 

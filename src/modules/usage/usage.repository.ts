@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { countsAsDeleted, type Deletion } from '../../domain/usage/control-plane-usage';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -45,41 +46,44 @@ export interface UsageRows {
   readonly serviceAddresses: AddressUsageRow[];
 }
 
-/** A cluster is not deleted while its tenant's pause holds the deletion. */
-const DELETED = Prisma.sql`bool_or(c.id IS NULL OR usage_has_ended(c.delete_requested_at, c.pause))`;
+const DELETION = Prisma.sql`json_build_object(
+  'isGone', c.id IS NULL, 'deleteRequestedAt', c.delete_requested_at, 'pause', c.pause) AS deletion`;
 
-/** The trigger `record_usage` opens and closes these periods. */
 const usageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.tier,
     round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-    ${DELETED} AS deleted
+    ${DELETION}
   FROM usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
     LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
   WHERE overlap > interval '0'
-  GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.started_at)`;
+  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.started_at)`;
 
 const workerUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.class_name AS "machineClass",
          round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-         ${DELETED} AS deleted
+         ${DELETION}
   FROM worker_usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
        LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
   WHERE overlap > interval '0'
-  GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.started_at)`;
+  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.started_at)`;
 
 const addressUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
   SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.address,
          round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-         ${DELETED} AS deleted
+         ${DELETION}
   FROM service_addresses u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
        LATERAL (SELECT least(u.released_at, now(), ${to}) - greatest(u.assigned_at, ${from}) AS overlap) o
   WHERE overlap > interval '0' AND u.cluster_name IS NOT NULL
-  GROUP BY 1, 2, 3, 4 ORDER BY 1, 2, min(u.assigned_at), 4`;
+  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.assigned_at), 4`;
 
 async function read(client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> {
-  const items = await client.$queryRaw<UsageRow[]>(usageIn(period));
-  const workers = await client.$queryRaw<WorkerUsageRow[]>(workerUsageIn(period));
-  const serviceAddresses = await client.$queryRaw<AddressUsageRow[]>(addressUsageIn(period));
+  const select = async <Row>(query: Prisma.Sql): Promise<Row[]> =>
+    (await client.$queryRaw<{ deletion: Deletion }[]>(query)).map(
+      ({ deletion, ...row }) => ({ ...row, deleted: countsAsDeleted(deletion) }) as Row,
+    );
+  const items = await select<UsageRow>(usageIn(period));
+  const workers = await select<WorkerUsageRow>(workerUsageIn(period));
+  const serviceAddresses = await select<AddressUsageRow>(addressUsageIn(period));
   const names = new Set([...items, ...workers, ...serviceAddresses].map(({ tenant }) => tenant));
   const tenants = await client.$queryRaw<UsageTenant[]>`
     SELECT name, display_name AS "displayName", coalesce(labels, '{}') AS labels

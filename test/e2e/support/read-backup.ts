@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { secretKeys } from '../../../src/app/secret-keys';
 import { DirectoryBackupStore } from '../../../src/infrastructure/backup/directory-backup-store';
 import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
-import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { BackupArchive, type BackupName } from '../../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../../src/reconcile/backup/backup-keys';
 import type { Installation } from './installation';

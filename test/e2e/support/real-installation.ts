@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { secretKeys } from '../../../src/app/secret-keys';
 import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
-import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { Installation } from './installation';
 
 const root = resolve(__dirname, '../../..');

@@ -130,10 +130,14 @@ ${listen('talos-proxy', this.env['TALOS_PROXY_PORT'])}`;
   }
 
   /** Resolves when the replica is ready and, unless it is a worker, receives traffic. */
-  async startReplica(release: string, role: Role, slot: number): Promise<void> {
+  async startReplica(release: string, role: Role, slot: number, env: Environment = {}): Promise<void> {
     const name = `${role}/${slot}`;
     const host = addressOf(role, slot);
-    this.start(name, [process.execPath, `${release}/dist/main.js`], { ROLES: role, LISTEN_HOST: host });
+    this.start(name, [process.execPath, `${release}/dist/main.js`], {
+      ROLES: role,
+      LISTEN_HOST: host,
+      ...env,
+    });
     const isReady = async (): Promise<boolean> =>
       role === 'worker'
         ? (await fetch(`http://${host}:${this.port}/readyz`)).ok

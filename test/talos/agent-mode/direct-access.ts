@@ -10,7 +10,7 @@ import { MachineServiceService } from '../../../src/generated/proto/talos/machin
 import type { KubernetesTarget } from '../../../src/infrastructure/kubernetes/kubernetes-call';
 import { RsaKeyPool } from '../../../src/infrastructure/pki/rsa-key-pool';
 import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
-import { PrismaSecretRepository } from '../../../src/infrastructure/secrets/prisma-secret.repository';
+import { PrismaSecretRepository } from '../../../src/infrastructure/prisma/secrets/prisma-secret.repository';
 import { StoredClusterSecrets } from '../../../src/infrastructure/secrets/stored-cluster-secrets';
 import { ClientIdentities } from '../../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../../src/infrastructure/talos/grpc-talos-machines';

@@ -46,6 +46,8 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ['WITH running AS', countMachines],
   // Only a command's response has this verdict.
   ['SELECT ? AS verdict FROM clusters', () => []],
+  // No step depends on usage periods.
+  ['SELECT clock_timestamp() AS now, json_build_object(', () => []],
   // Only exports read a deleted cluster's spec.
   ['UPDATE backup_schedules s SET deleted_cluster', NOTHING],
   [

@@ -50,7 +50,7 @@ import {
 import { keepGoodPatches } from '../../../database/statements/write-cluster-parts';
 import { writeClusterStatus, writeMachineFacts } from './fenced-statements';
 import { MachineRemovalWrites } from './machine-removal-writes';
-import { writeKubernetes } from '../../../database/statements/machine-kubernetes-statements';
+import { writeKubernetes } from '../upgrades/machine-kubernetes-statements';
 import { writeUpgradeEnd } from '../upgrades/write-upgrade-end';
 import {
   putManifest,
@@ -81,6 +81,7 @@ import {
   requestPower,
   withdrawPowerCycle,
 } from '../remediation/write-remediation';
+import { recordUsage } from '../usage/record-usage';
 import { withProviderRoom } from '../provision/read-provider-room';
 import { withWorkingRelease } from '../upgrades/read-working-release';
 import type { BootstrapManifests } from '../../../domain/planner/model/stored/bootstrap';
@@ -111,8 +112,10 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => putClusterCondition(tx, lease, draft, at));
   }
 
-  writeStatus(lease: Lease, status: StatusWrite): Promise<void> {
-    return writeClusterStatus(this.prisma, lease, status);
+  /** Whatever opens or ends a usage period also changes the cluster's status. */
+  async writeStatus(lease: Lease, status: StatusWrite): Promise<void> {
+    await writeClusterStatus(this.prisma, lease, status);
+    await recordUsage(this.prisma, lease.id);
   }
 
   keepGoodPatches(lease: Lease): Promise<void> {

@@ -1,11 +1,11 @@
 /** Writes a machine's Kubernetes versions together with the range of versions that its cluster runs. */
 import { isDeepStrictEqual } from 'node:util';
-import { Prisma } from '../../generated/prisma/client';
-import { spanOf } from '../../domain/kubernetes/components';
-import { DomainError } from '../../domain/shared/errors';
-import type { KubernetesChange } from '../../reconcile/cluster/cluster-state.repository';
-import { MachineKubernetes } from '../../domain/planner/model/stored/machine-upgrade';
-import { readColumn } from './json-columns';
+import { Prisma } from '../../../generated/prisma/client';
+import { spanOf } from '../../../domain/kubernetes/components';
+import { DomainError } from '../../../domain/shared/errors';
+import type { KubernetesChange } from '../../../reconcile/cluster/cluster-state.repository';
+import { MachineKubernetes } from '../../../domain/planner/model/stored/machine-upgrade';
+import { readColumn } from '../../../database/statements/json-columns';
 
 type Tx = Prisma.TransactionClient;
 

@@ -1,8 +1,8 @@
 /** The `doctor` check for work that waits for a worker. */
-import { BULK_WAITS_SINCE, URGENT_WAITS_SINCE } from '../../database/statements/queue-classes';
-import { counted } from '../../domain/shared/counted';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import type { ConfigValues } from '../../platform/config/config';
+import { BULK_WAITS_SINCE, URGENT_WAITS_SINCE } from '../../../database/statements/queue-classes';
+import { counted } from '../../../domain/shared/counted';
+import { withClient } from '../database-checks';
+import type { ConfigValues } from '../../../platform/config/config';
 
 const LATE_SECONDS = 30;
 

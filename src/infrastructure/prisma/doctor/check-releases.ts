@@ -1,8 +1,8 @@
 /** The `doctor` check for release catalogs that are not refreshed. */
-import { warnOfCatalogue, type FeedState } from '../../domain/versions/stale-catalogues';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import { KUBERNETES_FEED } from '../../modules/releases/ports/release-feed';
-import type { ConfigValues } from '../../platform/config/config';
+import { warnOfCatalogue, type FeedState } from '../../../domain/versions/stale-catalogues';
+import { withClient } from '../database-checks';
+import { KUBERNETES_FEED } from '../../../modules/releases/ports/release-feed';
+import type { ConfigValues } from '../../../platform/config/config';
 
 export async function findStaleCatalogues(values: ConfigValues): Promise<string | undefined> {
   const { rows } = await withClient(values.DATABASE_SYSTEM_URL, (client) =>

@@ -1,9 +1,9 @@
 /** The `doctor` check that workers run their periodic jobs, and keep up with the journal and the outbox. */
-import { findStalledJobs } from '../../infrastructure/bullmq/periodic-jobs';
-import { connectQueues } from '../../infrastructure/bullmq/queue-connection';
-import { findFutureSchedules } from '../../infrastructure/prisma/clock/future-schedules';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import { ConfigError, sessionUrls, type ConfigValues } from '../../platform/config/config';
+import { findStalledJobs } from '../../bullmq/periodic-jobs';
+import { connectQueues } from '../../bullmq/queue-connection';
+import { findFutureSchedules } from '../clock/future-schedules';
+import { withClient } from '../database-checks';
+import { ConfigError, sessionUrls, type ConfigValues } from '../../../platform/config/config';
 
 const BEHIND_MINUTES = 5;
 

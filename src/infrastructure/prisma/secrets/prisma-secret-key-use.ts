@@ -1,5 +1,5 @@
-import { SecretKeyUse, type KeyUse } from '../../modules/installation/installation-state';
-import type { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { SecretKeyUse, type KeyUse } from '../../../modules/installation/installation-state';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 export class PrismaSecretKeyUse extends SecretKeyUse {
   constructor(

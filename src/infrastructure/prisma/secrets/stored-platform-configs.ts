@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
-import { operatorPatch, readOperatorPatch } from '../../domain/platform-config/operator-patch';
+import type { WeightedPatch } from '../../../domain/machine-config/machine-config-input';
+import { operatorPatch, readOperatorPatch } from '../../../domain/platform-config/operator-patch';
 import {
   configForNewCluster,
   differsFor,
@@ -9,10 +9,10 @@ import {
   type ClusterKind,
   type ConfigCandidate,
   type PlatformConfig,
-} from '../../domain/platform-config/platform-config';
-import { PlatformConfigs, type ConfiguredCluster } from '../../reconcile/ports/platform-configs';
-import type { SecretRepository } from '../../reconcile/ports/secret.repository';
-import type { SystemPrisma } from '../../database/prisma/prisma-clients';
+} from '../../../domain/platform-config/platform-config';
+import { PlatformConfigs, type ConfiguredCluster } from '../../../reconcile/ports/platform-configs';
+import type { SecretRepository } from '../../../reconcile/ports/secret.repository';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 
 const secretName = (patchDigest: string): string => `operator-patch/${patchDigest}`;
 

@@ -1,17 +1,21 @@
 /** After a platform restore, adds the etcd backups that are in the store but in no record. */
-import { damageOf } from '../../domain/backups/evaluate-damage';
-import { isOfFormerEtcd } from '../../domain/backups/is-of-former-etcd';
-import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
-import { counted } from '../../domain/shared/counted';
-import { recountNewest } from '../../database/statements/backup-status';
-import { readNullable } from '../../database/statements/json-columns';
-import type { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { BackupArchive, type BackupName, type StoredSnapshot } from '../../reconcile/backup/backup-archive';
-import type { BackupKeys } from '../../reconcile/backup/backup-keys';
-import { timeOf } from '../../reconcile/backup/platform-archive';
-import type { BackupStore } from '../../reconcile/ports/backup-store';
-import { reasonOf } from '../../reconcile/runtime/reason-of';
-import { RestoreView } from '../../domain/planner/model/stored/backups';
+import { damageOf } from '../../../domain/backups/evaluate-damage';
+import { isOfFormerEtcd } from '../../../domain/backups/is-of-former-etcd';
+import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { counted } from '../../../domain/shared/counted';
+import { recountNewest } from '../../../database/statements/backup-status';
+import { readNullable } from '../../../database/statements/json-columns';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import {
+  BackupArchive,
+  type BackupName,
+  type StoredSnapshot,
+} from '../../../reconcile/backup/backup-archive';
+import type { BackupKeys } from '../../../reconcile/backup/backup-keys';
+import { timeOf } from '../../../reconcile/backup/platform-archive';
+import type { BackupStore } from '../../../reconcile/ports/backup-store';
+import { reasonOf } from '../../../reconcile/runtime/reason-of';
+import { RestoreView } from '../../../domain/planner/model/stored/backups';
 
 export interface EtcdBackupTools {
   readonly system: SystemPrisma;

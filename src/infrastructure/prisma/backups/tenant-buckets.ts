@@ -1,18 +1,18 @@
-import { DomainError } from '../../domain/shared/errors';
-import { BackupBuckets, type BucketPlace } from '../../modules/backups/backup-buckets';
-import type { AuditBuckets } from '../../modules/logs/audit-delivery';
-import { newId } from '../../platform/ids';
-import { guardedAgents } from '../../platform/network/guarded-agents';
-import type { OpenNetworks } from '../../platform/network/open-networks';
-import { within } from '../../platform/within';
-import type { BackupStore } from '../../reconcile/ports/backup-store';
-import type { SecretRepository } from '../../reconcile/ports/secret.repository';
-import type { SystemPrisma } from '../../database/prisma/prisma-clients';
-import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
-import { S3BackupStore } from './s3-backup-store';
-import { asBucketError, TenantBucketStore } from './tenant-bucket-store';
-import { describeBackupFailure } from '../../domain/backups/describe-failure';
-import { Prisma } from '../../generated/prisma/client';
+import { DomainError } from '../../../domain/shared/errors';
+import { BackupBuckets, type BucketPlace } from '../../../modules/backups/backup-buckets';
+import type { AuditBuckets } from '../../../modules/logs/audit-delivery';
+import { newId } from '../../../platform/ids';
+import { guardedAgents } from '../../../platform/network/guarded-agents';
+import type { OpenNetworks } from '../../../platform/network/open-networks';
+import { within } from '../../../platform/within';
+import type { BackupStore } from '../../../reconcile/ports/backup-store';
+import type { SecretRepository } from '../../../reconcile/ports/secret.repository';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import type { HttpProxy } from '../../../platform/network/proxy/http-proxy';
+import { S3BackupStore } from '../../backup/s3-backup-store';
+import { asBucketError, TenantBucketStore } from '../../backup/tenant-bucket-store';
+import { describeBackupFailure } from '../../../domain/backups/describe-failure';
+import { Prisma } from '../../../generated/prisma/client';
 
 /** Idle timeout, because a hanging backup holds a slot. */
 const IDLE_MS = 15_000;

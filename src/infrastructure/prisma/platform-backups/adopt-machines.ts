@@ -2,13 +2,13 @@
  * Adopts machines that the restored records lack. A machine that accepts a cluster's certificates belongs to that
  * cluster.
  */
-import { parseConfigDocuments, valueAt } from '../../domain/machine-config/config-document';
-import { DomainError } from '../../domain/shared/errors';
-import { adoptMachine, type UnknownMachine } from '../../infrastructure/prisma/providers/adopt-machine';
-import type { SystemPrisma } from '../../database/prisma/prisma-clients';
-import type { RecoveredCluster } from '../../infrastructure/prisma/platform-backups/prisma-recovered-clusters';
-import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
-import type { ConfiguredTarget, TalosMachines } from '../../reconcile/ports/talos-machines';
+import { parseConfigDocuments, valueAt } from '../../../domain/machine-config/config-document';
+import { DomainError } from '../../../domain/shared/errors';
+import { adoptMachine, type UnknownMachine } from '../providers/adopt-machine';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import type { RecoveredCluster } from './prisma-recovered-clusters';
+import type { ClusterSecrets } from '../../../reconcile/ports/cluster-secrets';
+import type { ConfiguredTarget, TalosMachines } from '../../../reconcile/ports/talos-machines';
 
 export interface AdoptionTools {
   readonly system: SystemPrisma;

@@ -1,8 +1,8 @@
 /** The Helm hook's checks that depend on whether the installation is new, which only its database knows. */
 import type { Command } from 'commander';
-import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { hasBackupStore } from '../../platform/config/backup-settings';
-import { ConfigError, loadConfig, type ConfigValues } from '../../platform/config/config';
+import { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { hasBackupStore } from '../../../platform/config/backup-settings';
+import { ConfigError, loadConfig, type ConfigValues } from '../../../platform/config/config';
 
 const NO_STORE =
   "a new installation needs a backup store, because losing the database would lose every cluster's CAs. " +

@@ -1,10 +1,14 @@
 /** The `doctor` checks of the platform's providers: whether they have agents, what those cannot do, and their faults. */
 import semver from 'semver';
-import { evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
-import { STRICT_AGENTS, TYPES_WITH_CHOICE, type IsolationChoice } from '../../domain/shared/isolation-choice';
-import { CLOCK_SKEW_MS } from '../../domain/shared/clock-skew';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import { ConfigError, type ConfigValues } from '../../platform/config/config';
+import { evaluateHeartbeat } from '../../../domain/providers/evaluate-heartbeat';
+import {
+  STRICT_AGENTS,
+  TYPES_WITH_CHOICE,
+  type IsolationChoice,
+} from '../../../domain/shared/isolation-choice';
+import { CLOCK_SKEW_MS } from '../../../domain/shared/clock-skew';
+import { withClient } from '../database-checks';
+import { ConfigError, type ConfigValues } from '../../../platform/config/config';
 
 interface AgentRow {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** The `doctor` check for clusters whose health nobody watches. */
-import { counted } from '../../domain/shared/counted';
-import { firstFew } from '../../domain/shared/first-few';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import { ConfigError, type ConfigValues } from '../../platform/config/config';
+import { counted } from '../../../domain/shared/counted';
+import { firstFew } from '../../../domain/shared/first-few';
+import { withClient } from '../database-checks';
+import { ConfigError, type ConfigValues } from '../../../platform/config/config';
 
 /** A cluster that is being created or deleted may have no machine to probe while its reconciles fail or are queued. */
 const UNPROBED = `

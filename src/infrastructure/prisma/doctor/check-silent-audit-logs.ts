@@ -1,7 +1,7 @@
 /** The `doctor` check for clusters whose API servers cannot deliver their audit events. */
-import { counted } from '../../domain/shared/counted';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import type { ConfigValues } from '../../platform/config/config';
+import { counted } from '../../../domain/shared/counted';
+import { withClient } from '../database-checks';
+import type { ConfigValues } from '../../../platform/config/config';
 
 const MOST_NAMED = 5;
 

@@ -1,8 +1,8 @@
-import { DomainError } from '../../domain/shared/errors';
-import { newId } from '../../platform/ids';
-import { SecretRepository, type PutOptions } from '../../reconcile/ports/secret.repository';
-import type { SystemPrisma } from '../../database/prisma/prisma-clients';
-import type { WrappingKey } from './envelope';
+import { DomainError } from '../../../domain/shared/errors';
+import { newId } from '../../../platform/ids';
+import { SecretRepository, type PutOptions } from '../../../reconcile/ports/secret.repository';
+import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import type { WrappingKey } from '../../secrets/envelope';
 
 const ROTATED_AT_ONCE = 100;
 

@@ -1,8 +1,8 @@
 /** How many PostgreSQL connections the servers can open. Each publishes its own number in `application_name`. */
 import { randomBytes } from 'node:crypto';
-import { RELEASE_SUFFIX } from '../database/other-releases';
-import { withClient } from '../infrastructure/prisma/database-checks';
-import type { Config, ConfigValues } from '../platform/config/config';
+import { RELEASE_SUFFIX } from '../../database/other-releases';
+import { withClient } from './database-checks';
+import type { Config, ConfigValues } from '../../platform/config/config';
 
 /** Sessions outside the pools, for notifications, locks and the system pool's reserve. */
 const SESSIONS = { process: 3, worker: 10 };

@@ -1,9 +1,9 @@
 /** The `doctor` check for managed control planes through which a tenant can reach the platform's machines or network. */
-import { IS_EXPOSED } from '../../database/statements/exposed-clusters';
-import { managedDefaults, type InstallationProfile } from '../../domain/clusters/installation-profile';
-import { counted } from '../../domain/shared/counted';
-import { withClient } from '../../infrastructure/prisma/database-checks';
-import type { ConfigValues } from '../../platform/config/config';
+import { IS_EXPOSED } from '../../../database/statements/exposed-clusters';
+import { managedDefaults, type InstallationProfile } from '../../../domain/clusters/installation-profile';
+import { counted } from '../../../domain/shared/counted';
+import { withClient } from '../database-checks';
+import type { ConfigValues } from '../../../platform/config/config';
 
 interface Findings {
   readonly profile: InstallationProfile | null;
