@@ -17,6 +17,8 @@ import { clusterRows } from '../support/cluster-rows';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { keepGoodPatches } from '../../src/database/statements/write-cluster-parts';
+import type { GivenStatus } from '../support/a-report';
+import { writeReports } from '../support/write-reports';
 
 const MINUTE = 60_000;
 const HOLD = JSON.stringify({ by: 'ann', at: new Date(), reason: 'sale' });
@@ -34,6 +36,8 @@ let upgrades: ConfigUpgrades;
 let configs: StoredPlatformConfigs;
 let staff: string;
 let now: Date;
+/** By cluster name, what its machines would show. */
+let facts: Record<string, Partial<GivenStatus>>;
 /** The clusters in rollout order. */
 let a = '';
 let b = '';
@@ -59,9 +63,9 @@ afterAll(() => api.close());
 /** Each test starts with three clusters of the previous release, which had the patch `old`. */
 beforeEach(async () => {
   now = new Date();
+  facts = {};
   await api.sql.query(`
     TRUNCATE fleet_upgrades, fleet_upgrade_clusters, platform_configs, platform_freezes;
-    DELETE FROM machines;
     UPDATE tenants SET suspension = NULL;
     UPDATE clusters SET platform_config_id = NULL, pause = NULL, restore = NULL, delete_requested_at = NULL,
       upgrade_retried_at = NULL, hidden_nodes = false, bootstrapped_at = now(),
@@ -86,6 +90,7 @@ async function startWorker(mark: string, startedAt = new Date(now.getTime() + 1)
 async function tick(minutes = 1): Promise<void> {
   now = new Date(now.getTime() + minutes * MINUTE);
   await upgrades.plan(now);
+  await writeReports(api, now, facts);
   await runner.poll(now);
 }
 
@@ -405,6 +410,7 @@ test.each(OBSTACLES)(
   'a cluster that %s after it began does not stall its stage',
   async (_title, assignment, value) => {
     await startWorker('new');
+    await report([a], 'Applying');
     await change(a, assignment, value);
     await tick();
     expect(await patches()).toMatch(/ new old$/);
@@ -519,14 +525,10 @@ test.each([
   ['has led on no member is done, and another takes its place', {}, 'new new old'],
 ])('a first cluster whose controller manager %s', async (_, proof, expected) => {
   await startWorker('new');
-  for (const run of [{}, proof]) {
-    await addMachine(a);
-    const runs = {
-      'kube-apiserver': { changedAt: now },
-      'kube-controller-manager': { changedAt: now, ...run },
-    };
-    await api.sql.query(`UPDATE machines SET history = $1 WHERE coalesce(history, '{}') = '{}'`, [{ runs }]);
-  }
+  const members = [{}, proof].map((run) => ({
+    history: { runs: { 'kube-controller-manager': { changedAt: now, ...run } } },
+  }));
+  facts[a] = { members };
   await report([a]);
   await tick();
   expect(await patches()).toBe(expected);
@@ -546,14 +548,6 @@ test.each([
   expect(kept.rowCount).toBe(saved);
 });
 
-async function addMachine(name: string): Promise<void> {
-  await api.sql.query(
-    `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id)
-     SELECT gen_random_uuid(), tenant_id, gen_random_uuid(), '', '', id FROM clusters WHERE name = $1`,
-    [name],
-  );
-}
-
 test.each([
   ['leases', 'Running', 'new old old'],
   ['drains', 'Halted', 'old old old'],
@@ -562,12 +556,7 @@ test.each([
   async (blocked, state, expected) => {
     await startWorker('new');
     await report([a], 'AllApplied', 'Degraded');
-    await addMachine(a);
-    const facts = { blockingWebhooks: [{ configuration: 'policy', blocks: [blocked] }] };
-    await api.sql.query('UPDATE machines SET facts = $1, history = $2', [
-      facts,
-      { konnectivityKilledAt: now },
-    ]);
+    facts[a] = { hasLeaseWebhook: blocked === 'leases', konnectivityKilledAt: now.toISOString() };
     await tick(6);
     expect([await patches(), await runs()]).toMatchObject([expected, [{ state }]]);
   },
@@ -575,13 +564,10 @@ test.each([
 
 /** Reports a failed config of a cluster whose latest rollback was during kills that have long ended. */
 async function failAfterKills(name: string, reason = 'ConfigRolledBack'): Promise<void> {
-  await addMachine(name);
-  const rejection = { hash: 'h', message: '', at: now, rolledBack: true, duringKills: true };
-  await api.sql.query('UPDATE machines SET config_rejection = $1', [rejection]);
+  const rejection = { hash: 'h', message: '', at: now, rolledBack: true, duringKills: true } as const;
   // Another machine has rejected its first config since.
-  await addMachine(name);
-  const later = { hash: 'h', message: '', at: new Date(now.getTime() + 1), rejectedAtOnce: true };
-  await api.sql.query('UPDATE machines SET config_rejection = $1 WHERE config_rejection IS NULL', [later]);
+  const later = { hash: 'h', message: '', at: new Date(now.getTime() + 1), rejectedAtOnce: true } as const;
+  facts[name] = { members: [{ configRejection: rejection }, { configRejection: later }] };
   await report([name], reason);
   await tick();
 }
@@ -618,10 +604,8 @@ test('a first cluster without agents keeps the patch while its konnectivity serv
   await report([a]);
   const lost = { type: 'KonnectivityReady', status: 'False', reason: 'AgentsDisconnected', message: '' };
   await change(a, 'conditions = conditions || $2', JSON.stringify([{ ...lost, lastTransitionTime: now }]));
-  await addMachine(a);
   async function killFor(minutes: number): Promise<void> {
-    const history = { konnectivityKilledAt: new Date(now.getTime() + minutes * MINUTE) };
-    await api.sql.query('UPDATE machines SET history = $1', [history]);
+    facts[a] = { konnectivityKilledAt: new Date(now.getTime() + minutes * MINUTE).toISOString() };
     await tick(minutes);
   }
   await killFor(30);

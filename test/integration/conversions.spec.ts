@@ -1,6 +1,7 @@
 /** The rollout of a conversion, through the API and the job. The reconciler's part is in `test/world` and `test/e2e`. */
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { writeReports } from '../support/write-reports';
 
 const HOUR_MS = 3_600_000;
 
@@ -54,6 +55,7 @@ beforeEach(async () => {
 /** Runs the job, and returns the cluster's label and message in the rollout. */
 async function advance(id: string, hours = 0): Promise<string> {
   now = new Date(now.getTime() + 20_000 + hours * HOUR_MS);
+  await writeReports(api);
   await api.app.get(FleetUpgradeRunner).poll(now);
   const [{ label, message }] = (await asOperator('GET', `fleet/upgrades/${id}/clusters`)).body.items;
   return [label, message].filter(Boolean).join(': ');

@@ -2,6 +2,7 @@
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { eventually } from '../support/reconcile-fixture';
+import { writeReports } from '../support/write-reports';
 
 const TEMPLATE = (name: string, talos = 'v1.8.2'): string =>
   `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.31.1\ntalos:\n  version: ${talos}\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: m\n`;
@@ -45,6 +46,7 @@ const read = async (id: string): Promise<Answered['body']> =>
 
 async function until(what: string, id: string, isSo: (run: Answered['body']) => boolean): Promise<void> {
   await eventually(what, async () => {
+    await writeReports(api);
     await runner.poll(new Date());
     return isSo(await read(id));
   });
@@ -208,6 +210,7 @@ test('a failed canary halts the fleet upgrade until it is resumed', async () => 
 
   await settle('RolledBack', 'Upgrading');
   await until('it halts', run.id, ({ state }) => state === 'Halted');
+  await writeReports(api);
   await runner.poll(new Date());
   expect((await read(run.id)).message).toBe(`0 of 4 clusters upgraded; ${order[0]}: RolledBack in words`);
   await settle();

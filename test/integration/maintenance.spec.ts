@@ -14,6 +14,7 @@ import { queueNotifications } from '../../src/modules/notifications/queue-notifi
 import { RefreshReleases } from '../../src/modules/releases/refresh-releases';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { fixSupportDate } from '../support/support-date';
+import { writeReports } from '../support/write-reports';
 
 const HOUR = 3_600_000;
 const windowIn = (hours: number): string =>
@@ -77,6 +78,7 @@ async function settle(reason = 'AllAtVersion', type = 'KubernetesUpToDate'): Pro
 async function tick(hours = 0): Promise<void> {
   await api.sql.query('UPDATE fleet_upgrades SET claimed_until = NULL');
   await patches.plan(new Date(Date.now() + hours * HOUR));
+  await writeReports(api);
   await runner.poll(new Date(Date.now() + hours * HOUR));
 }
 

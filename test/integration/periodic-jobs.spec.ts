@@ -28,6 +28,7 @@ import type { TestDatabase } from '../support/database';
 import { flushQueue, queueBackend } from '../support/queue-backend';
 import { eventually, FakeReconciler, silent } from '../support/reconcile-fixture';
 import { startWorker, stopWorker } from '../support/worker';
+import { writeReports } from '../support/write-reports';
 
 const HOUR = 3_600_000;
 const reconciler = new FakeReconciler();
@@ -398,6 +399,7 @@ describe('fleet upgrades in a worker without the api role', () => {
           `UPDATE clusters SET bootstrapped_at = now(), observed_generation = generation, state = 'Ready', conditions = $1`,
           [JSON.stringify(conditions)],
         );
+        await writeReports(api);
         const body = { talosVersion: `v1.8.${(patch += 1)}`, reason: 'a fix' };
         const run = await api.send('POST', 'fleet/upgrades', {
           token: await api.token('platform', 'platform-admin'),

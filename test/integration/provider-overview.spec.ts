@@ -16,6 +16,7 @@ import {
   type TestApi,
 } from '../support/api';
 import { aHost } from '../support/capacity';
+import { writeReports } from '../support/write-reports';
 
 const BACKUP_AT = '2026-06-01T12:00:00Z';
 const OUTAGE = { since: BACKUP_AT, probes: 9, confirmed: true };
@@ -81,6 +82,7 @@ beforeEach(async () => {
       verdict = jsonb_build_object('status', CASE name WHEN 'dead' THEN 'unavailable' ELSE 'available' END,
                                    'reason', 'Serving', 'message', '', 'actor', 'nobody', 'next', ''),
       backup = jsonb_build_object('failures', 0, 'newest', jsonb_build_object('id', id, 'takenAt', '${BACKUP_AT}'))`);
+  await writeReports(api);
   await place('dead', SOURCE);
   await place('alive', SOURCE);
   await asOperator('PUT', 'fleet/provider-aliases/default', { provider: 'rack-two' });

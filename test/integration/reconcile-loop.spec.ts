@@ -19,6 +19,7 @@ import {
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../src/domain/versions/running-versions';
 import { WorkerLags } from '../../src/domain/shared/worker-lags';
+import { reportOf } from '../support/a-report';
 
 interface JournalRow {
   type: string;
@@ -411,6 +412,7 @@ describe('reconcile loop', () => {
       stuck: [],
       verdict: NOT_PROBED,
       runningVersions: NONE_RUNNING,
+      changeReport: reportOf({ state: 'Ready', conditions: [] }, new Date()),
       observedGeneration: 1,
       settledChanges: 0,
       events: [],

@@ -11,6 +11,7 @@ import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-u
 import { PatchUpgrades } from '../../src/modules/maintenance/patch-upgrades';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
+import { writeReports } from '../support/write-reports';
 
 type Kind = 'versions' | 'patch' | 'config' | 'drain' | 'lostSite';
 const REASON = 'the first rack is old';
@@ -105,6 +106,7 @@ const START: Readonly<Record<Kind, (terms?: object) => Promise<unknown>>> = {
 
 async function runJob(seconds = 20): Promise<void> {
   now = new Date(now.getTime() + seconds * 1000);
+  await writeReports(api);
   await api.app.get(FleetUpgradeRunner).poll(now);
 }
 

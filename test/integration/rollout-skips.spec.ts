@@ -3,6 +3,7 @@ import { QueryBus } from '@nestjs/cqrs';
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { PlanUpgrade } from '../../src/modules/upgrades/plan-upgrade.query';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { writeReports } from '../support/write-reports';
 
 let api: TestApi;
 let operator: string;
@@ -28,6 +29,7 @@ const settle = (): Promise<unknown> =>
 /** Every cluster finishes its upgrade between two runs of the job. */
 async function runToEnd(id: string): Promise<Answered['body']> {
   for (let run = 0; run < 6; run += 1) {
+    await writeReports(api);
     await api.app.get(FleetUpgradeRunner).poll(new Date());
     await settle();
   }
@@ -48,6 +50,7 @@ test('a Kubernetes patch release leaves a cluster of the previous minor version 
     code: 'FLEET_UPGRADE_EMPTY',
     help: expect.stringContaining('--include-minor'),
   });
+  await writeReports(api);
   await api.app.get(FleetUpgradeRunner).poll(new Date());
   expect(await rowsOf(version)).toEqual([{ version: '1.35.0' }]);
 

@@ -2,6 +2,10 @@
 import { FleetUpgradeRunner } from '../../src/modules/fleet-upgrades/run-fleet-upgrades';
 import { FleetRepository } from '../../src/modules/fleet/fleet.repository';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import type { GivenStatus } from '../support/a-report';
+import { writeReports } from '../support/write-reports';
+import type { FailedRelease } from '../../src/domain/planner/model/failed-changes';
+import { A_SPEC } from '../support/a-cluster';
 
 const template = (name: string): string =>
   `kind: Cluster\nname: ${name}\nkubernetes: {version: v1.31.1}\ntalos: {version: v1.8.2}\n---\nkind: ControlPlane\nmanaged: {enabled: true, size: m}\n`;
@@ -11,6 +15,8 @@ let api: TestApi;
 let runner: FleetUpgradeRunner;
 let staff: string;
 let now: Date;
+/** By cluster name, what its machines would show. */
+let facts: Record<string, Partial<GivenStatus>>;
 let runId: string;
 
 /** The clusters have unique names. `bad` and `spare` belong to acme, and `good` and `last` to globex. */
@@ -30,11 +36,11 @@ afterAll(() => api.close());
 
 beforeEach(async () => {
   now = new Date();
+  facts = {};
   await api.sql.query(`
-    DELETE FROM fleet_upgrade_clusters; DELETE FROM fleet_upgrades; DELETE FROM machines; DELETE FROM cluster_machines;
+    DELETE FROM fleet_upgrade_clusters; DELETE FROM fleet_upgrades;
     UPDATE clusters SET spec = jsonb_set(spec - 'maintenanceWindow', '{talosVersion}', '"1.8.2"'), bootstrapped_at = now(),
-      observed_generation = generation, state = 'Ready', conditions = '[]', stuck = '[]', explain = '{}', health_checks = NULL,
-      failed_changes = NULL`);
+      observed_generation = generation, state = 'Ready', conditions = '[]'`);
 });
 
 async function start(more: object = {}): Promise<void> {
@@ -49,6 +55,7 @@ async function start(more: object = {}): Promise<void> {
 
 async function tick(minutes = 1): Promise<void> {
   now = new Date(now.getTime() + minutes * 60_000);
+  await writeReports(api, now, facts);
   await runner.poll(now);
 }
 
@@ -59,11 +66,11 @@ const change = (name: string, assignment: string, ...values: unknown[]): Promise
   ]);
 
 /** Writes the status that a reconcile would. */
-const report = (name: string, reason: string, ...others: string[]): Promise<unknown> =>
+const report = (name: string, reason: string): Promise<unknown> =>
   change(
     name,
     'observed_generation = generation, conditions = $2',
-    ['TalosUpToDate', ...others].map((type) => ({
+    ['TalosUpToDate'].map((type) => ({
       type,
       status: 'False',
       reason,
@@ -74,13 +81,7 @@ const report = (name: string, reason: string, ...others: string[]): Promise<unkn
 
 async function rollBack(name: string, owner: 'acme' | 'globex' | 'platform'): Promise<void> {
   await report(name, 'RolledBack');
-  await change(name, 'stuck = $2', [{ kind: 'Machine', name: 'w-1', waitsFor: 'RolledBack' }]);
-  await api.sql.query(
-    `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id, machine_set_id, hostname)
-     SELECT gen_random_uuid(), $2, c.name, '', '', c.id, s.id, 'w-1'
-     FROM clusters c JOIN machine_sets s ON s.cluster_id = c.id WHERE c.name = $1`,
-    [name, api.tenantIds[owner]],
-  );
+  facts[name] = { ...facts[name], failedOn: [owner === 'platform' ? 'managed' : 'tenant'] };
   await tick();
 }
 
@@ -115,35 +116,20 @@ test.each([
   "a halt on a managed machine, with the %s's failure of Talos %s on record, leaves the upgrade to 1.8.3 %s",
   async (cause, talosVersion, state, clusters) => {
     await start();
-    await change('bad', 'failed_changes = $2', { release: { cause, talosVersion, at: now } });
+    const release = { cause, talosVersion, at: now } as FailedRelease;
+    facts['bad'] = { stored: { spec: { ...A_SPEC, talosVersion: '1.8.3' }, failedChanges: { release } } };
     await rollBack('bad', 'platform');
     expect([(await read()).state, await begun()]).toEqual([state, clusters]);
   },
 );
 
-test.each<[string, () => Promise<unknown>]>([
+test.each<[string, () => unknown]>([
   ['is short of machines', () => change('bad', `state = 'Scaling'`)],
   ['was changed by its tenant', () => change('bad', 'generation = generation + 1')],
-  [
-    'fails a health check',
-    () =>
-      change(
-        'bad',
-        'explain = $2, health_checks = $3',
-        { refused: [{ reason: 'HealthCheckNotPassed' }] },
-        { results: [{ state: 'failed' }] },
-      ),
-  ],
+  ['fails a health check', () => (facts['bad'] = { failsHealthCheck: true })],
   [
     'has an upgraded control plane and a worker that is down',
-    async () => {
-      await report('bad', 'Upgrading', 'WorkersReady');
-      await api.sql.query(
-        `INSERT INTO cluster_machines (id, tenant_id, cluster_id, set_name, name, role, managed, state, ready, talos_version, kubernetes_version, message, conditions)
-         SELECT gen_random_uuid(), tenant_id, id, 'cp', 'cp-1', 'control-plane', true, 'Running', true, '1.8.3', '1.31.1', '', '[]'
-         FROM clusters WHERE name = 'bad'`,
-      );
-    },
+    () => (facts['bad'] = { remainingWorkers: 'blocked' }),
   ],
 ])("a canary that %s gives its place to another tenant's cluster", async (_, trouble) => {
   await start();
@@ -185,4 +171,44 @@ test('a fleet upgrade that overrides windows continues a half-upgraded cluster, 
     `SELECT requested_changes > settled_changes AS requested, maintenance #>> '{override,reason}' AS reason FROM clusters WHERE name = 'bad'`,
   );
   expect([rows, await begun()]).toEqual([[{ requested: true, reason: 'fix' }], ['bad']]);
+});
+
+describe('a canary that is done', () => {
+  async function finishCanary(): Promise<void> {
+    await start({ soakSeconds: 600 });
+    await change('bad', 'observed_generation = generation');
+    await tick();
+  }
+  const later = (): Promise<void> => runner.poll(new Date(now.getTime() + 3_600_000));
+
+  test.each([
+    ['is missing', `UPDATE clusters SET change_report = NULL WHERE name = 'bad'`],
+    [
+      'is about another platform config',
+      `UPDATE clusters SET platform_config_id = 'other' WHERE name = 'bad'`,
+    ],
+    [
+      'is not confirmed by a recent probe',
+      `INSERT INTO reconcile_keys (key, tenant_id, due_at)
+       SELECT 'cluster:' || id, tenant_id, now() - interval '6 minutes' FROM clusters WHERE name = 'bad'`,
+    ],
+  ])('opens no further stage while its report %s', async (_, statement) => {
+    await finishCanary();
+    await api.sql.query(statement);
+    await later();
+    expect([await begun(), (await read()).message]).toEqual([
+      ['bad'],
+      'stage 1 of 2: 1 of 4 clusters upgraded; the status of acme/bad is not current',
+    ]);
+    await api.sql.query('DELETE FROM reconcile_keys; UPDATE clusters SET platform_config_id = NULL');
+    await tick(61);
+    expect(await begun()).toEqual(ORDER);
+  });
+
+  test("holds up nobody while its report lags behind its tenant's changes", async () => {
+    await finishCanary();
+    await change('bad', 'generation = generation + 1');
+    await later();
+    expect(await begun()).toEqual(ORDER);
+  });
 });

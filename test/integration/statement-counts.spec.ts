@@ -10,6 +10,7 @@ import { createReconcileFixture, type ReconcileFixture } from '../support/reconc
 import { countStatements } from '../support/count-statements';
 import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../src/domain/versions/running-versions';
+import { reportOf } from '../support/a-report';
 
 const TEMPLATE = `kind: Cluster
 name: counted
@@ -72,6 +73,7 @@ describe('statements of a reconcile pass', () => {
     stuck: [],
     verdict: NOT_PROBED,
     runningVersions: NONE_RUNNING,
+    changeReport: reportOf({ state: 'Ready', conditions: [] }, new Date()),
     observedGeneration: 1,
     settledChanges: 0,
     operations: [],

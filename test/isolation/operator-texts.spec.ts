@@ -10,6 +10,7 @@ import { BLOCKED, down, pool, stored } from '../support/a-pool';
 import { ago, LATE, living } from '../support/a-running-control-plane';
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { anOperationRow, clusterRows } from '../support/cluster-rows';
+import { writeReports } from '../support/write-reports';
 
 const PLANTED = 'planted';
 const CLUSTER = 'tenants/acme/clusters/demo';
@@ -130,6 +131,7 @@ beforeAll(async () => {
   await api.sql.query(
     `UPDATE clusters SET bootstrapped_at = now(), observed_generation = generation, state = 'Ready'`,
   );
+  await writeReports(api);
   const rollout = await post('fleet/upgrades', staff, { talosVersion: '1.8.3', reason: 'a fix' });
   rolloutId = rollout['id'] ?? '';
   await api.app.get(FleetUpgradeRunner).poll(new Date());
@@ -152,7 +154,7 @@ async function reconcile(given: SnapshotBuilder): Promise<void> {
     cluster: { state: 'Ready', conditions, ...(upgradeHold && { upgradeHold }) },
     operations: [anOperationRow('upgrade')],
   });
-  const status = statusWrite(rows, plan, LATE);
+  const status = statusWrite({ rows, snapshot }, plan, LATE);
   const json = (...values: unknown[]): (string | null)[] =>
     values.map((value) => (value === undefined ? null : JSON.stringify(value)));
   const replacements = plan.steps.filter((step) => step.type === 'Remediate');
@@ -160,8 +162,19 @@ async function reconcile(given: SnapshotBuilder): Promise<void> {
   await api.sql.query('DELETE FROM operations; DELETE FROM events; DELETE FROM remediations');
   await api.sql.query(
     `UPDATE clusters SET state = $1, conditions = $2, explain = $3, stuck = $4, verdict = $5, pause = $6, upgrade_hold = $7,
-       observed_generation = generation`,
-    [plan.state, ...json(status?.conditions, plan.explain, plan.stuck, status?.verdict, pause, upgradeHold)],
+       observed_generation = generation, change_report = $8::jsonb || jsonb_build_object('generation', generation)`,
+    [
+      plan.state,
+      ...json(
+        status?.conditions,
+        plan.explain,
+        plan.stuck,
+        status?.verdict,
+        pause,
+        upgradeHold,
+        status?.changeReport,
+      ),
+    ],
   );
   await api.sql.query(
     `INSERT INTO events (id, tenant_id, cluster_id, type, reason, message)

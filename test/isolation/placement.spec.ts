@@ -11,6 +11,7 @@ import { InstallationRepository } from '../../src/modules/tenancy/installation.r
 import { newId } from '../../src/platform/ids';
 import { createTestApi, HIDDEN_PROVIDER, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { checkpoint, installUndoLog } from '../support/undo-log';
+import { writeReports } from '../support/write-reports';
 
 const REASON = 'the first rack is on fire';
 const SHAPE = {
@@ -69,6 +70,7 @@ async function place(name: string): Promise<void> {
     [newId(), name],
   );
   await api.sql.query(`UPDATE clusters SET state = 'Ready', observed_generation = generation`);
+  await writeReports(api);
 }
 
 beforeAll(async () => {

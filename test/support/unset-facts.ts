@@ -34,6 +34,7 @@ export const UNSET_CLUSTER_ROW = {
   observedPlatformConfigId: undefined,
   explain: undefined,
   verdict: undefined,
+  changeReport: undefined,
   runningVersions: undefined,
   gatewayPort: undefined,
   gatewayPortTriedAt: undefined,

@@ -6,6 +6,7 @@ import { withGuardedMutant, withMutant, type Mutant } from './mutants';
 import { FAILING_UPGRADE } from './outcomes/outcome-scenarios';
 import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import type { Result } from './report';
+import { BAD_CONFIG, BLOCKED_NODES } from './rollouts/rollout-scenarios';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 
 /** Mutants that show that a particular invariant can fail. Any invariant may catch the others. */
@@ -43,6 +44,8 @@ export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
   oldKeyDroppedAtOnce: 'acceptsRecentTokens',
   keysNeverOverlap: 'serversAcceptEachOther',
   restoreAlwaysAdvised: 'advisesNoRestoreWhileServing',
+  changeAlwaysBlamed: 'oneTenantHaltsNobody',
+  tenantAlwaysBlamed: 'haltsInFirstStage',
 };
 
 /** How many random scenarios are tried, besides the regression scenarios. */
@@ -51,6 +54,8 @@ const MAX_MUTANT_RUNS = 60;
 /** The incident, seed or scenario that is known to expose a mutant. It only saves time: the other scenarios are tried after it. */
 const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
   oldMachineLeavesAtOnce: FAILING_UPGRADE.scenario,
+  changeAlwaysBlamed: BLOCKED_NODES.scenario,
+  tenantAlwaysBlamed: BAD_CONFIG.scenario,
   requestedRebootUnchecked: 'repairAfterFault',
   requestedPowerCycleUnchecked: 'repairAfterFault',
   powerCycleNeverWithdrawn: 'faultAfterPowerCycleOrder',

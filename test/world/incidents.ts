@@ -37,6 +37,7 @@ import {
   returnToRelease,
   withdrawRelease,
 } from './outcomes/giving-up';
+import { blockControlPlaneNodes, fillEtcd } from './rollouts/tenant-faults';
 import { ageControlPlane } from './lifetimes/age-control-plane';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
@@ -136,6 +137,8 @@ const EPISODES = {
   crashControllerManager: toCluster(crashControllerManager),
   crowdProvider: toCluster(crowdProvider),
   refuseRollbacks: toCluster(refuseRollbacks),
+  fillEtcd: toCluster(fillEtcd),
+  blockControlPlaneNodes: toCluster(blockControlPlaneNodes),
   blockBoot,
   interruptUpgrade,
   loseSite: toCluster(loseSite),
@@ -308,6 +311,14 @@ export const INCIDENTS = {
 } satisfies Readonly<Record<string, Happening>>;
 
 export type IncidentKind = keyof typeof INCIDENTS;
+
+export interface Incident {
+  readonly at: number;
+  readonly kind: IncidentKind;
+  /** In [0, 1): selects the target and severity. */
+  readonly luck: number;
+}
+
 /** Incidents that time a fault against a step of the platform. */
 export const RACES = ['repairAfterFault', 'faultAfterPowerCycleOrder', 'joinerReturnsLate'] as const;
 /** Incidents in which the platform or its operator acts against a safeguard. */

@@ -56,6 +56,7 @@ import * as serviceGuard from '../../src/domain/planner/disruption/without-servi
 import * as successor from '../../src/domain/planner/observe/supply/observe-successor';
 import * as signingKey from '../../src/domain/planner/observe/changes/observe-signing-key';
 import * as keyDocuments from '../../src/domain/machine-config/render/key-documents';
+import * as blame from '../../src/domain/planner/observe/changes/blame';
 import * as lag from '../../src/domain/shared/worker-lags';
 
 interface Change {
@@ -393,6 +394,8 @@ export const MUTANTS = {
   localVolumesNotKept: [{ module: claims, by: { mayHoldClaims: () => false } }],
   oldKeyDroppedAtOnce: [{ module: signingKey, by: { keyWaitOf: () => undefined } }],
   keysNeverOverlap: [{ module: keyDocuments, by: { withKeyDocuments: (documents: unknown) => documents } }],
+  changeAlwaysBlamed: [{ module: blame, by: { findCause: () => ({ cause: 'mutant', blame: 'change' }) } }],
+  tenantAlwaysBlamed: [{ module: blame, by: { blameOf: () => 'tenant' } }],
   secondBootstrap: [
     {
       module: bootstrap,

@@ -14,6 +14,7 @@ import { OUTCOME_SCENARIOS } from './outcomes/outcome-scenarios';
 import { RECOVERY_REGRESSIONS } from './regressions/recovery-regressions';
 import { ROLLOUT_REGRESSIONS } from './regressions/rollout-regressions';
 import { REPAIR_REGRESSIONS } from './regressions/repair-regressions';
+import { STAGED_ROLLOUT_SCENARIOS } from './rollouts/rollout-scenarios';
 import { BROKEN_MEMBER_SCENARIOS } from './outcomes/broken-member-scenarios';
 
 export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
@@ -32,4 +33,5 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...NEVER_FIXED_SCENARIOS,
   ...BROKEN_MEMBER_SCENARIOS,
   ...REPLACEMENT_SCENARIOS,
+  ...STAGED_ROLLOUT_SCENARIOS,
 ];

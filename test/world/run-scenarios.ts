@@ -11,9 +11,10 @@ import { Report } from './report';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
 import { shrink } from './shrink';
 import { ALL_REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios';
+import { drawRollouts } from './rollouts/draw-rollouts';
 import { IDLE_SCENARIOS } from './lifetimes/idle-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--aged] [--idle] [--replacements] [--bundles] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--aged] [--idle] [--rollouts] [--replacements] [--bundles] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -30,6 +31,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --converted  give every drawn run a conversion to hidden nodes, not only some
   --aged       give every drawn run a control plane that is due for its renewal, not only some
   --idle       instead, run the scenarios in which nobody touches the clusters for months
+  --rollouts   instead, draw runs with a staged rollout of a config, a patch or versions over two tenants
   --spoiled    give every drawn run a bad release or a bad patch, not only some
   --replacements  instead, run each way to replace a machine, in each phase, with each fault and then each
                command; --seed and --histories choose a range of these cases
@@ -60,6 +62,7 @@ export async function main(words: readonly string[]): Promise<number> {
       converted: { type: 'boolean' },
       aged: { type: 'boolean' },
       idle: { type: 'boolean' },
+      rollouts: { type: 'boolean' },
       replacements: { type: 'boolean' },
       bundles: { type: 'boolean' },
       mutants: { type: 'boolean' },
@@ -84,7 +87,8 @@ export async function main(words: readonly string[]): Promise<number> {
   const regressions = values.seed === undefined ? REGRESSION_SCENARIOS : [];
   const drawn = drawScenarios(seed, histories, { ...values, dataDisks: values['data-disks'] });
   const usual = values.idle === true ? IDLE_SCENARIOS : [...regressions, ...drawn];
-  const listed = values.replacements === true ? listReplacements(values) : usual;
+  const staged = values.rollouts === true ? drawRollouts(seed, histories) : usual;
+  const listed = values.replacements === true ? listReplacements(values) : staged;
   const scenarios =
     values.course === undefined
       ? listed

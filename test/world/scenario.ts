@@ -7,7 +7,7 @@ import { replays } from './replay-invariant';
 import type { Row } from './database/match-row';
 import { findDelay } from './departures/delay-invariants';
 import { noteHolds } from './departures/wipe-invariants';
-import { INCIDENTS, type IncidentKind } from './incidents';
+import { INCIDENTS, type Incident, type IncidentKind } from './incidents';
 import { findOpenIncident } from './incident-invariant';
 import { watchAction } from './invariants';
 import { MISLEADING_FAULTS } from './misleading-faults';
@@ -39,14 +39,8 @@ import { Outcomes } from './outcomes/outcomes';
 import { replaceUnderFault, type ReplacementCase } from './replacements/replace-under-fault';
 import type { Action } from './universe/talos-api';
 import { passIdleMonths, type IdleMonths } from './lifetimes/idle-months';
+import { rollOut, ROLLOUT_AT_MS, type RolloutCase } from './rollouts/roll-out';
 import { takeChanges } from './lifetimes/take-changes';
-
-export interface Incident {
-  readonly at: number;
-  readonly kind: IncidentKind;
-  /** In [0, 1): selects the target and severity. */
-  readonly luck: number;
-}
 
 export interface Scenario {
   readonly seed: number;
@@ -71,6 +65,8 @@ export interface Scenario {
   readonly neverFixed?: readonly LaterCommand[];
   /** Once the clusters have converged, nobody touches them for months. They must then take changes. */
   readonly idle?: IdleMonths;
+  /** A staged rollout over all clusters. */
+  readonly rollout?: RolloutCase;
 }
 
 export interface NamedScenario {
@@ -112,8 +108,8 @@ const MAX_INTERVENTIONS = 3;
 /** After the first backup. */
 const REPLACEMENT_AT_MS = 6 * MINUTE;
 
-const needsBackups = ({ incidents, replacement, idle }: Scenario): boolean =>
-  (replacement ?? idle) !== undefined ||
+const needsBackups = ({ incidents, replacement, idle, rollout }: Scenario): boolean =>
+  (replacement ?? idle ?? rollout) !== undefined ||
   incidents.some(
     ({ kind }) => kind in PARTIAL_FAULTS || kind in MISLEADING_FAULTS || BACKED_UP.includes(kind),
   );
@@ -188,7 +184,11 @@ export class Simulation {
         void this.order(Promise.resolve(INCIDENTS[kind](this, luck)));
       });
     }
-    const { replacement } = scenario;
+    const { replacement, rollout } = scenario;
+    if (rollout !== undefined) {
+      this.faultsUntil = T0 + ROLLOUT_AT_MS + MINUTE;
+      clock.after(ROLLOUT_AT_MS, () => rollOut(this, rollout));
+    }
     if (replacement !== undefined) {
       this.faultsUntil = T0 + REPLACEMENT_AT_MS + MINUTE;
       clock.after(REPLACEMENT_AT_MS, () => void this.order(replaceUnderFault(this, replacement)));
@@ -353,7 +353,10 @@ export class Simulation {
   }
 
   get isUndisturbed(): boolean {
-    return this.scenario.incidents.length === 1 && this.scenario.replacement === undefined;
+    return (
+      this.scenario.incidents.length === 1 &&
+      (this.scenario.replacement ?? this.scenario.rollout) === undefined
+    );
   }
 
   get broken(): string | undefined {

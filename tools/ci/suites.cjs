@@ -232,6 +232,7 @@ const SUITES = [
       simulate(1300, 60, '--moved'),
       simulate(1400, 40, '--patched'),
       simulate(1, 200, '--replacements'),
+      simulate(1, 72, '--rollouts'),
     ],
     covers: [...RECONCILING, 'test/world/'],
     load: 'background',

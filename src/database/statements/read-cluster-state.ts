@@ -30,6 +30,7 @@ import { requestsOf, wasReshaped } from './request-rows';
 import { resolveSelectors } from './resolve-selectors';
 import { moveOf } from './move-row';
 import { StoredVerdict } from '../../domain/planner/model/verdict';
+import { ChangeReport } from '../../domain/planner/model/change-report';
 import { RunningVersions } from '../../domain/versions/running-versions';
 import { GrowthLimit } from '../../domain/planner/model/autoscaling-view';
 import { ASKED_FOR } from '../../domain/planner/observe/health/unhealthy-machines';
@@ -134,6 +135,7 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     explain: r.explain as unknown as ClusterRow['explain'],
     stuck: readColumn(r, 'stuck', StuckObjects),
     verdict: readNullable(r, 'verdict', StoredVerdict),
+    changeReport: readNullable(r, 'changeReport', ChangeReport),
     runningVersions: readNullable(r, 'runningVersions', RunningVersions),
     endpointHost: r.endpointHost,
     ...networkOf(r),

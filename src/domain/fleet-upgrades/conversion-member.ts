@@ -14,7 +14,7 @@ function checkConversion({ state, cluster: { move, held, isExposed } }: MemberCh
       move.state === 'running' ? 'its machines are being replaced' : 'the replacement is waiting';
     return { state: 'Upgrading', message: held ?? message };
   }
-  if (isExposed === false) {
+  if (!isExposed) {
     return { state: 'Done', message: '' };
   }
   if (state === 'Waiting') {

@@ -1,13 +1,13 @@
+import { memberOf, reportOf, type GivenCluster } from '../../../test/support/a-report';
 import type { HeldPeriod } from '../planner/model/verdict';
 import type { Condition } from '../shared/condition';
-import { evaluateConfigMember, isConfigParked, isFree, mayBlameConfig } from './evaluate-config-member';
-import { isLongDegraded, type MemberCluster } from './fleet-member';
+import { evaluateConfigMember, isConfigParked, whyConfigWaits } from './evaluate-config-member';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (minutes: number): string => new Date(NOW.getTime() - minutes * 60_000).toISOString();
 
 /** A cluster that got the config 20 minutes ago, and has had this false condition for the given minutes. */
-const lacking = (type: Condition['type'], reason: Condition['reason'], minutes: number): MemberCluster => ({
+const lacking = (type: Condition['type'], reason: Condition['reason'], minutes: number): GivenCluster => ({
   talosVersion: '1.13.5',
   kubernetesVersion: '1.36.3',
   state: 'Ready',
@@ -17,11 +17,14 @@ const lacking = (type: Condition['type'], reason: Condition['reason'], minutes: 
   conditions: [{ type, status: 'False', reason, message: reason, lastTransitionTime: ago(minutes) }],
 });
 
-const evaluate = (cluster: MemberCluster): ReturnType<typeof evaluateConfigMember> =>
+const isFree = (cluster: GivenCluster): boolean => whyConfigWaits(memberOf(cluster, NOW)) === undefined;
+const isParked = (cluster: GivenCluster): boolean => isConfigParked(memberOf(cluster, NOW), NOW);
+
+const evaluate = (cluster: GivenCluster): ReturnType<typeof evaluateConfigMember> =>
   evaluateConfigMember({
     state: 'Upgrading',
     message: '',
-    cluster,
+    cluster: memberOf(cluster, NOW),
     isParked: false,
     isAborted: false,
     isHalted: false,
@@ -54,7 +57,7 @@ test.each([
 
 describe('a cluster with a webhook on leases that has been degraded since it got the config', () => {
   const { conditions: blocked } = lacking('LeadersElected', 'BlockedByWebhook', 19);
-  const degraded = (conditions: readonly Condition[], killedMinutesAgo: number): MemberCluster => {
+  const degraded = (conditions: readonly Condition[], killedMinutesAgo: number): GivenCluster => {
     const cluster = lacking('Ready', 'MembersUnhealthy', 19);
     return {
       ...cluster,
@@ -78,7 +81,7 @@ describe('a cluster with a webhook on leases that has been degraded since it got
       "is the config's failure once that webhook is gone",
       { ...degraded([], 1), hasLeaseWebhook: false },
       'Failed',
-      undefined,
+      false,
     ],
   ])('%s', (_, cluster, state, isTenantFailure) => {
     const outcome = evaluate(cluster);
@@ -90,18 +93,18 @@ describe('a cluster with a webhook on leases that has been degraded since it got
   });
 
   test('does not count as long degraded in any rollout until 10 minutes after a kill', () => {
-    expect([1, 10].map((minutes) => isLongDegraded(degraded([], minutes), NOW))).toEqual([false, true]);
+    expect([1, 10].map((minutes) => 'outage' in reportOf(degraded([], minutes), NOW))).toEqual([false, true]);
   });
 });
 
 test.each([
-  [{ latestAt: ago(18), resumedAt: null }, 'Upgrading'],
-  [{ latestAt: ago(0), resumedAt: ago(4) }, 'Upgrading'],
-  [{ latestAt: ago(0), resumedAt: ago(5) }, 'Failed'],
+  [{ isObserved: false }, 'Upgrading'],
+  [{ resumedAt: ago(4) }, 'Upgrading'],
+  [{ resumedAt: ago(5) }, 'Failed'],
 ])(
   'a cluster that became degraded just before an outage of Quorate, with the probes %j, is %s',
   (probes, state) => {
-    const cluster = { ...lacking('Ready', 'MembersUnhealthy', 19), state: 'Degraded', probes };
+    const cluster = { ...lacking('Ready', 'MembersUnhealthy', 19), state: 'Degraded', ...probes };
     expect(evaluate(cluster)?.state).toBe(state);
   },
 );
@@ -109,7 +112,7 @@ test.each([
 test('a cluster whose webhook holds its agents is parked with the reason, and can get a later config', () => {
   const cluster = lacking('KonnectivityUpToDate', 'WebhookCanBlock', 19);
   expect(evaluate(cluster)).toEqual({ state: 'Upgrading', message: 'WebhookCanBlock' });
-  expect([isConfigParked(cluster, NOW), isFree(cluster)]).toEqual([true, true]);
+  expect([isParked(cluster), isFree(cluster)]).toEqual([true, true]);
 });
 
 test.each(['Applying', 'Waiting', 'OutsideWindow'] as const)(
@@ -121,7 +124,7 @@ test.each(['Applying', 'Waiting', 'OutsideWindow'] as const)(
 
 test('a cluster whose agents are restarting keeps its place', () => {
   const cluster = lacking('KonnectivityUpToDate', 'Applying', 19);
-  expect([evaluate(cluster)?.state, isConfigParked(cluster, NOW)]).toEqual(['Upgrading', false]);
+  expect([evaluate(cluster)?.state, isParked(cluster)]).toEqual(['Upgrading', false]);
 });
 
 describe('after a pause or a freeze that withheld steps', () => {
@@ -157,8 +160,8 @@ describe('after a pause or a freeze that withheld steps', () => {
 
   test('a cluster keeps its place in the stage, however long the hold was', () => {
     const cluster = { ...lacking('ConfigUpToDate', 'Applying', 120), begunAt: ago(120) };
-    expect(isConfigParked(cluster, NOW)).toBe(true);
-    expect(isConfigParked({ ...cluster, heldPeriods: [held(119, 0)] }, NOW)).toBe(false);
+    expect(isParked(cluster)).toBe(true);
+    expect(isParked({ ...cluster, heldPeriods: [held(119, 0)] })).toBe(false);
   });
 });
 
@@ -185,9 +188,19 @@ describe('a cluster that began 20 minutes ago, and whose config waited until 12 
 });
 
 test('a config that still waits is not blamed for a fault, and one that never waited is', () => {
-  const cluster = lacking('Ready', 'MembersUnhealthy', 11);
-  expect(mayBlameConfig({ ...cluster, configWait: { from: ago(20) } })).toBe(false);
-  expect(mayBlameConfig({ ...cluster, configWait: null })).toBe(true);
+  const cluster = { ...lacking('Ready', 'MembersUnhealthy', 11), state: 'Degraded' };
+  expect(reportOf({ ...cluster, configWait: { from: ago(20) } }, NOW).config.fault).toBeUndefined();
+  expect(reportOf(cluster, NOW).config.fault).toMatchObject({ blame: 'change' });
+});
+
+test('a config is not done while no machine answers, although the cluster was unready before it', () => {
+  const unready = lacking('Ready', 'MembersUnhealthy', 30);
+  const [applying] = lacking('ConfigUpToDate', 'NotSeenYet', 1).conditions;
+  const conditions = [...unready.conditions, { ...applying!, status: 'Unknown' } as const];
+  expect([evaluate(unready)?.state, evaluate({ ...unready, conditions })?.state]).toEqual([
+    'Done',
+    'Upgrading',
+  ]);
 });
 
 test.each([
@@ -195,13 +208,13 @@ test.each([
   [60, true],
 ])(
   'an unfinished cluster that began a day ago, and got its config %d minutes ago, is parked: %s',
-  (minutes, isParked) => {
+  (minutes, expected) => {
     const configWait = { from: ago(1440), until: ago(minutes) };
     const cluster = {
       ...lacking('KonnectivityReady', 'AgentsDisconnected', 30),
       begunAt: ago(1440),
       configWait,
     };
-    expect(isConfigParked(cluster, NOW)).toBe(isParked);
+    expect(isParked(cluster)).toBe(expected);
   },
 );

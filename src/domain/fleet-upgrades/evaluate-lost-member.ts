@@ -17,7 +17,7 @@ export function evaluateLostMember(drain: ProviderDrain, check: MemberCheck): Ou
   if (outcome === undefined || outcome.state === 'Upgrading') {
     return outcome;
   }
-  if (lastRestore === undefined || lastRestore === null || new Date(lastRestore.endedAt) < check.startedAt) {
+  if (lastRestore === undefined || new Date(lastRestore.endedAt) < check.startedAt) {
     return withoutRecordedRestore(outcome, check);
   }
   const { from, until } = lastRestore;
@@ -50,10 +50,10 @@ function withoutRecordedRestore(outcome: Outcome, check: MemberCheck): Outcome {
 }
 
 function whyGiveUp({ state, message, cluster, isAborted, startedAt, now }: MemberCheck): Outcome | undefined {
-  if (typeof cluster.newestBackupId !== 'string') {
+  if (cluster.newestBackupId === undefined) {
     return { state: 'Skipped', message: 'the cluster has no verified backup' };
   }
-  if (new Date(cluster.restoreCancelledAt ?? 0) >= startedAt) {
+  if (cluster.restoreCancelledAt !== undefined && cluster.restoreCancelledAt >= startedAt) {
     return { state: 'Skipped', message: 'its restore was cancelled' };
   }
   if (!isAborted && now.getTime() - startedAt.getTime() < CONSENT_MS) {
@@ -66,12 +66,12 @@ function whyGiveUp({ state, message, cluster, isAborted, startedAt, now }: Membe
 
 /** Undefined if the cluster is not being restored, and still needs it. */
 function progressOf({ from }: ProviderDrain, cluster: MemberCluster): Outcome | undefined {
-  const { isRestoring, isDown, move, held, providers } = cluster;
-  if (isRestoring === true) {
+  const { isRestoring, verdict, move, held, providers } = cluster;
+  if (isRestoring) {
     const halt = `; ${move?.message ?? ''}; repeat the declaration with another provider`;
     return { state: 'Upgrading', message: held ?? `restoring${move?.state === 'halted' ? halt : ''}` };
   }
-  if (providers?.includes(from) !== false || isDown === true) {
+  if (providers.includes(from) || verdict.status === 'unavailable') {
     return undefined;
   }
   const { leftRunning = [] } = move ?? {};

@@ -28,8 +28,8 @@ export function unlessAborted(begun: Outcome | undefined, check: MemberCheck): O
 
 function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck): Outcome | undefined {
   const { move, held, providers } = cluster;
-  const hasLeft = providers?.includes(from) === false;
-  if (move === undefined || move === null) {
+  const hasLeft = !providers.includes(from);
+  if (move === undefined) {
     return undefined;
   }
   // A drain takes the place of a conversion's move, which would keep the control plane where it is.
@@ -60,4 +60,4 @@ function checkMove({ from, to }: ProviderDrain, { state, cluster }: MemberCheck)
 /** Whether a begun move must not keep others waiting. */
 export const isMoveParked = ({ held, move, begunAt }: MemberCluster, now: Date): boolean =>
   held !== undefined ||
-  (move?.state === 'waiting' && now.getTime() - Date.parse(begunAt ?? move.at) >= WAITING_LIMIT_MS);
+  (move?.state === 'waiting' && now.getTime() - new Date(begunAt ?? move.at).getTime() >= WAITING_LIMIT_MS);

@@ -1,20 +1,14 @@
 /** The state of a cluster in the rollout of versions or of a patch release. */
-import { HALTS, STOPS, TALOS_STOPS } from '../planner/status/condition-queries';
-import type { Condition } from '../shared/condition';
+import type { Change } from '../planner/model/change-report';
 import {
-  degraded,
   done,
-  hasOverload,
-  isBlockedByWebhook,
-  isGivenUp,
-  isLongDegraded,
-  isStoppedByKill,
-  isOutsideWindow,
-  unfinishedUpgrades,
+  failed,
+  type MemberCause,
   type MemberCheck,
   type MemberCluster,
   type Outcome,
 } from './fleet-member';
+import { upgradeOf } from './member-waits';
 import type { VersionsRollout } from './rollout';
 import { isMinorUpgrade } from './version-changes';
 import type { AskedVersions } from '../versions/version-verdict';
@@ -24,8 +18,8 @@ export function evaluateVersionMember(
   { versions, overridesWindow, patchOnly }: Omit<VersionsRollout, 'kind'>,
   check: MemberCheck,
 ): Outcome | undefined {
-  const { state, cause, cluster, isParked, isAborted, now } = check;
-  const awaitsOverride = state === 'Waiting' && overridesWindow && isOutsideWindow(cluster);
+  const { state, cause, cluster, isParked, isAborted } = check;
+  const awaitsOverride = state === 'Waiting' && overridesWindow && mayAwaitWindow(versions, cluster);
   if (hasVersions(versions, cluster) && !awaitsOverride) {
     // The tenant started this upgrade on a degraded cluster, so it does not count as a failure.
     if (state === 'Waiting' && cause === 'Degraded') {
@@ -35,7 +29,7 @@ export function evaluateVersionMember(
         message: 'the cluster was already degraded, and its tenant is upgrading it',
       };
     }
-    const outcome = checkUpgrade(versions, cluster, now);
+    const outcome = checkUpgrade(versions, cluster);
     return outcome.state === 'Upgrading' && isAborted && isParked
       ? {
           state: 'Skipped',
@@ -60,16 +54,20 @@ export function evaluateVersionMember(
     : undefined;
 }
 
+/** Without a report, an upgrade that the rollout has not begun may be waiting for its window. */
+const mayAwaitWindow = (versions: AskedVersions, { report, begunAt }: MemberCluster): boolean =>
+  report === undefined ? begunAt === undefined : upgradeOf(versions, report).progress === 'deferred';
+
 /** The template may have returned from the target before the rollout saw how the upgrade ended. */
 function checkLeftTarget(
   { talosVersion }: AskedVersions,
-  { state, cluster, startedAt, now }: MemberCheck,
+  { state, cluster, startedAt }: MemberCheck,
 ): Outcome | undefined {
   const { end } =
-    cluster.talosReturns?.find(({ from, at }) => from === talosVersion && new Date(at) >= startedAt) ?? {};
+    cluster.talosReturns.find(({ from, at }) => from === talosVersion && new Date(at) >= startedAt) ?? {};
   if (end?.kind === 'halted') {
     const message = `${end.message}; the cluster is back on Talos ${cluster.talosVersion}`;
-    return { state: 'Failed', message, isTenantFailure: end.isTenantFailure || isTenantFault(cluster, now) };
+    return { state: 'Failed', message, isTenantFailure: end.isTenantFailure };
   }
   if (state !== 'Upgrading') {
     return undefined;
@@ -79,63 +77,28 @@ function checkLeftTarget(
     : { state: 'Skipped', cause: end.kind === 'aborted' ? 'Aborted' : 'Withdrawn', message: end.message };
 }
 
-const isTenantFault = (cluster: MemberCluster, now: Date): boolean =>
-  isBlockedByWebhook(cluster) || isStoppedByKill(cluster, now) || hasOverload(cluster);
-
-/** How an upgrade has ended that will not finish. A Talos upgrade that is not the rollout's own is not its failure. */
-function checkStop(
-  { talosVersion }: AskedVersions,
-  cluster: MemberCluster,
-  missing: readonly Condition[],
-  now: Date,
-): Outcome | undefined {
-  const stops = missing.filter(({ reason }) => STOPS.includes(reason));
-  const hasFailed = (cluster.failedOn ?? []).length > 0;
-  const stop = stops.find(({ reason }) => HALTS.includes(reason)) ?? stops[0];
-  if (stop === undefined) {
-    return undefined;
-  }
-  const { reason, message } = stop;
-  const isOfTalos = TALOS_STOPS.includes(reason);
-  if (isOfTalos && talosVersion === undefined) {
-    return { state: 'Skipped', cause: 'Unfinished', message };
-  }
-  if (reason === 'Aborted' || (reason === 'Withdrawn' && !hasFailed)) {
-    return { state: 'Skipped', cause: reason, message };
-  }
-  const isTenantFailure =
-    (isOfTalos && cluster.isTenantHalt === true) ||
-    failsOnOwnMachines(cluster) ||
-    isTenantFault(cluster, now);
-  return { state: 'Failed', message, isTenantFailure };
-}
+const SKIPS: Readonly<Partial<Record<Change['progress'], MemberCause>>> = {
+  blocked: 'Unfinished',
+  aborted: 'Aborted',
+  withdrawn: 'Withdrawn',
+};
 
 /** Evaluates a cluster whose spec has the target versions. */
-function checkUpgrade(versions: AskedVersions, cluster: MemberCluster, now: Date): Outcome {
-  const { isObserved, held } = cluster;
-  if (!isObserved) {
+function checkUpgrade(versions: AskedVersions, cluster: MemberCluster): Outcome {
+  const { report, held } = cluster;
+  if (report === undefined) {
     return { state: 'Upgrading', message: '' };
   }
-  const missing = unfinishedUpgrades(cluster).filter(
-    (one) => versions.talosVersion !== undefined || !isGivenUp(cluster, one),
-  );
-  const stopped = checkStop(versions, cluster, missing, now);
-  if (stopped !== undefined) {
-    return stopped;
+  const { progress, message, fault = report.outage } = upgradeOf(versions, report);
+  const cause = SKIPS[progress];
+  if (cause !== undefined) {
+    return { state: 'Skipped', cause, message };
   }
-  if (isLongDegraded(cluster, now)) {
-    return degraded(cluster);
+  if (fault !== undefined) {
+    return failed(cluster, fault);
   }
-  return missing.length === 0 && SERVING.includes(cluster.state)
-    ? done(cluster)
-    : { state: 'Upgrading', message: held ?? missing[0]?.message ?? '' };
+  return progress === 'done' ? done(report) : { state: 'Upgrading', message: held ?? message };
 }
-
-const SERVING: readonly string[] = ['Ready', 'Scaling'];
-
-/** Offered workers count as the tenant's, because its pods can break them. */
-const failsOnOwnMachines = ({ isSelfHosted, failedOn }: MemberCluster): boolean =>
-  isSelfHosted === true || failedOn?.includes('managed') === false;
 
 export const hasVersions = (
   { talosVersion, kubernetesVersion }: AskedVersions,

@@ -1,8 +1,9 @@
 /** How rollouts count a cluster whose Talos upgrade is given up. */
+import type { GivenCluster } from '../../../test/support/a-report';
 import { planRollout, type GivenRollout } from '../../../test/support/a-rollout';
 import type { Condition } from '../shared/condition';
 import type { AttemptEnd } from '../versions/talos-return';
-import type { MemberCluster, MemberState } from './fleet-member';
+import type { MemberState } from './fleet-member';
 import type { FleetUpgradePlan } from './plan-fleet-upgrade';
 
 const STARTED = new Date('2026-06-01T11:00:00Z');
@@ -10,7 +11,7 @@ const NOW = new Date('2026-06-01T12:00:00Z');
 const TALOS = { talosVersion: '1.13.6' };
 const KUBERNETES = { kubernetesVersion: '1.36.3' };
 
-const stopped = (reason: Condition['reason'], ...types: Condition['type'][]): Partial<MemberCluster> => ({
+const stopped = (reason: Condition['reason'], ...types: Condition['type'][]): Partial<GivenCluster> => ({
   conditions: ['TalosUpToDate' as const, ...types].map((type) => ({
     type,
     status: 'False',
@@ -20,7 +21,7 @@ const stopped = (reason: Condition['reason'], ...types: Condition['type'][]): Pa
   })),
 });
 
-const returned = (kind: AttemptEnd['kind'], isTenantFailure = false, at = NOW): Partial<MemberCluster> => ({
+const returned = (kind: AttemptEnd['kind'], isTenantFailure = false, at = NOW): Partial<GivenCluster> => ({
   talosVersion: '1.13.5',
   talosReturns: [
     { from: TALOS.talosVersion, at: at.toISOString(), end: { kind, message: kind, isTenantFailure } },
@@ -30,7 +31,7 @@ const returned = (kind: AttemptEnd['kind'], isTenantFailure = false, at = NOW): 
 function plan(
   target: Partial<GivenRollout>,
   state: MemberState,
-  more: Partial<MemberCluster>,
+  more: Partial<GivenCluster>,
 ): FleetUpgradePlan {
   const healthy = { state: 'Ready', isDeleting: false, isObserved: true, takesBack: true, conditions: [] };
   const cluster = { ...TALOS, ...KUBERNETES, ...healthy, ...more };
@@ -39,7 +40,7 @@ function plan(
   return planRollout({ ...terms, state: 'Running', members, ...target }, NOW);
 }
 
-test.each<[string, Partial<MemberCluster>, object, string]>([
+test.each<[string, Partial<GivenCluster>, object, string]>([
   ['was set back after a halt', returned('halted'), { state: 'Failed' }, 'Halted'],
   ['was set back after a halt on a worker', returned('halted', true), { isTenantFailure: true }, 'Succeeded'],
   ['was set back after an abort', returned('aborted'), { state: 'Skipped', cause: 'Aborted' }, 'Succeeded'],
@@ -59,7 +60,7 @@ test('a new fleet upgrade tries a cluster that has failed in an earlier one', ()
   expect(plan(TALOS, 'Waiting', returned('halted', false, new Date(0))).begin).toEqual(['a']);
 });
 
-test.each<[string, Partial<MemberCluster>, object]>([
+test.each<[string, Partial<GivenCluster>, object]>([
   ['halted', stopped('RolledBack'), { state: 'Done' }],
   ['was aborted', stopped('Aborted'), { state: 'Done' }],
   [
@@ -71,7 +72,7 @@ test.each<[string, Partial<MemberCluster>, object]>([
   expect(plan(KUBERNETES, 'Upgrading', cluster).changes).toMatchObject([change]);
 });
 
-test.each<[string, Partial<GivenRollout>, Partial<MemberCluster>, boolean]>([
+test.each<[string, Partial<GivenRollout>, Partial<GivenCluster>, boolean]>([
   ['a Kubernetes patch passes an abort', { kubernetesVersion: '1.36.4' }, stopped('Aborted'), true],
   [
     'a Kubernetes patch waits for a halt of 0.8.0',

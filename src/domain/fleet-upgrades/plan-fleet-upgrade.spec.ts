@@ -1,11 +1,13 @@
-import { planRollout, type GivenRollout } from '../../../test/support/a-rollout';
+import type { GivenCluster } from '../../../test/support/a-report';
+import { planRollout, type GivenMember, type GivenRollout } from '../../../test/support/a-rollout';
 import type { Condition } from '../shared/condition';
-import { DEGRADED_LIMIT_MS, type FleetMember, type MemberCluster, type MemberState } from './fleet-member';
+import type { MemberState } from './fleet-member';
 import { isBehind, type FleetUpgradeState } from './plan-fleet-upgrade';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const ago = (ms: number): Date => new Date(NOW.getTime() - ms);
 const HOUR = 3_600_000;
+const DEGRADED_LIMIT_MS = 5 * 60_000;
 
 const condition = (type: Condition['type'], reason: Condition['reason'], since = ago(HOUR)): Condition => ({
   type,
@@ -14,7 +16,7 @@ const condition = (type: Condition['type'], reason: Condition['reason'], since =
   message: `${reason} in words`,
   lastTransitionTime: since.toISOString(),
 });
-const old: MemberCluster = {
+const old: GivenCluster = {
   talosVersion: '1.13.5',
   kubernetesVersion: '1.36.3',
   state: 'Ready',
@@ -22,19 +24,19 @@ const old: MemberCluster = {
   isObserved: true,
   conditions: [condition('Ready', 'Healthy'), condition('TalosUpToDate', 'Healthy')],
 };
-const asked: MemberCluster = { ...old, talosVersion: '1.13.6' };
-const lacking = (reason: Condition['reason']): MemberCluster => ({
+const asked: GivenCluster = { ...old, talosVersion: '1.13.6' };
+const lacking = (reason: Condition['reason']): GivenCluster => ({
   ...asked,
   state: 'Upgrading',
   conditions: [condition('Ready', 'Healthy'), condition('TalosUpToDate', reason)],
 });
-const degraded = (forMs: number): MemberCluster => ({
+const degraded = (forMs: number): GivenCluster => ({
   ...asked,
   state: 'Degraded',
   conditions: [condition('Ready', 'QuorumLost', ago(forMs))],
 });
 
-const member = (name: string, state: MemberState, more: Partial<FleetMember> = {}): FleetMember => ({
+const member = (name: string, state: MemberState, more: Partial<GivenMember> = {}): GivenMember => ({
   clusterId: name,
   name: `acme/${name}`,
   state,
@@ -42,10 +44,10 @@ const member = (name: string, state: MemberState, more: Partial<FleetMember> = {
   cluster: state === 'Waiting' ? old : asked,
   ...more,
 });
-const waiting = (count: number): FleetMember[] =>
+const waiting = (count: number): GivenMember[] =>
   Array.from({ length: count }, (_, index) => member(`w${index}`, 'Waiting'));
-const done = (name: string, endedMs = HOUR): FleetMember => member(name, 'Done', { endedAt: ago(endedMs) });
-const run = (members: readonly FleetMember[], over: Partial<GivenRollout> = {}): GivenRollout => ({
+const done = (name: string, endedMs = HOUR): GivenMember => member(name, 'Done', { endedAt: ago(endedMs) });
+const run = (members: readonly GivenMember[], over: Partial<GivenRollout> = {}): GivenRollout => ({
   talosVersion: '1.13.6',
   stages: ['1', '50%'],
   soakMs: HOUR,
@@ -110,7 +112,7 @@ describe('choosing the next clusters', () => {
 });
 
 describe('the state of a cluster', () => {
-  test.each<{ name: string; before: MemberState; cluster?: MemberCluster; after: MemberState }>([
+  test.each<{ name: string; before: MemberState; cluster?: GivenCluster; after: MemberState }>([
     { name: 'it runs the target version', before: 'Upgrading', cluster: asked, after: 'Done' },
     {
       name: 'it was not reconciled since the request',
@@ -271,7 +273,7 @@ describe('maintenance windows and automatic upgrades', () => {
     excludedDates: [],
   } as const;
   const TOMORROW = ago(-24 * HOUR).toISOString();
-  const planOf = (members: FleetMember[], more: Partial<GivenRollout> = {}): ReturnType<typeof planRollout> =>
+  const planOf = (members: GivenMember[], more: Partial<GivenRollout> = {}): ReturnType<typeof planRollout> =>
     planRollout(
       {
         talosVersion: '1.13.6',
@@ -288,7 +290,7 @@ describe('maintenance windows and automatic upgrades', () => {
     );
   const automatic = { automatic: true };
 
-  test.each<[string, MemberCluster['timing'], Partial<GivenRollout>, string]>([
+  test.each<[string, GivenCluster['timing'], Partial<GivenRollout>, string]>([
     ['a closed window lets the next cluster go first', { window }, {}, 'b'],
     ['an override ignores a closed window', { window }, { overridesWindow: true }, 'a'],
     ['a postponement holds an automatic upgrade', { postponedUntil: TOMORROW }, automatic, 'b'],
@@ -308,7 +310,7 @@ describe('maintenance windows and automatic upgrades', () => {
 
   const stalled = { ...asked, conditions: [condition('TalosUpToDate', 'Upgrading', ago(7 * HOUR))] };
 
-  test.each<[string, MemberCluster, Partial<GivenRollout>, string[]]>([
+  test.each<[string, GivenCluster, Partial<GivenRollout>, string[]]>([
     ['whose window has closed makes room', lacking('OutsideWindow'), {}, ['b']],
     ['with a locked machine makes room in an automatic upgrade', lacking('Locked'), automatic, ['b']],
     ['that has stalled for hours makes room in an automatic upgrade', stalled, automatic, ['b']],
@@ -338,7 +340,7 @@ describe('maintenance windows and automatic upgrades', () => {
 });
 
 describe('the rollout of a lost site', () => {
-  const down: MemberCluster = { ...old, state: 'Degraded', newestBackupId: 'b1' };
+  const down: GivenCluster = { ...old, state: 'Degraded', newestBackupId: 'b1' };
   const move = {
     providerId: 'p',
     to: 'new',
@@ -348,7 +350,7 @@ describe('the rollout of a lost site', () => {
     overridesWindow: true,
     state: 'done',
   } as const;
-  const plan = (cluster: MemberCluster, ageMs: number, over: Partial<GivenRollout> = {}) =>
+  const plan = (cluster: GivenCluster, ageMs: number, over: Partial<GivenRollout> = {}) =>
     planRollout(
       run([member('a', 'Waiting', { cluster, message: 'it may serve' })], {
         drain: { from: 'old', to: 'new', isLost: true },
@@ -363,7 +365,7 @@ describe('the rollout of a lost site', () => {
     expect([plan(down, 60_000).begin, plan(down, 60_000, { isFrozen: true }).begin]).toEqual([['a'], []]);
   });
 
-  test.each<[string, MemberCluster, number, MemberState, string]>([
+  test.each<[string, GivenCluster, number, MemberState, string]>([
     ['is still refused after 15 minutes', down, HOUR / 4, 'Skipped', 'not restored: it may serve'],
     ['has no backup', old, 0, 'Skipped', 'not restored: the cluster has no verified backup'],
     [

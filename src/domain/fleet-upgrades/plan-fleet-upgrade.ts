@@ -5,18 +5,17 @@
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
 import { compareVersions } from '../versions/parse-version';
+import { mayBlameConfig } from './evaluate-config-member';
 import {
   countTenants,
-  degraded,
-  hasRecentKill,
-  isLongDegraded,
+  failed as failedWith,
   type FleetMember,
   type MemberChange,
   type MemberCluster,
   type MemberState,
   type Outcome,
 } from './fleet-member';
-import { hasStalled } from './park-member';
+import { hasStalled, isTenantsChange } from './park-member';
 import type { Rollout } from './rollout';
 import { rulesOf, type RolloutRules } from './rollout-rules';
 import { hasEnded, stageOf } from './rollout-stages';
@@ -77,6 +76,8 @@ interface Evaluation extends Outcome {
   readonly mayBegin?: true;
   /** In the last stage, it need not wait. A cluster that has just returned to `Waiting` must first lose the config. */
   readonly mayBeginEarly?: boolean;
+  /** It is done, but no current report says that it is still healthy, so it keeps its place in the stage. */
+  readonly isUnconfirmed?: boolean;
 }
 
 /** Failures on tenants' own machines point to the release once this many tenants have them. */
@@ -129,8 +130,12 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   if (isOver) {
     return { ...stands, state: 'Succeeded', isOver };
   }
-  const { number, count, limit, until } = stageOf(run, members, now);
-  const suspects = run.rollout.kind === 'config' ? killedByConfig(upgrading, of('Done').length, now) : [];
+  const unconfirmed = members.filter(({ isUnconfirmed }) => isUnconfirmed === true);
+  const staged = members.map((one) =>
+    one.isUnconfirmed === true ? { ...one, state: 'Upgrading' as const } : one,
+  );
+  const { number, count, limit, until } = stageOf(run, staged, now);
+  const suspects = run.rollout.kind === 'config' ? killedByConfig(upgrading, of('Done').length) : [];
   const active = upgrading.filter(
     (member) =>
       member.cluster === undefined ||
@@ -139,7 +144,8 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   );
   const parked = upgrading.length - active.length;
   const begun = members.length - of('Skipped').length - waiting.length;
-  const room = Math.max(0, Math.min(run.atOnce, limit - members.filter(hasEnded).length) - active.length);
+  const places = Math.min(run.atOnce, limit - staged.filter(hasEnded).length);
+  const room = Math.max(0, places - active.length - unconfirmed.length);
   const isLastStage = limit === begun + waiting.length;
   const stalled = active.find((member) => run.isFrozen !== true && hasStalled(member, now));
   // A lost site's clusters are all restored at once.
@@ -147,6 +153,7 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   const notes = [
     ...(parked === 0 ? [] : [counted(parked, 'cluster is parked', 'clusters are parked')]),
     ...(until === undefined ? [] : [`the next stage starts at ${formatTime(until)}`]),
+    ...unconfirmed.slice(0, 1).map(({ name }) => `the status of ${name} is not current`),
     ...(stalled === undefined ? [] : [describeStall(stalled, now)]),
   ];
   return {
@@ -165,8 +172,8 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
 const KILLED_TENANTS = 3;
 
 /** These clusters keep their places, so that the config reaches no further ones until the kills end. */
-function killedByConfig(upgrading: readonly FleetMember[], done: number, now: Date): readonly FleetMember[] {
-  const killed = upgrading.filter(({ cluster }) => cluster !== undefined && hasRecentKill(cluster, now));
+function killedByConfig(upgrading: readonly FleetMember[], done: number): readonly FleetMember[] {
+  const killed = upgrading.filter(({ cluster }) => cluster?.report?.hasKills === true);
   return countTenants(killed) >= KILLED_TENANTS && killed.length > done ? killed : [];
 }
 
@@ -195,8 +202,8 @@ function evaluateMember(
   }
   if (state === 'Done') {
     const doneMs = now.getTime() - endedAt.getTime();
-    const hasFailed = !isGone && isLongDegraded(cluster, now) && rules.isBlamed(cluster, doneMs);
-    return hasFailed ? degraded(cluster) : { state, cause, message };
+    const later = !isGone && rules.answersFor(cluster, doneMs) ? recheck(run.rollout, cluster) : {};
+    return { state, cause, message, ...later };
   }
   if (isGone) {
     return { state: 'Skipped', cause: 'Deleted', message: 'the cluster was deleted' };
@@ -215,13 +222,23 @@ function evaluateMember(
   return outcome ?? { ...evaluateWait(rules, cluster, now), mayBeginEarly: rules.beginsEarly(cluster) };
 }
 
+/** Looks at a cluster that is done. A tenant's own change must not let the tenant keep the cluster's place. */
+function recheck({ kind }: Rollout, cluster: MemberCluster): Partial<Evaluation> {
+  if (cluster.report === undefined) {
+    return { isUnconfirmed: !isTenantsChange(cluster) };
+  }
+  const { outage } = cluster.report;
+  const isBlamed = outage && (kind !== 'config' || (outage.followsConfig && mayBlameConfig(cluster, outage)));
+  return isBlamed ? { ...failedWith(cluster, outage), cause: undefined } : {};
+}
+
 function evaluateWait(rules: RolloutRules, cluster: MemberCluster, now: Date): Evaluation {
   const message = rules.whyWaits(cluster, now);
   if (message !== undefined) {
     const isDegraded = cluster.held === undefined && cluster.state === 'Degraded';
     return { state: 'Waiting', message, cause: isDegraded ? 'Degraded' : undefined };
   }
-  const start = rules.earliestStart(cluster.timing ?? {}, now);
+  const start = rules.earliestStart(cluster.timing, now);
   return start > now
     ? { state: 'Waiting', message: `not before ${formatTime(start)}` }
     : { state: 'Waiting', message: '', mayBegin: true };

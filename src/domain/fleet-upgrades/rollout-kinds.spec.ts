@@ -1,8 +1,9 @@
 /** What each kind of rollout decides, and says, in the same situation. */
-import { planRollout, type GivenRollout } from '../../../test/support/a-rollout';
+import type { GivenCluster } from '../../../test/support/a-report';
+import { planRollout, type GivenMember, type GivenRollout } from '../../../test/support/a-rollout';
 import type { StoredMove } from '../planner/model/move-view';
 import type { Condition } from '../shared/condition';
-import type { FleetMember, MemberCluster, MemberState } from './fleet-member';
+import type { MemberState } from './fleet-member';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
 const HOUR = 60;
@@ -41,8 +42,8 @@ interface Sample {
   /** The stored fields of a rollout of this kind. */
   readonly stored: Partial<GivenRollout>;
   /** What it has changed of a cluster that is in progress, and of one that has finished. */
-  readonly begun: Partial<MemberCluster>;
-  readonly finished: Partial<MemberCluster>;
+  readonly begun: Partial<GivenCluster>;
+  readonly finished: Partial<GivenCluster>;
 }
 
 const UPGRADE = {
@@ -69,7 +70,7 @@ const SAMPLES: Readonly<Record<Kind, Sample>> = {
   },
 };
 
-const READY: MemberCluster = {
+const READY: GivenCluster = {
   talosVersion: '1.13.5',
   kubernetesVersion: '1.36.3',
   state: 'Ready',
@@ -83,12 +84,12 @@ const DEGRADED = { state: 'Degraded', conditions: [lacks('Ready', 'QuorumLost', 
 
 interface Situation {
   readonly progress?: 'begun' | 'finished';
-  readonly cluster?: Partial<MemberCluster>;
-  readonly member?: Partial<FleetMember>;
+  readonly cluster?: Partial<GivenCluster>;
+  readonly member?: Partial<GivenMember>;
   readonly run?: Partial<GivenRollout>;
 }
 
-const memberOf = (kind: Kind, name: string, state: MemberState, given: Situation = {}): FleetMember => ({
+const memberOf = (kind: Kind, name: string, state: MemberState, given: Situation = {}): GivenMember => ({
   clusterId: name,
   name: `acme/${name}`,
   state,
@@ -101,7 +102,7 @@ const memberOf = (kind: Kind, name: string, state: MemberState, given: Situation
   ...given.member,
 });
 
-const plan = (kind: Kind, members: FleetMember[], run: Partial<GivenRollout> = {}) =>
+const plan = (kind: Kind, members: GivenMember[], run: Partial<GivenRollout> = {}) =>
   planRollout(
     {
       stages: [],
@@ -156,7 +157,7 @@ test.each<[string, Situation, Expected<string>]>([
   [
     'has a spec that is not yet observed',
     { cluster: { isObserved: false } },
-    { others: 'begins', patch: BUSY, config: BUSY },
+    { others: 'Waiting: its status is not current', lostSite: 'begins' },
   ],
   [
     'has a halted upgrade',
@@ -195,7 +196,7 @@ test.each<[string, Situation, Expected<string>]>([
   ],
   [
     'has no backup',
-    { cluster: { newestBackupId: null } },
+    { cluster: { newestBackupId: undefined } },
     { others: 'begins', lostSite: 'Skipped: not restored: the cluster has no verified backup' },
   ],
   [
@@ -347,7 +348,7 @@ test.each<[string, Situation, Expected<string>]>([
   expect(byKind((kind) => outcomeOf(kind, 'Upgrading', given))).toEqual(inFull(expected));
 });
 
-test.each<[string, number, Partial<MemberCluster>, Kind[]]>([
+test.each<[string, number, Partial<GivenCluster>, Kind[]]>([
   ['an hour later', HOUR, {}, ['versions', 'patch', 'config', 'drain']],
   ['a day later', 24 * HOUR, {}, ['versions', 'drain']],
   ["after its tenant's own change", HOUR, { hasChanged: true }, ['versions', 'patch', 'drain']],
@@ -363,7 +364,7 @@ test.each<[string, number, Partial<MemberCluster>, Kind[]]>([
   );
 });
 
-test.each<[string, Partial<MemberCluster>, Kind[]]>([
+test.each<[string, Partial<GivenCluster>, Kind[]]>([
   ['makes progress', {}, []],
   ['is paused', { held: 'paused by ann' }, [...KINDS]],
   ['was changed by its tenant', { hasChanged: true }, ['versions', 'patch', 'config']],
@@ -406,7 +407,7 @@ test('the progress has the verb of each kind, and counts skipped clusters', () =
   );
 });
 
-test.each<[string, Kind, MemberState, Partial<MemberCluster>, string]>([
+test.each<[string, Kind, MemberState, Partial<GivenCluster>, string]>([
   ['a finished move left a machine at the source', 'drain', 'Waiting', { move: move('done') }, 'begins'],
   [
     'its move ended with a machine at the source',

@@ -13,13 +13,7 @@ import { evaluateLostMember } from './evaluate-lost-member';
 import { evaluateMoveMember, isMoveParked } from './evaluate-move-member';
 import type { DomainError, ErrorKind } from '../shared/errors';
 import { DAY_MS } from '../shared/units';
-import {
-  evaluateConfigMember,
-  isConfigParked,
-  isFree,
-  mayBlameConfig,
-  whyConfigWaits,
-} from './evaluate-config-member';
+import { evaluateConfigMember, isConfigParked, whyConfigWaits } from './evaluate-config-member';
 import { evaluateVersionMember, hasVersions } from './evaluate-version-member';
 import type {
   FleetMember,
@@ -75,8 +69,8 @@ export interface RolloutRules {
   readonly retries: (refusal: DomainError) => boolean;
   /** Whether a begun cluster gives its place in the stage to another. */
   readonly isParked: (cluster: MemberCluster, now: Date, member: FleetMember) => boolean;
-  /** Whether a cluster that has been done for `doneMs`, and is degraded now, counts as a failure. */
-  readonly isBlamed: (cluster: MemberCluster, doneMs: number) => boolean;
+  /** Whether the rollout still answers for an outage of a cluster that has been done for `doneMs`. */
+  readonly answersFor: (cluster: MemberCluster, doneMs: number) => boolean;
   /** The rollout is open for days, so it is advanced less often while nothing happens. */
   readonly restsWhenIdle: boolean;
   /** Completes "2 of 5 clusters …". */
@@ -152,8 +146,8 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     beginsEarly: () => false,
     start: (cluster) => startUpgrade(cluster, { versions, isPatch: false, overridesWindow }),
     retries: isTransient,
-    isParked: (cluster, now, member) => isUpgradeParked(overridesWindow, member, cluster, now),
-    isBlamed: (cluster) => hasVersions(versions, cluster),
+    isParked: (cluster, now, member) => isUpgradeParked({ versions, overridesWindow }, member, cluster, now),
+    answersFor: (cluster) => hasVersions(versions, cluster),
     restsWhenIdle: false,
     doneWord: 'upgraded',
     labelOf: labelled({}),
@@ -168,8 +162,9 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     start: (cluster) => startUpgrade(cluster, { versions, isPatch: true, overridesWindow: false }),
     retries: isTransient,
     isParked: (cluster, now, member) =>
-      isUpgradeParked(false, member, cluster, now) || hasHadItsTurn(cluster, now),
-    isBlamed: (cluster, doneMs) => hasVersions(versions, cluster) && doneMs < BLAMED_FOR_MS,
+      isUpgradeParked({ versions, overridesWindow: false }, member, cluster, now) ||
+      hasHadItsTurn(versions, cluster, now),
+    answersFor: (cluster, doneMs) => hasVersions(versions, cluster) && doneMs < BLAMED_FOR_MS,
     restsWhenIdle: true,
     doneWord: 'upgraded',
     labelOf: labelled({}),
@@ -181,11 +176,11 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     whyWaits: whyConfigWaits,
     earliestStart,
     // Once the cluster has the config, its tenant or an operator can start it before the window.
-    beginsEarly: isFree,
+    beginsEarly: (cluster) => whyConfigWaits(cluster) === undefined,
     start: undefined,
     retries: isTransient,
     isParked: isConfigParked,
-    isBlamed: (cluster, doneMs) => mayBlameConfig(cluster) && doneMs < BLAMED_FOR_MS,
+    answersFor: (_, doneMs) => doneMs < BLAMED_FOR_MS,
     restsWhenIdle: true,
     doneWord: 'reconfigured',
     labelOf: labelled({ Upgrading: 'Reconfiguring' }),
@@ -201,7 +196,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     start: () => ({ type: 'move', to: drain.to, overridesWindow }),
     retries: isTransient,
     isParked: isMoveParked,
-    isBlamed: () => true,
+    answersFor: () => true,
     restsWhenIdle: false,
     doneWord: 'moved',
     labelOf: labelled({ Upgrading: 'Moving', Done: 'Moved' }),
@@ -222,7 +217,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     start: () => ({ type: 'convert', overridesWindow }),
     retries: isTransient,
     isParked: isMoveParked,
-    isBlamed: (_, doneMs) => doneMs < BLAMED_FOR_MS,
+    answersFor: (_, doneMs) => doneMs < BLAMED_FOR_MS,
     restsWhenIdle: false,
     doneWord: 'converted',
     labelOf: labelled({ Upgrading: 'Converting', Done: 'Converted' }),
@@ -249,7 +244,7 @@ const ROLLOUTS: { readonly [K in RolloutKind]: (rollout: RolloutOfKind[K]) => Ro
     // The cluster's outage may not be confirmed yet.
     retries: () => true,
     isParked: isMoveParked,
-    isBlamed: () => false,
+    answersFor: () => false,
     restsWhenIdle: false,
     doneWord: 'restored',
     labelOf: labelLostMember,

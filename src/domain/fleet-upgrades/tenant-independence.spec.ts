@@ -1,7 +1,7 @@
 /** One tenant's cluster is in trouble, and another tenant's cluster waits for the same rollout. */
-import { planRollout, type GivenRollout } from '../../../test/support/a-rollout';
+import type { GivenCluster } from '../../../test/support/a-report';
+import { planRollout, type GivenMember, type GivenRollout } from '../../../test/support/a-rollout';
 import type { Condition } from '../shared/condition';
-import type { FleetMember, MemberCluster } from './fleet-member';
 import type { FleetUpgradePlan } from './plan-fleet-upgrade';
 
 const NOW = new Date('2026-06-01T12:00:00Z');
@@ -14,7 +14,7 @@ const lacks = (type: Condition['type'], reason: Condition['reason'], minutes = 1
   message: reason,
   lastTransitionTime: ago(minutes).toISOString(),
 });
-const READY: MemberCluster = {
+const READY: GivenCluster = {
   talosVersion: '1.13.5',
   kubernetesVersion: '1.36.3',
   state: 'Ready',
@@ -24,7 +24,7 @@ const READY: MemberCluster = {
 };
 const UPGRADING = { state: 'Upgrading', conditions: [lacks('TalosUpToDate', 'Upgrading')] };
 const ROLLED_BACK = { conditions: [lacks('TalosUpToDate', 'RolledBack')] };
-const degraded = (reason: Condition['reason']): Partial<MemberCluster> => ({
+const degraded = (reason: Condition['reason']): Partial<GivenCluster> => ({
   state: 'Degraded',
   conditions: [lacks('Ready', reason, 6)],
 });
@@ -33,7 +33,7 @@ const BLOCKED = lacks('LeadersElected', 'BlockedByWebhook');
 
 const OVERLOADED = lacks('APIServerAvailable', 'Overloaded');
 
-const begun = (name: string, cluster: Partial<MemberCluster>, minutes = 10): FleetMember => ({
+const begun = (name: string, cluster: Partial<GivenCluster>, minutes = 10): GivenMember => ({
   clusterId: name,
   name,
   state: 'Upgrading',
@@ -41,7 +41,7 @@ const begun = (name: string, cluster: Partial<MemberCluster>, minutes = 10): Fle
   progressedAt: ago(minutes),
   cluster: { ...READY, talosVersion: '1.13.6', begunAt: ago(minutes).toISOString(), ...cluster },
 });
-const good = (name: string): FleetMember => ({
+const good = (name: string): GivenMember => ({
   clusterId: name,
   name,
   state: 'Waiting',
@@ -50,7 +50,7 @@ const good = (name: string): FleetMember => ({
 });
 
 const TERMS = { stages: ['1'], soakMs: 3_600_000, atOnce: 1, stopAfter: 1, forgiven: 0 };
-const plan = (members: FleetMember[], more: Partial<GivenRollout> = {}): FleetUpgradePlan =>
+const plan = (members: GivenMember[], more: Partial<GivenRollout> = {}): FleetUpgradePlan =>
   planRollout(
     {
       ...TERMS,
@@ -67,7 +67,7 @@ const GOES_ON = { state: 'Running', begin: ['good/a'] };
 describe.each([true, false])(
   'with automatic: %s, the next tenant takes the place of a canary',
   (automatic) => {
-    test.each<[string, Partial<MemberCluster>]>([
+    test.each<[string, Partial<GivenCluster>]>([
       ['that is short of control-plane machines', { ...UPGRADING, state: 'Scaling' }],
       ['that its tenant has paused', { ...UPGRADING, held: 'paused by ann' }],
       ['that its tenant has changed since', { ...UPGRADING, hasChanged: true }],
@@ -99,12 +99,17 @@ describe.each([true, false])(
           konnectivityKilledAt: ago(1).toISOString(),
         },
       ],
+      ["that rolled back after its tenant's change", { ...ROLLED_BACK, hasChanged: true }],
+      [
+        'that rolled back with a full etcd',
+        { conditions: [...ROLLED_BACK.conditions, lacks('Ready', 'NoSpace')] },
+      ],
       ["that is degraded after its tenant's change", { ...degraded('NotAvailable'), hasChanged: true }],
     ])('%s', (_, cluster) => {
       expect(plan([begun('bad/a', cluster)], { automatic })).toMatchObject(GOES_ON);
     });
 
-    test.each<[string, Partial<MemberCluster>]>([
+    test.each<[string, Partial<GivenCluster>]>([
       ['that is self-hosted', { isSelfHosted: true }],
       [
         'whose webhook on leases is cut off by kills',
@@ -141,9 +146,9 @@ test.each([
 });
 
 describe('failures', () => {
-  const own = (name: string): FleetMember => begun(name, { ...ROLLED_BACK, isSelfHosted: true });
+  const own = (name: string): GivenMember => begun(name, { ...ROLLED_BACK, isSelfHosted: true });
 
-  test.each<[string, FleetMember[], Partial<GivenRollout>, string]>([
+  test.each<[string, GivenMember[], Partial<GivenRollout>, string]>([
     [
       'on a managed machine',
       [begun('a/a', { ...ROLLED_BACK, failedOn: ['managed', 'tenant'] })],
@@ -199,7 +204,7 @@ describe('the rollout of a platform config', () => {
   const config = { platformConfigId: 'new' };
   const rolledBack = { conditions: [lacks('ConfigUpToDate', 'ConfigRolledBack')] };
 
-  test.each<[string, Partial<MemberCluster>]>([
+  test.each<[string, Partial<GivenCluster>]>([
     ["whose worker rolled back its tenant's config", { ...rolledBack, failedOn: ['offered'] }],
     ['whose tenant has filled etcd', degraded('NoSpace')],
     [
@@ -261,7 +266,7 @@ test.each([
 
 test('a finished cluster whose repair its tenant has paused halts no rollout', () => {
   const paused = { ...degraded('MembersUnhealthy'), heldPeriods: [{ from: ago(5).toISOString() }] };
-  const finished = (cluster: Partial<MemberCluster>): string =>
+  const finished = (cluster: Partial<GivenCluster>): string =>
     plan([{ ...begun('bad/a', cluster), state: 'Done', endedAt: ago(8) }]).state;
   expect([finished(degraded('MembersUnhealthy')), finished(paused)]).toEqual(['Halted', 'Running']);
 });

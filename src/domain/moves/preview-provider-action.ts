@@ -87,7 +87,7 @@ export function previewDrainOf(
     const details = [wait, ...notes].join('; ');
     return { outcome: 'wait', message: `not moved yet: ${details}`, details };
   }
-  const start = rules.earliestStart(member.timing ?? {}, now);
+  const start = rules.earliestStart(member.timing, now);
   const when = start > now ? [`not before ${formatTime(start)}`] : [];
   return {
     outcome: 'move',
@@ -103,7 +103,7 @@ export function previewLossOf(
   isDown: boolean,
 ): Foreseen {
   const { spec, member, verdict, newestBackupAt } = cluster;
-  if (member.isRestoring === true) {
+  if (member.isRestoring) {
     const message = `its restore goes on, with machines of ${to}`;
     return { outcome: 'restore', message, details: message };
   }
@@ -140,7 +140,7 @@ export const isServing = (verdict: VerdictStatus): boolean =>
   verdict === 'available' || verdict === 'at-risk';
 
 export const previewWithdrawalOf = ({ member }: PlacedCluster, { from, to }: ProviderDrain): Foreseen =>
-  member.isRestoring === true
+  member.isRestoring
     ? { outcome: 'restore', message: `its restore at ${to} goes on`, details: 'its restore goes on' }
     : { outcome: 'stay', message: `stays at ${from}, and is no longer restored`, details: '' };
 

@@ -186,6 +186,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     survivor: { machineId: NAME, askedAt: VALUE },
     runningSince: VALUE,
     verifiedAt: VALUE,
+    lastRestore: { from: VALUE, until: VALUE, endedAt: VALUE },
     drill: { at: VALUE, failures: VALUE, needsEtcd: VERSION },
   },
   restore: {

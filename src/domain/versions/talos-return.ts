@@ -9,7 +9,7 @@ export const AttemptEnd = z.object({
   kind: z.enum(['halted', 'aborted', 'withdrawn']),
   /** Both tenants and operators read it. */
   message: z.string(),
-  /** The release has failed on a worker or a self-hosted machine, or for a cause that the tenant controls. */
+  /** The tenant can have caused the failure; see `blame.ts`. */
   isTenantFailure: z.boolean(),
 });
 export type AttemptEnd = Stored<typeof AttemptEnd>;

@@ -1,25 +1,23 @@
 import { Injectable } from '@nestjs/common';
-import type { FleetMember, MemberCause, MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
+import type { FleetMember, MemberCause } from '../../domain/fleet-upgrades/fleet-member';
 import type {
   FleetUpgradePlan,
   FleetUpgradeState,
   FleetUpgradeView,
 } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import { describeHold } from '../../domain/planner/observe/changes/upgrade-hold';
-import { readColumn } from '../../database/statements/json-columns';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import { Prisma } from '../../generated/prisma/client';
 import type { ExposedCluster } from '../../domain/moves/preview-conversion';
 import { IS_EXPOSED } from '../../database/statements/exposed-clusters';
-import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
+import {
+  MEMBER_CLUSTER,
+  memberCluster,
+  type MemberClusterRow,
+} from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';
 import { rolloutFrom } from '../../database/statements/rollout-row';
 import { keepGoodPatches } from '../../database/statements/write-cluster-parts';
-import { holdForOperators } from '../../domain/operator-view/holds';
-import { memberConditionsForOperators } from '../../domain/operator-view/rollout-members';
-import { Hold } from '../../domain/shared/hold';
-import { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { UpgradedCluster } from '../../domain/fleet-upgrades/foresee-upgrade';
@@ -57,43 +55,14 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly unannounced: readonly string[];
 }
 
-export interface MemberClusterRow extends Omit<MemberCluster, 'held'> {
-  readonly pause: unknown;
-  readonly upgradeHold: unknown;
-  readonly isRecovering: boolean;
-}
-
-interface MemberRow extends Omit<FleetMember, 'cluster' | 'cause' | 'endedAt' | 'progressedAt'> {
+interface MemberRow
+  extends MemberClusterRow, Omit<FleetMember, 'cluster' | 'cause' | 'endedAt' | 'progressedAt'> {
   readonly cause: MemberCause | null;
   readonly progressedAt: Date | null;
   readonly endedAt: Date | null;
   readonly announced: boolean;
-  readonly cluster: MemberClusterRow | null;
-}
-
-/**
- * A fleet upgrade treats a cluster that is on hold after a platform restore as paused. Operators read its messages, which
- * quote the cluster's holds and conditions.
- */
-export function memberCluster({
-  pause,
-  upgradeHold,
-  isRecovering,
-  ...cluster
-}: MemberClusterRow): MemberCluster {
-  const holds = [
-    ...(pause === null ? [] : [{ kind: 'paused', ...readColumn({ pause }, 'pause', Hold) } as const]),
-    ...(upgradeHold === null ? [] : [readColumn({ upgradeHold }, 'upgradeHold', UpgradeHold)]),
-  ];
-  const paused = holds.find(({ kind }) => kind === 'paused');
-  const held = isRecovering
-    ? 'on hold after a platform restore'
-    : paused && describeHold(holdForOperators(paused));
-  return {
-    ...cluster,
-    conditions: memberConditionsForOperators(cluster),
-    ...(held !== undefined && { held }),
-  };
+  /** If the cluster has been deleted, its columns are null. */
+  readonly exists: boolean;
 }
 
 @Injectable()
@@ -184,17 +153,23 @@ export class FleetUpgradeRunRepository {
     const rows = await this.prisma.$queryRaw<MemberRow[]>`
       SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.cause, m.message, m.ended_at AS "endedAt", m.announced,
              m.progressed_at AS "progressedAt", m.tenant_failure IS TRUE AS "isTenantFailure",
-             CASE WHEN c.id IS NOT NULL THEN ${MEMBER_CLUSTER} END AS cluster
+             c.id IS NOT NULL AS "exists", ${MEMBER_CLUSTER}
       FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
       WHERE m.fleet_upgrade_id = ${id}::uuid ORDER BY m.position`;
     return {
-      members: rows.map(({ endedAt, progressedAt, cluster, announced: _, ...member }) => ({
-        ...member,
-        cause: member.cause ?? undefined,
-        ...(endedAt && { endedAt }),
-        ...(progressedAt && { progressedAt }),
-        ...(cluster && { cluster: memberCluster(cluster) }),
-      })),
+      members: rows.map(
+        ({ clusterId, name, state, cause, message, isTenantFailure, endedAt, progressedAt, ...row }) => ({
+          clusterId,
+          name,
+          state,
+          message,
+          isTenantFailure,
+          cause: cause ?? undefined,
+          ...(endedAt && { endedAt }),
+          ...(progressedAt && { progressedAt }),
+          ...(row.exists && { cluster: memberCluster(row) }),
+        }),
+      ),
       unannounced: rows.filter(({ announced }) => !announced).map(({ clusterId }) => clusterId),
     };
   }

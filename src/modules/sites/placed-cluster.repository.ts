@@ -1,12 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import type { PlacedCluster } from '../../domain/moves/preview-provider-action';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
-import { MEMBER_CLUSTER } from '../../database/statements/member-cluster';
+import {
+  MEMBER_CLUSTER,
+  memberCluster,
+  type MemberClusterRow,
+} from '../../database/statements/member-cluster';
 import { currentVerdict, VERDICT_STATUS } from '../../database/statements/verdict-status';
-import { memberCluster, type MemberClusterRow } from '../fleet-upgrades/fleet-upgrade-run.repository';
 import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
 
-type Row = Omit<PlacedCluster, 'member'> & { readonly member: MemberClusterRow };
+type Row = Omit<PlacedCluster, 'member' | 'verdict'> &
+  MemberClusterRow & { readonly status: PlacedCluster['verdict'] };
 
 /** Reads cross tenants, because a provider has the control planes of all of them. */
 @Injectable()
@@ -16,8 +20,8 @@ export class PlacedClusterRepository {
   /** Reads the clusters as a rollout would see them before it has begun, by name. */
   async read(members: readonly NewMember[]): Promise<PlacedCluster[]> {
     const rows = await this.prisma.$queryRaw<Row[]>`
-      SELECT c.id::text, t.name || '/' || c.name AS name, c.spec, ${MEMBER_CLUSTER} AS member,
-        (SELECT ${VERDICT_STATUS} FROM (SELECT ${currentVerdict('c')} AS verdict) shown) AS verdict,
+      SELECT c.id::text, t.name || '/' || c.name AS name, c.spec, ${MEMBER_CLUSTER},
+        (SELECT ${VERDICT_STATUS} FROM (SELECT ${currentVerdict('c')} AS verdict) shown) AS status,
         (c.backup #>> '{newest,takenAt}')::timestamptz AS "newestBackupAt",
         (SELECT coalesce(jsonb_object_agg(provider, machines), '{}') FROM (
            SELECT p.name AS provider, count(*) AS machines FROM machines x JOIN providers p ON p.id = x.provider_id
@@ -27,6 +31,14 @@ export class PlacedClusterRepository {
         (SELECT 'Waiting' AS state, NULL::timestamptz AS begun_at, NULL::int AS begun_generation,
                 NULL::timestamptz AS notice_until) m
       WHERE c.id = ANY (${members.map(({ clusterId }) => clusterId)}::uuid[]) ORDER BY t.name, c.name`;
-    return rows.map((row) => ({ ...row, member: memberCluster(row.member) }));
+    return rows.map(({ id, name, spec, status, newestBackupAt, machines, ...row }) => ({
+      id,
+      name,
+      spec,
+      verdict: status,
+      newestBackupAt,
+      machines,
+      member: memberCluster(row),
+    }));
   }
 }

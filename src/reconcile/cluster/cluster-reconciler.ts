@@ -1,6 +1,6 @@
 /** Reconciles a cluster: loads its rows, probes its machines, plans, writes the status and executes the steps. */
 import type { ClusterPlan } from '../../domain/planner/model/cluster-plan';
-import type { ClusterSnapshot, ClusterView } from '../../domain/planner/model/cluster-snapshot';
+import type { ClusterView } from '../../domain/planner/model/cluster-snapshot';
 import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import { isTrue } from '../../domain/planner/status/condition-queries';
 import { failingCondition } from '../../domain/planner/status/failing-condition';
@@ -14,7 +14,7 @@ import type { Lease } from '../runtime/lease';
 import type { Delays, Reconciler } from '../runtime/reconciler';
 import { buildSnapshot } from './observe/build-snapshot';
 import { withDrift } from './backups/find-drift';
-import type { ClusterRow, ClusterRows } from './cluster-rows';
+import type { ClusterRow, ObservedCluster } from './cluster-rows';
 import { withPlatformConfig } from './config/with-platform-config';
 import { executeStep } from './execute-step';
 import type { StepTools } from './step-tools';
@@ -25,11 +25,6 @@ import { findSet, targetOf } from './step-target';
 import { statusWrite } from './status/status-write';
 import { withImages } from './provision/wanted-image';
 import { hasProvenPatches } from './config/reverted-patches';
-
-export interface ObservedCluster {
-  readonly rows: ClusterRows;
-  readonly snapshot: ClusterSnapshot;
-}
 
 export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterStep> {
   readonly kind = 'cluster';
@@ -93,7 +88,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
   }
 
   async writeStatus({ rows, snapshot }: ObservedCluster, plan: ClusterPlan, lease: Lease): Promise<boolean> {
-    const status = statusWrite(rows, plan, this.tools.now());
+    const status = statusWrite({ rows, snapshot }, plan, this.tools.now());
     if (status !== undefined) {
       await this.tools.store.writeStatus(lease, status);
     }
@@ -111,7 +106,8 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
 
   async watch({ rows }: ObservedCluster): Promise<ObjectWatch | undefined> {
     const { watches } = this;
-    if (watches === undefined) {
+    // The probes of an idle cluster would miss the time limit of konnectivity's agents after a config.
+    if (watches === undefined || rows.cluster.changeReport?.config.progress === 'applying') {
       return undefined;
     }
     const living = rows.machines.filter((machine) => !machine.gone);

@@ -5,10 +5,12 @@ import type { MachineMark } from '../../domain/machines/machine-marks';
 import type { WeightedPatch } from '../../domain/machine-config/machine-config-input';
 import type { PlatformConfig } from '../../domain/platform-config/platform-config';
 import type { MachineProjection, StuckObject } from '../../domain/planner/model/cluster-plan';
+import type { ChangeReport } from '../../domain/planner/model/change-report';
 import type { Presence } from '../../domain/machines/machine-presence';
 import type { InstallFailure } from '../../domain/link/install-failure';
 import type { Rejoin } from '../../domain/machines/installation';
 import type {
+  ClusterSnapshot,
   MachineRequestView,
   MachineSetView,
   RemediationView,
@@ -76,6 +78,7 @@ export interface ClusterRow extends StoredCluster {
   readonly explain: Explain | undefined;
   readonly stuck: readonly StuckObject[];
   readonly verdict: StoredVerdict | undefined;
+  readonly changeReport: ChangeReport | undefined;
   readonly runningVersions: RunningVersions | undefined;
   readonly endpointHost: string;
   readonly gatewayPort: number | undefined;
@@ -191,4 +194,9 @@ export interface ClusterRows {
   readonly patches: readonly PatchRow[];
   readonly projections: readonly ProjectionRow[];
   readonly operations: readonly OperationRow[];
+}
+
+export interface ObservedCluster {
+  readonly rows: ClusterRows;
+  readonly snapshot: ClusterSnapshot;
 }

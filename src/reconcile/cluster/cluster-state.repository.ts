@@ -21,6 +21,7 @@ import type { Lease } from '../runtime/lease';
 import type { BackupReason } from '../backup/backup-schedule.repository';
 import type { ClusterRow, ClusterRows, MachineRow, OperationRow, ProjectionRow } from './cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
+import type { ChangeReport } from '../../domain/planner/model/change-report';
 import type { RunningVersions } from '../../domain/versions/running-versions';
 import type { Claims, StandInTerms } from '../../domain/clusters/turnover';
 import type { BackupView, RestoreView } from '../../domain/planner/model/stored/backups';
@@ -78,6 +79,7 @@ export interface StatusWrite {
   readonly explain: Explain;
   readonly stuck: readonly StuckObject[];
   readonly verdict: StoredVerdict;
+  readonly changeReport: ChangeReport;
   readonly runningVersions: RunningVersions;
   readonly observedGeneration: number;
   readonly observedPlatformConfigId?: string | undefined;

@@ -108,14 +108,24 @@ export const writeClusterStatus: typeof Statements.writeClusterStatus = (given, 
       stuck,
       verdict,
       runningVersions,
+      changeReport,
+      observedPlatformConfigId = null,
     } = status;
-    const shown = { conditions, explain, stuck, verdict, runningVersions } as unknown as Record<
+    const shown = { conditions, explain, stuck, verdict, runningVersions, changeReport } as unknown as Record<
       string,
       object
     >;
     await tx.cluster.update({
       where: { id: clusterId },
-      data: { state, observedGeneration, settledChanges, reachedTalos, provenTalos, ...shown },
+      data: {
+        state,
+        observedGeneration,
+        observedPlatformConfigId,
+        settledChanges,
+        reachedTalos,
+        provenTalos,
+        ...shown,
+      },
     });
     for (const { id, ...machine } of status.machines.put) {
       const data = { ...machine, conditions: machine.conditions as unknown as object[] };

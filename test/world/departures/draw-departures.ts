@@ -1,6 +1,6 @@
 /** Adds a worker's removal to a scenario, mostly with something that holds it, and what happens while it waits. */
-import type { IncidentKind } from '../incidents';
-import type { Incident, Scenario } from '../scenario';
+import type { Incident, IncidentKind } from '../incidents';
+import type { Scenario } from '../scenario';
 import { SeededRandom } from '../universe/seeded-random';
 import { POOL_SIZE } from './departure-incidents';
 

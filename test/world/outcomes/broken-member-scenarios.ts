@@ -1,5 +1,6 @@
 /** Members that a release has broken, and that Talos's Rollback cannot take back. No fixed release ever comes. */
-import type { Incident, NamedScenario, Scenario } from '../scenario';
+import type { Incident } from '../incidents';
+import type { NamedScenario, Scenario } from '../scenario';
 import type { LaterCommand } from './later-commands';
 import { badRelease, neverFixed } from './never-fixed-scenarios';
 

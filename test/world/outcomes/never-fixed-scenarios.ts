@@ -1,5 +1,6 @@
 /** Bad releases and patches that nobody corrects. */
-import type { Incident, NamedScenario, Scenario } from '../scenario';
+import type { Incident } from '../incidents';
+import type { NamedScenario, Scenario } from '../scenario';
 import { BREAKAGES } from '../universe/breakages';
 import type { LaterCommand } from './later-commands';
 

@@ -1,7 +1,8 @@
 /** Replacements in which Quorate once gave up a working machine, or tried for ever. */
 import type { ReplacementCase } from '../replacements/replace-under-fault';
 import { WAYS } from '../replacements/ways';
-import type { Incident, NamedScenario } from '../scenario';
+import type { Incident } from '../incidents';
+import type { NamedScenario } from '../scenario';
 import { LEADER_CRASH_SCENARIOS } from './leader-crash-scenarios';
 
 const MINUTE = 60_000;

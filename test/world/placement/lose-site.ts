@@ -3,7 +3,8 @@ import { again, lasting, type IncidentTarget, type LivingCluster } from '../inci
 import { LOOK_MS } from '../universe/data-center';
 import type { Machine } from '../universe/machine';
 import type { SiteName, World } from '../universe/world';
-import { providersOf, runRollout } from './rollouts';
+import { providersOf } from '../rollouts/read-member';
+import { runRollout } from './rollouts';
 
 const MINUTE = 60_000;
 

@@ -1,49 +1,16 @@
-/** Drains, recoveries and conversions. The product's rules judge each cluster, and this file stands in for the runner and its queries. */
-import type { MemberCluster, MemberState } from '../../../src/domain/fleet-upgrades/fleet-member';
+/** Drains, recoveries and conversions. The product's rules judge each cluster, and this file stands in for the runner. */
+import type { MemberState } from '../../../src/domain/fleet-upgrades/fleet-member';
 import type { Rollout } from '../../../src/domain/fleet-upgrades/rollout';
 import { rulesOf } from '../../../src/domain/fleet-upgrades/rollout-rules';
-import { isExposed } from '../../../src/domain/konnectivity/conversion';
 import type { StoredMove } from '../../../src/domain/planner/model/move-view';
-import type { Verdict } from '../../../src/domain/planner/model/verdict';
-import type { Condition } from '../../../src/domain/shared/condition';
-import type { Row } from '../database/match-row';
 import type { IncidentTarget, LivingCluster } from '../incident-target';
-import type { SiteName, World } from '../universe/world';
+import { providersOf, readMember } from '../rollouts/read-member';
+import type { SiteName } from '../universe/world';
 import { checkSource } from './placement-invariants';
 
 const TICK_MS = 30_000;
 
 type MovingRollout = Extract<Rollout, { kind: 'drain' | 'lost-site' | 'conversion' }>;
-
-/** The providers at which the control plane has machines, or gets its next ones. */
-export function providersOf({ database, platformId }: World, clusterId: unknown): readonly unknown[] {
-  const where = { clusterId, tenantId: platformId };
-  return [
-    ...database.table('machineRequestSet').find({ where }),
-    ...database.table('machineRequest').find({ where: { ...where, abandonedAt: null } }),
-  ].map((row) => row['providerId']);
-}
-
-function memberOf(world: World, row: Row): MemberCluster {
-  return {
-    talosVersion: '',
-    kubernetesVersion: '',
-    state: row['state'] as string,
-    isDeleting: false,
-    isObserved: true,
-    conditions: row['conditions'] as readonly Condition[],
-    move: row['move'] as StoredMove | null,
-    providers: world.database
-      .table('provider')
-      .find({ where: { id: { in: providersOf(world, row['id']) } } })
-      .map(({ name }) => name as string),
-    isExposed: isExposed(row as unknown as Parameters<typeof isExposed>[0]),
-    isDown: (row['verdict'] as Verdict | null)?.status === 'unavailable',
-    isRestoring: row['restore'] !== null,
-    newestBackupId: world.backups.newestOf(row['id'] as string)?.id ?? null,
-    ...(row['pause'] !== null && { held: 'paused' }),
-  };
-}
 
 /** Advances a rollout for each cluster that is placed at its source, or for all in a conversion. Returns a function that ends it. */
 export function runRollout(simulation: IncidentTarget, rollout: MovingRollout): () => void {
@@ -58,7 +25,7 @@ export function runRollout(simulation: IncidentTarget, rollout: MovingRollout): 
       return;
     }
     const now = new Date();
-    const member = memberOf(world, row);
+    const member = readMember(world, row);
     const flags = { isParked: false, isAborted: false, isHalted: false };
     const outcome = rules.evaluate({ state, message: '', cluster: member, ...flags, startedAt, now });
     const start = outcome || rules.whyWaits(member, now) !== undefined ? undefined : rules.start?.(member);

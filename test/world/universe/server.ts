@@ -4,7 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterPlan } from '../../../src/domain/planner/model/cluster-plan';
 import { PrismaClusterStateRepository } from '../../../src/infrastructure/prisma/clusters/prisma-cluster-state.repository';
 import { PrismaFencedWrites } from '../../../src/infrastructure/prisma/reconcile/reconcile-fenced-writes';
-import { ClusterReconciler, type ObservedCluster } from '../../../src/reconcile/cluster/cluster-reconciler';
+import { ClusterReconciler } from '../../../src/reconcile/cluster/cluster-reconciler';
+import type { ObservedCluster } from '../../../src/reconcile/cluster/cluster-rows';
 import type { ClusterStep } from '../../../src/domain/planner/model/cluster-step';
 import type { StepTools } from '../../../src/reconcile/cluster/step-tools';
 import type { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
@@ -43,12 +44,16 @@ export const SETTINGS = {
   discoveryUrl: 'https://discovery.test',
 };
 
-/** A change reaches all clusters at once here, as it does those of one stage. */
+/** A change of `operatorPatch` reaches all clusters at once, as it does those of one stage. */
 export const platformConfigsOf = (world: Surroundings): StepTools['platformConfigs'] => ({
   declare: () => Promise.resolve(),
-  assignNewest: () => Promise.resolve(undefined),
-  assignAlike: () => Promise.resolve(undefined),
-  read: () => Promise.resolve({ revision: NEWEST_PLATFORM_REVISION, operatorPatch: world.operatorPatch }),
+  assignNewest: ({ platformConfigId }) => Promise.resolve(platformConfigId),
+  assignAlike: ({ platformConfigId }) => Promise.resolve(platformConfigId),
+  read: (id = '') =>
+    Promise.resolve({
+      revision: NEWEST_PLATFORM_REVISION,
+      operatorPatch: world.configPatches.get(id) ?? world.operatorPatch,
+    }),
   readAll: () => Promise.resolve([]),
 });
 

@@ -74,6 +74,8 @@ export interface Surroundings {
   /** The disruption budgets that refuse every eviction, by cluster name. Work that the tenant asks for does not wait for them. */
   readonly budgets: Map<string, { readonly clusterId: string; bindsUpgrade: boolean }>;
   operatorPatch: WeightedPatch | undefined;
+  /** The operator's patch in each platform config that a staged rollout gives to single clusters. */
+  readonly configPatches: Map<string, WeightedPatch | undefined>;
   /** Adds a line to the run's log. */
   note(...words: readonly string[]): void;
   /** Reports an invariant violation. */

@@ -73,6 +73,7 @@ export class World implements Surroundings {
   readonly windows: Surroundings['windows'] = new Map();
   readonly budgets: Surroundings['budgets'] = new Map();
   operatorPatch: Surroundings['operatorPatch'];
+  readonly configPatches: Surroundings['configPatches'] = new Map();
   /** Hostnames of the machines whose replacement someone has asked for. */
   readonly replacedOnRequest = new Set<string>();
   readonly withdrawals = new Withdrawals(this);

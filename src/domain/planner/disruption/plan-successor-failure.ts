@@ -6,6 +6,7 @@ import { type Decision, NOTHING } from '../model/cluster-plan';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { step, type ClusterStep, type FailureRecord } from '../model/cluster-step';
 import type { FailedAttempts, FailedChanges, FailedRelease, Failure } from '../model/failed-changes';
+import { findCause } from '../observe/changes/blame';
 import { formerRelease, isReleaseProven } from '../observe/changes/observe-release';
 import {
   failedMove,
@@ -18,13 +19,7 @@ import { isVoter } from '../observe/etcd/control-plane-removals';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { hasConfig } from '../observe/health/machine-health';
 import { whyNeeded } from '../observe/health/needed-machines';
-import {
-  API_SERVER,
-  componentsOf,
-  hasWorkingComponents,
-  isComponentBroken,
-  isComponentWorking,
-} from '../observe/health/observe-components';
+import { hasWorkingComponents } from '../observe/health/observe-components';
 import {
   findInterruptedTrial,
   findSuccessorFailure,
@@ -99,7 +94,7 @@ export function giveUpSuccessor(snapshot: ClusterSnapshot, failure: SuccessorFai
 function recordOf(snapshot: ClusterSnapshot, failure: SuccessorFailure): FailureRecord {
   const { cluster } = snapshot;
   const { change, bringsRelease, olds, failed } = failure;
-  const evidence = evidenceOf(snapshot, failure);
+  const evidence = evidenceOf(snapshot, failure, failed.machine);
   const isNewHalt = bringsRelease && haltedRelease(cluster) === undefined;
   const release = isNewHalt
     ? { ...releaseFailure(snapshot, evidence, failed.machine), onSuccessor: true as const }
@@ -129,39 +124,14 @@ function withFailedReturn(
   return release && { ...release, replacement: { ...requests, hasFailed: true } };
 }
 
-function evidenceOf(snapshot: ClusterSnapshot, { symptom, message, failed }: SuccessorFailure): Failure {
-  const { cluster, now } = snapshot;
-  const isTenants =
-    !cluster.managed ||
-    symptom === 'Overloaded' ||
-    // A tenant can block a Node, and the new machine of a conversion has none.
-    (symptom === 'NotReady' && cluster.conversion === undefined) ||
-    (symptom === 'ComponentDown' && sharesItsFault(snapshot, failed.machine)) ||
-    failed.machine?.newPatches === 'needed';
-  return {
-    at: now,
-    generation: cluster.generation,
-    symptom,
-    cause: isTenants ? 'tenant' : 'platform',
-    message,
-  };
-}
-
-/** Whether every other member lacks each component that the machine lacks, so that the cause is inside the cluster. */
-function sharesItsFault({ machines }: ClusterSnapshot, machine: MachineView | undefined): boolean {
-  if (machine === undefined) {
-    return false;
-  }
-  const others = machines.filter((m) => m !== machine && m.facts?.etcd !== undefined);
-  const lacking = componentsOf(machine).filter((name) => !isComponentWorking(machine, name));
-  // A machine without an API server shows nothing about its other components.
-  const isComparable = (other: MachineView): boolean =>
-    lacking.includes(API_SERVER) || isComponentWorking(other, API_SERVER);
-  return (
-    others.length > 0 &&
-    lacking.length > 0 &&
-    others.every((other) => isComparable(other) && lacking.every((name) => isComponentBroken(other, name)))
-  );
+function evidenceOf(
+  snapshot: ClusterSnapshot,
+  { symptom, message }: Pick<Failure, 'symptom' | 'message'>,
+  machine: MachineView | undefined,
+): Failure {
+  const { blame } = findCause(snapshot, { kind: 'machine', symptom, failed: machine && [machine] });
+  const cause = blame === 'change' ? 'platform' : 'tenant';
+  return { at: snapshot.now, generation: snapshot.cluster.generation, symptom, cause, message };
 }
 
 function releaseFailure(
@@ -238,7 +208,7 @@ function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   if (start !== undefined) {
     return [step('RecordFailedChanges', start.failed.name, start.message, recordOf(snapshot, start))];
   }
-  const { name, failedChanges, spec, generation, managed } = cluster;
+  const { name, failedChanges, spec } = cluster;
   const standing = failedRelease(cluster);
   const tried = machines.find(
     ({ role, upgrade }) =>
@@ -265,7 +235,7 @@ function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   }
   const { sentAt: at, failure: symptom } = tried.upgrade;
   const message = `the upgrade of ${tried.hostname} failed`;
-  const evidence = { at, generation, symptom, cause: managed ? 'platform' : 'tenant', message } as const;
+  const evidence = { ...evidenceOf(snapshot, { symptom, message }, tried), at };
   const release = releaseFailure(snapshot, evidence, tried);
   return [
     step('RecordFailedChanges', tried.hostname, message, { failedChanges: { ...failedChanges, release } }),

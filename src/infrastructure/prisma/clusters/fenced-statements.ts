@@ -114,7 +114,7 @@ export function writeClusterStatus(database: Database, lease: Lease, status: Sta
       SET state = it ->> 'state', observed_generation = (it -> 'observedGeneration')::int,
           observed_platform_config_id = it ->> 'observedPlatformConfigId',
           conditions = it -> 'conditions', explain = it -> 'explain', stuck = it -> 'stuck',
-          verdict = it -> 'verdict', running_versions = it -> 'runningVersions',
+          verdict = it -> 'verdict', change_report = it -> 'changeReport', running_versions = it -> 'runningVersions',
           settled_changes = (it -> 'settledChanges')::int, reached_talos = it ->> 'reachedTalos',
           proven_talos = it ->> 'provenTalos', updated_at = now(), version = version + 1
       FROM given WHERE c.id = ${lease.id}::uuid

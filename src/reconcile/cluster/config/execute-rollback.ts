@@ -2,7 +2,7 @@
 import { findFatalError } from '../../../domain/kubernetes/find-fatal-error';
 import { redactMessage } from '../../../domain/machine-config/secrets/redact-message';
 import { lacksPodStatuses, NO_POD_STATUSES } from '../../../domain/machines/config-change';
-import { hasKilledServer } from '../../../domain/machines/machine-history';
+import { isStoppedByKill } from '../../../domain/planner/observe/health/observe-controllers';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
 import type { StepOf } from '../../../domain/planner/model/cluster-step';
 import { recordOfReboot } from '../../../domain/planner/observe/changes/config-reboot';
@@ -59,7 +59,7 @@ export async function rollBackConfig(
           rolledBack: true,
           rollbacks: (failed.rollbacks ?? 0) + 1,
           ...(step.timedOut && { timedOut: true }),
-          ...(isLeaseWebhookCutOff(rows, now()) && { duringKills: true }),
+          ...(isStoppedByKill({ machines: rows.machines, now: now() }) && { duringKills: true }),
         },
       });
   }
@@ -81,12 +81,6 @@ export async function rollBackConfig(
     .withEvent({ type: 'Warning', reason: 'RollbackFailed', message })
     .changeMachine(lease, id, { configChange: null });
 }
-
-const isLeaseWebhookCutOff = ({ machines }: ClusterRows, now: Date): boolean =>
-  machines.some(({ history }) => hasKilledServer(history, now)) &&
-  machines.some(
-    ({ facts }) => facts?.blockingWebhooks?.some(({ blocks }) => blocks.includes('leases')) === true,
-  );
 
 export function revertPatches(
   { store, now }: StepTools,

@@ -12,11 +12,11 @@ import { step } from '../../../domain/planner/model/cluster-step';
 import { STEP } from '../../../domain/operations/operation-step';
 import type { ConditionDraft } from '../../../domain/shared/condition';
 import type { ClusterRow, ClusterRows, MachineRow } from '../cluster-rows';
-import { statusWrite } from './status-write';
+import { statusWrite as writeOf } from './status-write';
 import { NOT_PROBED } from '../../../domain/planner/model/verdict';
 import { NONE_RUNNING } from '../../../domain/versions/running-versions';
 import { pool, stored } from '../../../../test/support/a-pool';
-import { later } from '../../../../test/support/a-cluster';
+import { later, SnapshotBuilder } from '../../../../test/support/a-cluster';
 
 const T0 = new Date('2026-01-01T00:00:00Z');
 const failing = { ...failingCondition(new TypeError('x')), lastTransitionTime: T0.toISOString() };
@@ -29,6 +29,11 @@ function rows(conditions: ClusterRow['conditions'], { cluster, ...more }: RowVal
     ...more,
   });
 }
+
+const snapshot = new SnapshotBuilder(1).build();
+
+const statusWrite = (given: ClusterRows, planned: ClusterPlan, now: Date): ReturnType<typeof writeOf> =>
+  writeOf({ rows: given, snapshot }, planned, now);
 
 function plan(more: Partial<ClusterPlan>): ClusterPlan {
   return {
@@ -51,7 +56,11 @@ function plan(more: Partial<ClusterPlan>): ClusterPlan {
 describe('a reconcile failure', () => {
   it('stays while there are steps that may fail again', () => {
     const next = step('CreateSecrets', 'demo', 'it has none', {});
-    expect(statusWrite(rows([failing]), plan({ steps: [next] }), T0)).toBeUndefined();
+    const { changeReport } = statusWrite(rows([failing]), plan({ steps: [next] }), T0) ?? {};
+    expect(changeReport).toBeDefined();
+    expect(
+      statusWrite(rows([failing], { cluster: { changeReport } }), plan({ steps: [next] }), T0),
+    ).toBeUndefined();
   });
 
   it('appears on the running step of an operation', () => {

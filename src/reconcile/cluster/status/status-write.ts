@@ -5,7 +5,9 @@ import type { ClusterPlan, MachineProjection } from '../../../domain/planner/mod
 import { FAILING } from '../../../domain/planner/status/failing-condition';
 import { isSettled, TALOS_STOPS } from '../../../domain/planner/status/condition-queries';
 import { mergeConditions, type Condition } from '../../../domain/shared/condition';
-import type { ClusterRow, ClusterRows, ProjectionRow } from '../cluster-rows';
+import { conditionForOperators } from '../../../domain/operator-view/conditions';
+import { reportChange } from '../../../domain/planner/status/report/report-change';
+import type { ClusterRow, ClusterRows, ObservedCluster, ProjectionRow } from '../cluster-rows';
 import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
 import { advanceOperations } from './advance-operations';
 import { recordVerdict, workerEvents } from '../../../domain/planner/status/verdict/record-verdict';
@@ -18,7 +20,11 @@ import type { HeldPeriod, StoredVerdict } from '../../../domain/planner/model/ve
 import { announceRenewal, RENEWAL_ANNOUNCED } from '../../../domain/maintenance/planned-renewal';
 import { normal } from '../step-events';
 
-export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): StatusWrite | undefined {
+export function statusWrite(
+  { rows, snapshot }: ObservedCluster,
+  plan: ClusterPlan,
+  now: Date,
+): StatusWrite | undefined {
   const { cluster } = rows;
   // Keep the reconcile-failure condition until a plan has no steps, which shows that the failing step succeeded.
   const failing = plan.steps.length === 0 ? [] : cluster.conditions.filter((c) => c.type === FAILING);
@@ -30,29 +36,28 @@ export function statusWrite(rows: ClusterRows, plan: ClusterPlan, now: Date): St
   const { reachedTalos, provenTalos } = talosVersionsOf(rows, plan);
   const { verdict, alerts } = recordAlerts(rows, plan, now);
   const running = runningVersions(plan.machines, cluster.runningVersions);
+  const { platformConfigId } = cluster;
+  const describe = (condition: Condition): string => conditionForOperators(condition).message;
+  const changeReport = reportChange({ ...plan, snapshot, platformConfigId, conditions, verdict, describe });
+  const { explain, stuck } = plan;
+  const records = { conditions, explain, stuck, verdict, changeReport, runningVersions: running };
   const isUnchanged =
-    isDeepStrictEqual(verdict, cluster.verdict) &&
-    isDeepStrictEqual(running, cluster.runningVersions) &&
+    Object.entries(records).every(([key, value]) =>
+      isDeepStrictEqual(value, cluster[key as keyof typeof records]),
+    ) &&
     reachedTalos === cluster.maintenance?.reachedTalos &&
     provenTalos === cluster.maintenance?.provenTalos &&
     settledChanges === settled &&
     cluster.state === plan.state &&
     cluster.observedGeneration === cluster.generation &&
     cluster.observedPlatformConfigId === cluster.platformConfigId &&
-    isDeepStrictEqual(conditions, cluster.conditions) &&
-    isDeepStrictEqual(plan.explain, cluster.explain) &&
-    isDeepStrictEqual(plan.stuck, cluster.stuck) &&
     operations.length + machines.put.length + machines.remove.length === 0;
   if (isUnchanged) {
     return undefined;
   }
   return {
     state: plan.state,
-    conditions,
-    explain: plan.explain,
-    stuck: plan.stuck,
-    verdict,
-    runningVersions: running,
+    ...records,
     observedGeneration: cluster.generation,
     observedPlatformConfigId: cluster.platformConfigId,
     settledChanges,

@@ -22,6 +22,8 @@ export const BackupStatus = z.object({
   minorUpgrade: z.object({ goal: z.string(), askedAt: z.date() }).optional(),
   /** The latest request for a backup of the one voter that is left of two. */
   survivor: z.object({ machineId: z.string(), askedAt: z.date() }).optional(),
+  /** The latest restore that has ended, and the period whose writes it has discarded. Times are in ISO 8601. */
+  lastRestore: z.object({ from: z.string(), until: z.string(), endedAt: z.string() }).optional(),
   /** The latest restore drill, the number of consecutive failed drills, and the etcd version that a skipped one lacked. */
   drill: z.object({ at: z.date(), failures: z.number(), needsEtcd: z.string().optional() }).optional(),
 });

@@ -4,6 +4,7 @@ import type { AttemptEnd } from '../../../versions/talos-return';
 import type { AskedVersions } from '../../../versions/version-verdict';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import { memberMachines } from '../supply/member-machines';
+import { findCause } from './blame';
 import { isGivenUp, isKubernetesLeftWaiting } from './given-up';
 import { describeHalt } from './judge-talos';
 import { observeKubernetes } from './observe-kubernetes';
@@ -11,16 +12,14 @@ import { observeRollout, runningVersionOf, talosVersionState } from './observe-t
 import { isPlatformUpgradeOpen } from './platform-work';
 import { releaseInForce } from './release-in-force';
 import { requestedKubernetesHold, requestedRebootHold, upgradeHoldOf } from './requested-hold';
-import { failedRelease, haltedRelease } from './standing-failures';
+import { failedRelease } from './standing-failures';
 
 /** Undefined while the upgrade goes on. A failure counts before a later abort or withdrawal. */
 export function findAttemptEnd(snapshot: ClusterSnapshot): AttemptEnd | undefined {
-  const { cluster } = snapshot;
   const { failed, isWithdrawn, lacking } = observeRollout(snapshot);
   const halt = describeHalt(snapshot);
   if (halt !== undefined) {
-    const isOnWorkers = failed.length > 0 && failed.every(({ role }) => role === 'worker');
-    const isTenantFailure = !cluster.managed || isOnWorkers || haltedRelease(cluster)?.cause === 'tenant';
+    const isTenantFailure = findCause(snapshot, { kind: 'talos', failed }).blame !== 'change';
     return { kind: 'halted', message: halt.message, isTenantFailure };
   }
   if (upgradeHoldOf(snapshot)?.kind === 'aborted' && lacking.length > 0) {

@@ -1,6 +1,6 @@
 /** Which components of a control-plane machine work. The others use their own machine's API server, and fail with it. */
 import { hasOutage, servesKubernetes } from '../../../machines/machine-outages';
-import type { MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 
 type Probed = Pick<MachineView, 'gone' | 'facts'>;
 
@@ -29,3 +29,17 @@ export const isComponentBroken = (machine: MachineView, name: string): boolean =
 
 export const hasWorkingComponents = (machine: Probed): boolean =>
   componentsOf(machine).every((name) => isComponentWorking(machine, name));
+
+/** Whether every other member lacks each component that the machine lacks, so that the cause is inside the cluster. */
+export function sharesItsFault({ machines }: ClusterSnapshot, machine: MachineView): boolean {
+  const others = machines.filter((m) => m !== machine && m.facts?.etcd !== undefined);
+  const lacking = componentsOf(machine).filter((name) => !isComponentWorking(machine, name));
+  // A machine without an API server shows nothing about its other components.
+  const isComparable = (other: MachineView): boolean =>
+    lacking.includes(API_SERVER) || isComponentWorking(other, API_SERVER);
+  return (
+    others.length > 0 &&
+    lacking.length > 0 &&
+    others.every((other) => isComparable(other) && lacking.every((name) => isComponentBroken(other, name)))
+  );
+}

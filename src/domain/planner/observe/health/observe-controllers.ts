@@ -1,8 +1,14 @@
 /** What an API server can lack although it serves: leading controllers, and a path to the workers. Neither leads to a repair. */
 import type { Blocked, BlockingWebhook } from '../../../kubernetes/blocking-webhooks';
+import { hasKilledServer } from '../../../machines/machine-history';
 import { MINUTE_MS } from '../../../shared/units';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { activeMachines, memberMachines } from '../supply/member-machines';
+
+interface Probed {
+  readonly machines: readonly Pick<MachineView, 'gone' | 'facts' | 'history'>[];
+  readonly now: Date;
+}
 
 /** A leader that restarts, and agents that reconnect, take less. */
 export const CONTROLLER_OUTAGE_MS = 2 * MINUTE_MS;
@@ -39,3 +45,13 @@ export const blockingWebhooks = (snapshot: ClusterSnapshot): readonly BlockingWe
 
 export const webhookThatBlocks = (snapshot: ClusterSnapshot, what: Blocked): string | undefined =>
   blockingWebhooks(snapshot)?.find(({ blocks }) => blocks.includes(what))?.configuration;
+
+export const hasKills = ({ machines, now }: Probed): boolean =>
+  machines.some(({ history }) => hasKilledServer(history, now));
+
+/** Anyone can get a konnectivity server killed. That cuts off the webhooks, and one on leases then stops the controllers. */
+export const isStoppedByKill = (probed: Probed): boolean =>
+  hasKills(probed) &&
+  probed.machines.some(
+    ({ gone, facts }) => !gone && facts?.blockingWebhooks?.some(({ blocks }) => blocks.includes('leases')),
+  );
