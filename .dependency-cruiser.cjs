@@ -133,10 +133,11 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 const LABELS =
   '^src/domain/shared/(access-labels|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
-const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs|kubeconfig-user)\\.ts$';
+const CLIENT_RULES = '^src/domain/shared/(retry-after|name-inputs|kubeconfig-user|parse-duration)\\.ts$';
 
-/** Facts about Node and its gRPC library, and the proxy client, which every program needs. */
+/** Facts about Node and its gRPC library, backoff and the proxy client, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
+const BACKOFF = '^src/domain/shared/backoff\\.ts$';
 const GRPC_TLS = '^src/platform/network/grpc-tls\\.ts$';
 const PROXY = '^src/platform/network/proxy/';
 
@@ -166,13 +167,13 @@ module.exports = {
     {
       name: 'domain-is-pure',
       comment:
-        'Domain code is pure: it imports only domain code and semver, luxon, yaml, diff, zod, ipaddr.js or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
+        'Domain code is pure: it imports only domain code and semver, luxon, yaml, diff, zod, ipaddr.js, fastest-levenshtein or @bufbuild/cel. Do the I/O in an adapter and pass the result (and the time) in.',
       severity: 'error',
       from: { path: '^src/domain/', pathNot: TEST },
       to: {
         pathNot: [
           '^src/domain/',
-          '^node_modules/(semver|luxon|yaml|diff|zod|ipaddr\\.js|@bufbuild/cel)/',
+          '^node_modules/(semver|luxon|yaml|diff|zod|ipaddr\\.js|fastest-levenshtein|@bufbuild/cel)/',
           '^node_modules/@types/(semver|luxon)/',
         ],
       },
@@ -269,7 +270,7 @@ module.exports = {
     {
       name: 'agent-knows-the-contract',
       comment:
-        'An agent may import only src/generated/proto, process supervision, the check of Node, the release, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
+        'An agent may import only src/generated/proto, process supervision, the check of Node, the release, backoff, network helpers and the YAML reader. Its simulated provider may also import the types of the simulator.',
       severity: 'error',
       from: { path: '^src/agent/', pathNot: ['^src/agent/providers/simulated/', TEST] },
       to: {
@@ -281,6 +282,7 @@ module.exports = {
           '^src/platform/(supervised-process|serve-unary|node-fixes|release\\.ts$)',
           '^src/domain/yaml/',
           BLOCKED_PORTS,
+          BACKOFF,
           GRPC_TLS,
           PROXY,
         ],
@@ -323,7 +325,7 @@ module.exports = {
       comment: 'The console may use only the API in docs/reference/openapi.json.',
       severity: 'error',
       from: { path: '^console/' },
-      to: { path: '^(src|test)/', pathNot: LABELS },
+      to: { path: '^(src|test)/', pathNot: [LABELS, BACKOFF] },
     },
     {
       name: 'server-knows-no-console',
@@ -335,7 +337,7 @@ module.exports = {
     {
       name: 'simulator-judges-by-itself',
       comment:
-        'The simulator is an independent model of Talos: it shares no code with the server except process supervision and network helpers.',
+        'The simulator is an independent model of Talos: it shares no code with the server except process supervision, backoff and network helpers.',
       severity: 'error',
       from: { path: '^src/simulator/', pathNot: TEST },
       to: {
@@ -346,6 +348,7 @@ module.exports = {
           '^src/platform/supervised-process',
           '^src/platform/network/wireguard-go',
           BLOCKED_PORTS,
+          BACKOFF,
           GRPC_TLS,
           PROXY,
         ],
@@ -364,7 +367,7 @@ module.exports = {
         'The supervisor runs the server and agents as child processes. Configure them through their environment.',
       severity: 'error',
       from: { path: '^src/embedded/', pathNot: TEST },
-      to: { path: '^src/', pathNot: ['^src/(embedded|simulator)/', BLOCKED_PORTS] },
+      to: { path: '^src/', pathNot: ['^src/(embedded|simulator)/', BLOCKED_PORTS, BACKOFF] },
     },
     {
       name: 'no-circular',

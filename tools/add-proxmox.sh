@@ -62,12 +62,12 @@ done
 cd "$(dirname "$0")/.."
 # shellcheck source=tools/env-file.sh
 . ./tools/env-file.sh
-[ ! -e .env ] || check_env 'LINK_URL|OPERATOR_TOKEN|HIDDEN_PROVIDER_JOIN_TOKEN|COMPOSE_PROFILES|PROXMOX_.*'
+[ ! -e .env ] || check_env
 [ -e .env ] && [ -n "$(value_of LINK_URL)" ] || fail 'it needs an installation with LINK_URL. Run sh tools/init.sh ADDRESS first.'
 [ "$#" -gt 0 ] || [ -n "$(value_of PROXMOX_URL)" ] || { usage >&2; exit 2; }
 
 QUORATE_TOKEN=${QUORATE_TOKEN:-$(value_of OPERATOR_TOKEN)}
-STORED_SETTINGS=$(scan_env print 'PROXMOX_.*')
+STORED_SETTINGS=$(print_env 'PROXMOX_[A-Z0-9_]*')
 PROXMOX_TOKEN=${PROXMOX_TOKEN:-$(value_of PROXMOX_TOKEN)}
 export QUORATE_TOKEN STORED_SETTINGS PROXMOX_TOKEN
 [ -n "$(docker compose ps -q api)" ] || fail 'Quorate is not running. Start it: docker compose up -d'
@@ -93,10 +93,8 @@ settings=$(docker compose exec -T -e PROXMOX_TOKEN -e STORED_SETTINGS api node d
 
 profiles=$(value_of COMPOSE_PROFILES | tr -d ' ')
 case ,$profiles, in *,proxmox,*) ;; *) profiles=${profiles:+$profiles,}proxmox ;; esac
-{
-  scan_env omit 'PROXMOX_.*|COMPOSE_PROFILES'
-  printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings"
-} >.env.proxmox
+copy_env_without 'PROXMOX_[A-Z0-9_]*|COMPOSE_PROFILES' .env.proxmox
+printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings" >>.env.proxmox
 mv .env.proxmox .env
 
 # The seed creates the provider workers, with a join token that does not expire.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes .env for a production installation on this host. It needs only Docker. See docs/how-to/deploy.md.
+# Writes .env for a production installation on this host. It needs only Docker, with Compose 2.26 or later. See docs/how-to/deploy.md.
 set -eu
 umask 077
 
@@ -169,7 +169,7 @@ write_settings() {
 }
 
 if [ -e .env ]; then
-  check_env 'PUBLIC_ADDRESS|TLS_MODE|ACME_DIRECTORY|TLS_ROOT_CERT|KUBERNETES_RELEASES_URL'
+  check_env
   known=$(value_of PUBLIC_ADDRESS)
   why="Machines store the installation's addresses and CA, and a change would reboot control planes."
   [ -n "$known" ] || fail ".env was not written by this script, and is left as it is. $why If it has never been used, remove it."

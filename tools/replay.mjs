@@ -17,7 +17,7 @@ function readBundle(file) {
     // npm runs scripts in the checkout's root, and INIT_CWD is where it was called.
     const bytes = readFileSync(path.resolve(process.env.INIT_CWD ?? '.', file));
     // Windows editors add a byte order mark, and PowerShell redirects output as UTF-16.
-    return JSON.parse(decodeText(bytes, file).replace(/^\ufeff/, ''));
+    return JSON.parse(decodeText(bytes, file));
   } catch (error) {
     return refuse(`Cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
   }

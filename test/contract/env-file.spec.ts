@@ -4,9 +4,10 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '../support/simulated-cloud';
 
-/** Stands in for a running installation and for the check of its Proxmox. */
+/** Stands in for a running installation and for the check of its Proxmox. The real Compose reads `.env`. */
 const DOCKER = `#!/bin/sh
 case "$*" in
+'compose --file - '*) shift; exec docker-compose "$@" ;;
 *--format*) echo healthy ;;
 *'ps -q'*) echo api ;;
 *add-proxmox/main.js*) echo PROXMOX_URL=https://pve.example:8006 ;;
@@ -42,7 +43,7 @@ function composed(): Record<string, { labels?: { value: string } }> {
   return (JSON.parse(stdout) as { services: ReturnType<typeof composed> }).services;
 }
 
-const READ = 'fail() { echo "$*" >&2; exit 1; }; . tools/env-file.sh; check_env VALUE; value_of VALUE';
+const READ = 'fail() { echo "$*" >&2; exit 1; }; . tools/env-file.sh; check_env; value_of VALUE';
 
 test.each([
   'VALUE=a,b',
@@ -66,6 +67,7 @@ test.each([
   'VALUE=a\nVALUE=b',
   '# VALUE=a\nVALUE_2=b',
   "VALUE=a\nOTHER='first\nVALUE=b\nlast'",
+  'BASE=a\nVALUE=${BASE},b',
   'VALUE=a\nOTHER="${VALUE} \\\\"\nHOME',
 ])('the scripts read %j as Compose does', (text) => {
   writeFileSync(join(dir, '.env'), `${text}\n`);
@@ -89,12 +91,29 @@ test.each([
   expect(Object.keys(composed())).toEqual(['api', 'https', 'link', 'proxmox']);
 });
 
+test('add-proxmox.sh keeps the other lines byte for byte, and takes no setting from the shell', () => {
+  const kept = `\uFEFF# é\r\n\n  export A = 'x\ny' # z\t\nBASE=link\nB="\${BASE}"\r\n${SETTINGS}`;
+  writeFileSync(join(dir, '.env'), `${kept}PROXMOX_POOL=old\nCOMPOSE_PROFILES=\${BASE},https`);
+  expect(run('env', 'COMPOSE_PROFILES=lab', 'sh', 'tools/add-proxmox.sh', 'https://pve')).toMatchObject({
+    status: 0,
+    stderr: '',
+  });
+  expect(readFileSync(join(dir, '.env'), 'utf8')).toBe(
+    `${kept}COMPOSE_PROFILES=link,https,proxmox\nPROXMOX_URL=https://pve.example:8006\n`,
+  );
+});
+
+test('print_env prints the values of the matching variables, and no line of another value', () => {
+  writeFileSync(join(dir, '.env'), "P_B='$b \"c\"'\nOTHER='\nP_C=c\n'\nP_A=a\n");
+  expect(run('sh', '-c', ". tools/env-file.sh; print_env 'P_.*'").stdout).toBe('P_A=a\nP_B=$b "c"\n');
+});
+
 test.each([
-  ['COMPOSE_PROFILES=${BASE},link', 'line 3 (COMPOSE_PROFILES) has a $'],
-  ['COMPOSE_PROFILES', 'line 3 (COMPOSE_PROFILES) has no value'],
-  ['COMPOSE_PROFILES="https"link', 'line 3 (COMPOSE_PROFILES) has text after'],
-  ['OTHER="a', 'line 3 (OTHER) has a quote that is never closed'],
-  ['two words', 'line 3 is not of the form'],
+  ['PROXMOX_POOL="a\nb c"', 'would change other variables'],
+  ["OTHER='a\nPROXMOX_POOL=b\n'", 'would change other variables'],
+  ['PROXMOX_POOL=a\nOTHER=${PROXMOX_POOL-}', 'would change other variables'],
+  ['OTHER="a', 'unterminated quoted value'],
+  ['two words', 'line 3: key cannot contain a space'],
 ])('add-proxmox.sh refuses %j with "%s", and changes nothing', (line, message) => {
   writeFileSync(join(dir, '.env'), `${SETTINGS}${line}\n`);
   expect(addProxmox()).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });

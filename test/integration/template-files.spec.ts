@@ -65,7 +65,7 @@ test.each([
 
 test.each([
   [Buffer.from(`\ufeff${PATCH}`, 'utf16le').swap16(), VALID],
-  [Buffer.from(PATCH, 'utf16le'), VALID],
+  [Buffer.from(PATCH, 'utf16le'), 'p.yaml:1: line 1 has a NUL, as UTF-16 without a byte order mark does'],
   [Buffer.from(`${PATCH}# é`, 'latin1'), 'p.yaml:2'],
   [PATCH.replace('b}', 'b\u200b}'), 'a zero-width space'],
   [`debug: true\n\ufeff${PATCH}`, 'a byte order mark'],

@@ -19,10 +19,16 @@ import { loadConfig } from '../../src/platform/config/config';
 import { unusableAddresses } from '../../src/platform/config/public-addresses';
 import { describeOnLinux } from '../support/on-linux';
 
+/** Its Compose reads only the plain lines that init.sh writes. test/contract/env-file.spec.ts has the real one. */
 const DOCKER = `#!/bin/sh
 case $1 in
 volume) [ -e volume ] ;;
 run) cat ca.env ;;
+compose)
+  [ "$7" = --images ] || exit 0
+  name=$(sed -n 's/.*{\\([A-Z_]*\\)-}.*/\\1/p')
+  printf '=%b\\n' "$(sed -n "s/^$name=//p" .env | tr -d '"')"
+  ;;
 esac
 `;
 
@@ -143,17 +149,9 @@ describeOnLinux('init.sh', { because: 'it sets up a Linux host, with sha256sum' 
     expect(envFile()).toBe(before);
   });
 
-  test.each(['PUBLIC_ADDRESS=q.example.com # our name', "export PUBLIC_ADDRESS='q.example.com' "])(
-    'an .env with the line %j has that address, and is told that its feed is off',
-    (line) => {
-      writeFileSync(join(dir, '.env'), `${line}\n`);
-      expect(init('q.example.com')).toMatchObject({ status: 0, stdout: expect.stringContaining('is off') });
-    },
-  );
-
-  test('an address that comes from another variable is refused by its name', () => {
-    writeFileSync(join(dir, '.env'), 'HOST=q.example.com\nPUBLIC_ADDRESS=${HOST}\n');
-    expect(init('q.example.com').stderr).toContain('line 2 (PUBLIC_ADDRESS) has a $');
+  test('an .env with only an address has that address, and is told that its feed is off', () => {
+    writeFileSync(join(dir, '.env'), 'PUBLIC_ADDRESS=q.example.com\n');
+    expect(init('q.example.com')).toMatchObject({ status: 0, stdout: expect.stringContaining('is off') });
   });
 
   test('an .env of an earlier release is left as it is', () => {

@@ -1,5 +1,6 @@
 /** The tenant's watch stream. Reconnects automatically and tracks the age of the data. */
 import { createParser } from 'eventsource-parser';
+import { backoffMs, withJitter } from '../../../src/domain/shared/backoff';
 import { notifySignedOut } from '../api/client';
 import { supportHeaders } from '../api/support-context';
 import { ApiProblem, problemOf, unreachable } from '../api/problem';
@@ -96,7 +97,7 @@ export class Feed {
         this.set({ phase: 'paused' });
       }
       // Jitter keeps clients from reconnecting at the same time after an outage.
-      const wait = Math.min(LONGEST_WAIT_MS, 500 * 2 ** this.failures) * (0.5 + Math.random() / 2);
+      const wait = withJitter(backoffMs(this.failures, 500, LONGEST_WAIT_MS), Math.random());
       await this.pause(document.hidden ? undefined : wait);
     }
   }

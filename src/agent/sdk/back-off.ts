@@ -1,4 +1,5 @@
-/** Capped exponential backoff with jitter, so that agents do not retry in step. */
+/** Counts the failures of one activity, for its backoff. */
+import { backoffMs, withJitter } from '../../domain/shared/backoff';
 
 export interface BackOffLimits {
   readonly firstMs: number;
@@ -15,10 +16,9 @@ export class BackOff {
 
   /** A random delay between half and all of the current backoff. */
   nextMs(): number {
-    // Past 2^30 the cap has long been reached; the exponent itself must not overflow.
-    const full = Math.min(this.limits.firstMs * 2 ** Math.min(this.failures, 30), this.limits.maxMs);
+    const full = backoffMs(this.failures, this.limits.firstMs, this.limits.maxMs);
     this.failures += 1;
-    return full * (0.5 + this.random() / 2);
+    return withJitter(full, this.random());
   }
 
   reset(): void {

@@ -1,8 +1,8 @@
+import { parseDuration, TYPED_UNITS } from '../../domain/shared/parse-duration';
 import { ApiClient } from '../api/api-client';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import { usageError } from '../cli-error';
 import { formatOf, type Format } from '../output/print-result';
-import { parseDuration } from '../output/relative-age';
 import type { Terminal } from '../terminal/terminal';
 
 interface SessionFlags extends TargetFlags {
@@ -23,8 +23,8 @@ export function openSession(terminal: Terminal, flags: SessionFlags): Session {
 
 /** `examples` must be values that the flag accepts. */
 export function durationFlag(flag: string, text: string, examples = '90s, 15m, 1h30m or 7d'): number {
-  const ms = parseDuration(text);
-  if (ms === undefined) {
+  const ms = Math.round((parseDuration(text, TYPED_UNITS) ?? 0) * 1000);
+  if (ms === 0) {
     throw usageError(`${flag} ${text} is not a duration`, `use a value such as ${examples}`);
   }
   return ms;

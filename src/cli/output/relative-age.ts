@@ -17,18 +17,6 @@ export function duration(ms: number): string {
   return hours < 48 ? `${hours}h` : `${Math.floor(hours / 24)}d`;
 }
 
-const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
-
-/** Parses a duration such as `90s`, `1h30m` or `7d`; undefined if it is invalid. */
-export function parseDuration(text: string): number | undefined {
-  if (!/^(\d+[smhd])+$/.test(text)) {
-    return undefined;
-  }
-  const parts = [...text.matchAll(/(\d+)([smhd])/g)];
-  const seconds = parts.reduce((sum, [, count, unit]) => sum + Number(count) * (UNITS[unit ?? ''] ?? 0), 0);
-  return seconds > 0 ? seconds * 1000 : undefined;
-}
-
 export function bytes(count: number): string {
   if (count < 1024 ** 3) {
     return `${Math.ceil(count / 1024 ** 2)}Mi`;

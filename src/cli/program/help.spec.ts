@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { parseDuration } from '../output/relative-age';
+import { parseDuration, TYPED_UNITS } from '../../domain/shared/parse-duration';
 import { FakeTerminal } from '../../../test/fakes/terminal';
 import { buildProgram } from './build-program';
 
@@ -26,7 +26,7 @@ test('the default of every duration flag is a valid duration', () => {
     ),
   );
   expect(defaults).toContainEqual(['cluster', 'kubeconfig', '--ttl <duration>', '1h']);
-  expect(defaults.filter((words) => parseDuration(String(words.at(-1))) === undefined)).toEqual([]);
+  expect(defaults.filter((words) => !parseDuration(String(words.at(-1)), TYPED_UNITS))).toEqual([]);
 });
 
 function find(path: readonly string[]): Command | undefined {

@@ -1,6 +1,6 @@
+import { createParser } from 'eventsource-parser';
 import type { ApiClient } from '../api/api-client';
-import { isTransient } from '../api/read-problem';
-import { toApiError } from '../api/read-problem';
+import { isTransient, toApiError } from '../api/read-problem';
 import type { Terminal } from '../terminal/terminal';
 
 const RETRY_MS = 1000;
@@ -59,33 +59,26 @@ export class ServerChanges {
     const silence = new AbortController();
     const watchdog = setTimeout(() => silence.abort(), SILENCE_MS);
     let isNew = true;
-    let rest = '';
+    const parser = createParser({
+      onEvent: ({ data }) => {
+        const frame = JSON.parse(data) as Frame;
+        if (frame.type === 'ERROR') {
+          const statusCode = frame.object?.status ?? 500;
+          throw toApiError({ statusCode, headers: {} }, JSON.stringify(frame.object));
+        }
+        // The first frame counts as a change, so that earlier changes are read.
+        this.changed ||= isNew || frame.type !== 'BOOKMARK';
+        isNew = false;
+      },
+    });
     try {
       const signal = AbortSignal.any([this.end.signal, silence.signal]);
       for await (const piece of this.api.stream('watch', { query, signal })) {
         watchdog.refresh();
-        const blocks = (rest + piece).split('\n\n');
-        rest = blocks.pop() ?? '';
-        for (const frame of blocks.flatMap(frameOf)) {
-          if (frame.type === 'ERROR') {
-            throw toApiError(
-              { statusCode: frame.object?.status ?? 500, headers: {} },
-              JSON.stringify(frame.object),
-            );
-          }
-          // The first frame counts as a change, so that earlier changes are read.
-          this.changed ||= isNew || frame.type !== 'BOOKMARK';
-          isNew = false;
-        }
+        parser.feed(piece);
       }
     } finally {
       clearTimeout(watchdog);
     }
   }
-}
-
-/** Parses a block of server-sent events, ignoring comments. */
-function frameOf(block: string): Frame[] {
-  const data = block.split('\n').find((line) => line.startsWith('data: '));
-  return data === undefined ? [] : [JSON.parse(data.slice('data: '.length)) as Frame];
 }

@@ -2,6 +2,7 @@
  * Schedules backups: once per interval, with jitter across clusters. Missed runs are made up once. Failures are retried with
  * backoff.
  */
+import { backoffMs } from '../shared/backoff';
 
 /** Jitter, as a share of the backup interval. */
 const SPREAD = 0.1;
@@ -24,7 +25,7 @@ export function nextBackupAt({ now, intervalMs, spread, failures }: BackupTiming
     return undefined;
   }
   const regular = intervalMs * (1 - SPREAD / 2 + SPREAD * spread);
-  const retry = Math.min(FIRST_RETRY_MS * 2 ** (failures - 1), LAST_RETRY_MS);
+  const retry = backoffMs(failures - 1, FIRST_RETRY_MS, LAST_RETRY_MS);
   return new Date(now.getTime() + (failures === 0 ? regular : Math.min(retry, regular)));
 }
 

@@ -1,4 +1,5 @@
 /** Retry backoff for a failed request: 5 s doubling to 10 min, and at least the provider's delay. */
+import { backoffMs } from '../shared/backoff';
 import type { RequestAction } from './request-phases';
 
 export const FIRST_RETRY_MS = 5_000;
@@ -20,7 +21,7 @@ export function planRetry({ action, attempt, retryable, retryAfterSeconds }: Fai
     return undefined;
   }
   const backOff = retryable
-    ? Math.min(FIRST_RETRY_MS * 2 ** Math.max(0, attempt - 1), LAST_RETRY_MS)
+    ? backoffMs(Math.max(0, attempt - 1), FIRST_RETRY_MS, LAST_RETRY_MS)
     : LAST_RETRY_MS;
   return Math.max(backOff, Math.min(retryAfterSeconds * 1000, MAX_RETRY_AFTER_MS));
 }

@@ -1,4 +1,6 @@
 /** IP addresses and CIDR prefixes, parsed as strictly as Go's `net/netip` does. */
+import { fromByteArray, isValid, parse } from 'ipaddr.js';
+import { z } from 'zod';
 
 export interface Prefix {
   /** 4 bytes for IPv4, 16 for IPv6. */
@@ -8,29 +10,13 @@ export interface Prefix {
 
 const DECIMAL = /^(?:0|[1-9]\d{0,2})$/;
 
-export const parseAddress = (text: string): number[] | undefined =>
-  text.includes(':') ? parseV6(text) : parseV4(text);
+/** Unlike ipaddr.js, this refuses octal and hexadecimal IPv4, omitted parts and zones. */
+const Address = z.union([z.ipv4(), z.ipv6()]);
 
-function parseV4(text: string): number[] | undefined {
-  const parts = text.split('.');
-  return parts.length === 4 && parts.every((part) => DECIMAL.test(part) && Number(part) < 256)
-    ? parts.map(Number)
-    : undefined;
-}
-
-function parseV6(text: string): number[] | undefined {
-  const bytesOf = (group: string): number[] =>
-    /^[0-9a-f]{1,4}$/i.test(group)
-      ? [parseInt(group, 16) >> 8, parseInt(group, 16) & 255]
-      : (parseV4(group) ?? [NaN]);
-  const halves = text.split('::').map((half) => (half === '' ? [] : half.split(':').flatMap(bytesOf)));
-  const [head = [], tail = []] = halves;
-  const missing = 16 - head.length - tail.length;
-  const fits = halves.length === 1 ? missing === 0 : halves.length === 2 && missing > 0;
-  const dot = text.indexOf('.');
-  return fits && !halves.flat().includes(NaN) && (dot < 0 || dot > text.lastIndexOf(':'))
-    ? [...head, ...Array<number>(missing).fill(0), ...tail]
-    : undefined;
+export function parseAddress(text: string): number[] | undefined {
+  // Without a group in front, ipaddr.js would read ::1.2.3.4 as ::ffff:1.2.3.4.
+  const explicit = text.replace(/^::(?=\d+\.)/, '0::');
+  return Address.safeParse(text).success && isValid(explicit) ? parse(explicit).toByteArray() : undefined;
 }
 
 export function parsePrefix(text: string): Prefix | undefined {
@@ -41,9 +27,6 @@ export function parsePrefix(text: string): Prefix | undefined {
     : undefined;
 }
 
-export function overlaps(a: Prefix, b: Prefix): boolean {
-  const bits = Math.min(a.bits, b.bits);
-  const agrees = (byte: number, index: number): boolean =>
-    (byte ^ (b.bytes[index] ?? 0)) >> Math.min(8, Math.max(0, 8 * (index + 1) - bits)) === 0;
-  return a.bytes.length === b.bytes.length && a.bytes.every(agrees);
-}
+export const overlaps = (a: Prefix, b: Prefix): boolean =>
+  a.bytes.length === b.bytes.length &&
+  fromByteArray([...a.bytes]).match(fromByteArray([...b.bytes]), Math.min(a.bits, b.bits));

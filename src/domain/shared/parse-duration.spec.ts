@@ -1,4 +1,4 @@
-import { parseDuration } from './parse-duration';
+import { parseDuration, TYPED_UNITS } from './parse-duration';
 
 test.each([
   ['1h', 3600],
@@ -14,4 +14,13 @@ test.each([
 
 test.each(['', '1', 'h', '1d', '1h ', '-1h', '1,5h', 'hourly'])('"%s" is not a duration', (text) => {
   expect(parseDuration(text)).toBeUndefined();
+});
+
+test.each([
+  ['7d', 604_800],
+  ['1d1h30m5s', 91_805],
+  ['5ms', undefined],
+  ['1w', undefined],
+])('with TYPED_UNITS, %s gives %s', (text, seconds) => {
+  expect(parseDuration(text, TYPED_UNITS)).toBe(seconds);
 });

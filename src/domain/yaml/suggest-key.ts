@@ -1,4 +1,5 @@
 /** Suggests the known key closest to a misspelled one, if any is close. */
+import { distance as editDistance } from 'fastest-levenshtein';
 
 export function suggestKey(written: string, known: readonly string[]): string | undefined {
   const lower = written.normalize('NFKC').toLowerCase().replace(/[-_]/g, '');
@@ -13,18 +14,4 @@ export function suggestKey(written: string, known: readonly string[]): string | 
     .filter(({ distance }) => distance <= limit)
     .sort((a, b) => a.distance - b.distance);
   return ranked[0]?.key;
-}
-
-/** Levenshtein distance. Inputs are short keys, so quadratic time is fine. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i += 1) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j += 1) {
-      const substitute = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, substitute));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
 }

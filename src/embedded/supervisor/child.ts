@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { backoffMs } from '../../domain/shared/backoff';
 import { log } from '../messages';
 
 const MAX_BACKOFF_MS = 30_000;
@@ -97,7 +98,7 @@ export class Child {
     if (!killed) {
       this.failures = uptimeMs > STEADY_MS ? 1 : this.failures + 1;
     }
-    const wait = killed ? 1000 : Math.min(1000 * 2 ** (this.failures - 1), MAX_BACKOFF_MS);
+    const wait = killed ? 1000 : backoffMs(this.failures - 1, 1000, MAX_BACKOFF_MS);
     log(`${this.name} exited (${status}); restarting in ${wait / 1000} s, log: ${this.logFile}`);
     this.timer = setTimeout(() => this.start(), wait);
   }

@@ -1,13 +1,11 @@
-import fc from 'fast-check';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { FakeClusterCa } from '../../../test/fakes/cluster-identity';
-import { corrupt, edits, FUZZ, unicodeText } from '../../../test/support/fuzz';
 import { issueServingCertificate } from '../../simulator/pki/kubernetes-certificates';
 import { execInPod } from './exec-in-pod';
-import { parseExecStream } from './exec-stream';
 import type { KubernetesTarget } from './kubernetes-call';
 
 function frame(first: number, payload: string): Buffer {
@@ -20,47 +18,8 @@ function frame(first: number, payload: string): Buffer {
 const message = (channel: number, text: string): Buffer => frame(0x82, String.fromCharCode(channel) + text);
 const SUCCESS = message(3, '{"status":"Success"}');
 const CLOSE = frame(0x88, '');
-
-describe('parseExecStream', () => {
-  test('joins fragments around a ping, and ignores frames after the close', () => {
-    const frames = [frame(0x02, '\x01a'), frame(0x89, 'ping'), frame(0x80, 'b'), CLOSE, message(1, 'late')];
-    expect(parseExecStream(Buffer.concat(frames))).toEqual({ stdout: 'ab', status: '', isClosed: true });
-  });
-
-  test('a stream that is cut anywhere gives exactly its complete messages', () => {
-    const texts = fc.array(fc.oneof(unicodeText, fc.string({ maxLength: 400, size: 'max' })), {
-      maxLength: 6,
-    });
-    fc.assert(
-      fc.property(texts, fc.nat(), (parts, seed) => {
-        const frames = parts.map((text) => message(1, text));
-        const bytes = Buffer.concat(frames);
-        const cut = seed % (bytes.length + 1);
-        const complete = parts.filter((_, at) => Buffer.concat(frames.slice(0, at + 1)).length <= cut);
-        expect(parseExecStream(bytes.subarray(0, cut)).stdout).toBe(complete.join(''));
-      }),
-      FUZZ,
-    );
-  });
-
-  test('a corrupted stream gives a frame error or no more text than bytes', () => {
-    const isHandled = (bytes: Uint8Array): boolean => {
-      try {
-        const { stdout, status } = parseExecStream(Buffer.from(bytes));
-        return stdout.length + status.length <= bytes.length;
-      } catch (error) {
-        return (error as Error).message.includes('masked or oversized');
-      }
-    };
-    const valid = Buffer.concat([message(1, 'short'), message(1, 'long'.repeat(40)), SUCCESS, CLOSE]);
-    fc.assert(
-      fc.property(edits, (changes) => {
-        expect(isHandled(corrupt(valid, changes))).toBe(true);
-      }),
-      FUZZ,
-    );
-  });
-});
+const PING = frame(0x89, 'ping');
+const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
 describe('execInPod', () => {
   let server: Server;
@@ -72,13 +31,21 @@ describe('execInPod', () => {
     const { certPem: crt, keyPem: key } = await issueServingCertificate(ca, []);
     const identity = { ca: ca.certPem, crt, key };
     server = createServer({ cert: crt, key });
-    server.on('upgrade', (_, socket: Duplex) => {
+    server.on('upgrade', ({ url, headers }, socket: Duplex) => {
       closed = new Promise((resolve) => socket.on('close', resolve));
       socket
         .on('error', () => undefined)
         .on('end', () => socket.destroy())
         .resume();
-      socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
+      const accept = createHash('sha1')
+        .update(`${headers['sec-websocket-key']}${WEBSOCKET_GUID}`)
+        .digest('base64');
+      socket.write(
+        url === '/refused'
+          ? `HTTP/1.1 403 Forbidden\r\nContent-Length: ${Buffer.concat(chunks).length}\r\n\r\n`
+          : 'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n' +
+              `Sec-WebSocket-Accept: ${accept}\r\nSec-WebSocket-Protocol: v5.channel.k8s.io\r\n\r\n`,
+      );
       chunks.forEach((chunk) => socket.write(chunk));
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -90,6 +57,7 @@ describe('execInPod', () => {
 
   test.each([
     ['in one chunk', [OUTPUT]],
+    ['in fragments around a ping', [frame(0x02, '\x01hel'), PING, frame(0x80, 'lo\n'), SUCCESS]],
     ['byte by byte', [...OUTPUT].map((byte) => Buffer.of(byte))],
   ])('returns the output that arrives %s, and closes the connection', async (_, sent) => {
     chunks = sent;
@@ -106,10 +74,21 @@ describe('execInPod', () => {
     ],
     ['a close without a status', [message(1, 'hello'), CLOSE], 'closed before', 10_000],
     ['too much output', Array<Buffer>(100).fill(message(1, 'x'.repeat(1000))), 'too large', 10_000],
+    ['too many control frames', Array<Buffer>(200).fill(frame(0x8a, 'x'.repeat(100))), 'too large', 10_000],
+    ['a masked frame', [Buffer.of(0x82, 0x80, 1, 2, 3, 4)], 'MASK must be clear', 10_000],
     ['silence', [], 'timed out', 1_000],
   ])('fails on %s, and closes the connection', async (_, sent, error, limit) => {
     chunks = sent;
     await expect(execInPod(target, '/exec', Date.now() + limit)).rejects.toThrow(error);
+    await closed;
+  });
+
+  test.each([
+    ['its reason', '{"message":"exec is forbidden"}', 'exec is forbidden'],
+    ['the limit, if it is too long', 'x'.repeat(20_000), 'too large'],
+  ])('a refused upgrade fails with %s, and closes the connection', async (_, body, error) => {
+    chunks = [Buffer.from(body)];
+    await expect(execInPod(target, '/refused', Date.now() + 10_000)).rejects.toThrow(error);
     await closed;
   });
 });

@@ -1,13 +1,16 @@
-import { randomBytes } from 'node:crypto';
-import { request } from 'node:https';
+import { isIPv6 } from 'node:net';
 import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { WebSocket, type ClientOptions } from 'ws';
 import { z } from 'zod';
-import { parseExecStream } from './exec-stream';
 import { connectionTo, type KubernetesTarget } from './kubernetes-call';
 import { failureMessage, parseJson } from './kubernetes-response';
 
 /** Only commands with a short output are run. */
 const OUTPUT_LIMIT = 16 * 1024;
+const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
+/** The first byte of each message names its channel. */
+const CHANNEL = { stdout: 1, status: 3 } as const;
 const Success = z.object({ status: z.literal('Success') });
 
 /**
@@ -16,65 +19,49 @@ const Success = z.object({ status: z.literal('Success') });
  * @throws if the command cannot run or fails. The message is untrusted and may contain IP addresses.
  */
 export function execInPod(target: KubernetesTarget, path: string, deadline: number): Promise<string> {
-  const call = request({
-    ...connectionTo(target),
-    path,
-    headers: {
-      connection: 'Upgrade',
-      upgrade: 'websocket',
-      'sec-websocket-version': '13',
-      'sec-websocket-key': randomBytes(16).toString('base64'),
-      'sec-websocket-protocol': 'v5.channel.k8s.io, v4.channel.k8s.io',
-    },
+  const host = isIPv6(target.host) ? `[${target.host}]` : target.host;
+  const socket = new WebSocket(`wss://${host}:${target.port}${path}`, PROTOCOLS, {
+    ...(connectionTo(target) as ClientOptions),
+    maxPayload: OUTPUT_LIMIT,
+    perMessageDeflate: false,
   });
   let timer: NodeJS.Timeout;
-  let upgraded: Readable | undefined;
   return new Promise<string>((resolve, reject) => {
-    timer = setTimeout(() => reject(new Error('the request timed out')), Math.max(1, deadline - Date.now()));
-    call.on('error', reject);
-    call.on('response', (response) => void readRefusal(response, response.statusCode ?? 0).catch(reject));
-    call.on('upgrade', (_, socket, head) => {
-      upgraded = socket;
-      readOutput(socket, head).then(resolve, reject);
+    const fail = (message: string): void => reject(new Error(message));
+    // This counts the raw bytes, so that control frames and empty frames are limited too.
+    const limit = (stream: Readable): void => {
+      let bytes = 0;
+      stream.prependListener('data', (chunk: Buffer) => {
+        bytes += chunk.length;
+        if (bytes > OUTPUT_LIMIT) {
+          fail('the response is too large');
+        }
+      });
+    };
+    timer = setTimeout(() => fail('the request timed out'), Math.max(1, deadline - Date.now()));
+    socket.on('error', reject);
+    socket.on('close', () => fail('the connection was closed before the command ended'));
+    socket.on('upgrade', (response) => socket.once('open', () => limit(response.socket)));
+    socket.on('unexpected-response', (_, response) => {
+      limit(response);
+      text(response).then((body) => fail(failureMessage({ status: response.statusCode ?? 0, body })), reject);
     });
-    call.end();
+    const stdout: Buffer[] = [];
+    socket.on('message', (message: Buffer) => {
+      const content = message.subarray(1);
+      if (message[0] === CHANNEL.stdout) {
+        stdout.push(content);
+      } else if (message[0] === CHANNEL.status && content.length > 0) {
+        const body = content.toString();
+        if (Success.safeParse(parseJson(body)).success) {
+          resolve(Buffer.concat(stdout).toString());
+        } else {
+          fail(failureMessage({ status: 500, body }));
+        }
+      }
+    });
   }).finally(() => {
     clearTimeout(timer);
-    call.destroy();
-    upgraded?.destroy();
+    socket.terminate();
   });
-}
-
-function append(received: Buffer, chunk: Buffer): Buffer {
-  if (received.length + chunk.length > OUTPUT_LIMIT) {
-    throw new Error('the response is too large');
-  }
-  return Buffer.concat([received, chunk]);
-}
-
-async function readRefusal(response: Readable, status: number): Promise<never> {
-  let received: Buffer = Buffer.alloc(0);
-  for await (const chunk of response) {
-    received = append(received, chunk as Buffer);
-  }
-  throw new Error(failureMessage({ status, body: received.toString() }));
-}
-
-async function readOutput(socket: Readable, head: Buffer): Promise<string> {
-  let received: Buffer = Buffer.alloc(0);
-  socket.unshift(head);
-  for await (const chunk of socket) {
-    received = append(received, chunk as Buffer);
-    const { stdout, status, isClosed } = parseExecStream(received);
-    if (Success.safeParse(parseJson(status)).success) {
-      return stdout;
-    }
-    if (status !== '') {
-      throw new Error(failureMessage({ status: 500, body: status }));
-    }
-    if (isClosed) {
-      break;
-    }
-  }
-  throw new Error('the connection was closed before the command ended');
 }

@@ -1,4 +1,5 @@
 /** Gives connected machines their identity token, reads the hardware of free ones, and wipes removed ones. */
+import { backoffMs } from '../../domain/shared/backoff';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
 import type { LinkKeys } from './link-keys';
 import type { LinkPeers } from './link-peers';
@@ -75,7 +76,7 @@ export class LinkOnboarding {
         onFailure(peer, error);
       }
     } finally {
-      attempts.nextAt = performance.now() + Math.min(MAX_BACKOFF_MS, 1_000 * 2 ** attempts.count++);
+      attempts.nextAt = performance.now() + backoffMs(attempts.count++, 1_000, MAX_BACKOFF_MS);
       release();
     }
   }

@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import { backoffMs } from '../../domain/shared/backoff';
 import { selectNews } from '../../domain/versions/extend-catalogue';
 import { SHIPPED_RELEASES } from '../../domain/versions/shipped-releases';
 import { MINUTE_MS } from '../../domain/shared/units';
@@ -46,7 +47,7 @@ export class RefreshReleases {
         return; // The claim expires, and another replica retries.
       }
       this.logger.warn(`failed to list the releases of ${url}: ${messageOf(error)}`);
-      const retryMs = Math.min(INTERVAL_MS, FIRST_RETRY_MS * 2 ** failures);
+      const retryMs = backoffMs(failures, FIRST_RETRY_MS, INTERVAL_MS);
       await feed.failed(url, { error: messageOf(error), dueAt: after(now(), retryMs) });
     });
     if (versions !== undefined) {

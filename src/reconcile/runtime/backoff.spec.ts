@@ -1,4 +1,4 @@
-import { backoffMs, pollIntervalMs, SLOW_RESYNC_MS, slowResyncMs } from './backoff';
+import { failurePauseMs, pollIntervalMs, SLOW_RESYNC_MS, slowResyncMs } from './backoff';
 
 const least = () => 0;
 const most = () => 1;
@@ -10,7 +10,7 @@ test.each([
   { failures: 9, between: [150_000, 300_000] },
   { failures: 1_000, between: [150_000, 300_000] },
 ])('after $failures earlier failures, a reconcile backs off for $between ms', ({ failures, between }) => {
-  expect([backoffMs(failures, least), backoffMs(failures, most)]).toEqual(between);
+  expect([failurePauseMs(failures, least), failurePauseMs(failures, most)]).toEqual(between);
 });
 
 test('the slow resync interval varies by up to 20 percent', () => {

@@ -1,4 +1,5 @@
 /** Delays between reconciles: exponential backoff after failures, slow resync, and polling while waiting. */
+import { backoffMs, withJitter } from '../../domain/shared/backoff';
 
 /** Returns a random number in [0, 1). Injected, so that tests and simulations are deterministic. */
 export type Jitter = () => number;
@@ -6,10 +7,9 @@ export type Jitter = () => number;
 const FIRST_MS = 1_000;
 const LIMIT_MS = 300_000;
 
-/** min(5 min, 1 s * 2^failures), of which half is jitter, so that replicas do not retry at the same time. */
-export function backoffMs(failures: number, jitter: Jitter): number {
-  const full = Math.min(LIMIT_MS, FIRST_MS * 2 ** Math.min(failures, 20));
-  return Math.round(full / 2 + (full / 2) * jitter());
+/** The pause after a failed reconcile. */
+export function failurePauseMs(failures: number, jitter: Jitter): number {
+  return Math.round(withJitter(backoffMs(failures, FIRST_MS, LIMIT_MS), jitter()));
 }
 
 /** Well below the gap between two probes that counts as unobserved time. */

@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache';
 import type { Plan, Step, Urgency } from '../../domain/planner/model/plan';
 import { DomainError } from '../../domain/shared/errors';
 import { WorkerLags } from '../../domain/shared/worker-lags';
-import { backoffMs, lagPauseMs, pollIntervalMs, slowResyncMs, type Jitter, type Wait } from './backoff';
+import { failurePauseMs, lagPauseMs, pollIntervalMs, slowResyncMs, type Jitter, type Wait } from './backoff';
 import { WATCHED_MS, type IdleWatch, type ObjectWatch } from './idle-watch';
 import { FencedOut, type Lease } from './lease';
 import type { Acquisition, LeaseRepository, Release } from './lease.repository';
@@ -257,7 +257,7 @@ export class ReconcileLoop<Snapshot, S extends Step> {
     const { lease, failures } = acquired;
     const reason = reasonOf(error);
     const retryAfterMs = error instanceof DomainError ? error.options.retryAfterMs : undefined;
-    const dueInMs = retryAfterMs ?? backoffMs(failures, this.parts.jitter);
+    const dueInMs = retryAfterMs ?? failurePauseMs(failures, this.parts.jitter);
     const facts = { key: lease.key, tenant: lease.tenantId, failures: failures + 1, dueInMs, error: reason };
     this.parts.log.warn(facts, 'reconcile failed');
     return { is: 'failed', dueInMs, error: reason };

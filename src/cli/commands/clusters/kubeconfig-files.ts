@@ -18,7 +18,7 @@ import path from 'node:path';
 import type { Terminal } from '../../terminal/terminal';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
-import { decodeText } from '../../template/decode-text';
+import { decodeText, markedEncoding } from '../../template/decode-text';
 import { writePrivateFile } from '../../config/config-file';
 
 const LOCK_WAIT_MS = 10_000;
@@ -106,8 +106,7 @@ export const makeFolderOf = (file: string): void =>
 
 const bytesOf = (file: string): Buffer => (existsSync(file) ? readFileSync(file) : Buffer.alloc(0));
 
-export const readKubeconfig = (file: string): string =>
-  decodeText(bytesOf(file), file).replace(/^\ufeff/, '');
+export const readKubeconfig = (file: string): string => decodeText(bytesOf(file), file);
 
 /** Keeps the file's encoding, mode, owner and hard links. */
 export function writeKubeconfig(file: string, text: string): void {
@@ -132,10 +131,8 @@ export function writeKubeconfig(file: string, text: string): void {
 }
 
 function encodedLike(before: Buffer, text: string): Buffer {
-  const mark = before.toString('hex', 0, 2);
-  if (mark === 'fffe' || mark === 'feff') {
-    const units = Buffer.from(`\ufeff${text}`, 'utf16le');
-    return mark === 'feff' ? units.swap16() : units;
-  }
-  return Buffer.from(mark === 'efbb' ? `\ufeff${text}` : text);
+  const encoding = markedEncoding(before);
+  const marked = encoding === undefined ? text : `\ufeff${text}`;
+  const bytes = Buffer.from(marked, encoding?.startsWith('UTF-16') === true ? 'utf16le' : 'utf8');
+  return encoding === 'UTF-16BE' ? bytes.swap16() : bytes;
 }

@@ -12,7 +12,8 @@ import {
   check,
 } from '../../../../test/support/a-running-control-plane';
 import { planCluster } from '../plan-cluster';
-import { MIN_HEALTHY_MS, RETRY_PERIOD_MS } from './replacement-rules';
+import { RETRY_PERIOD_MS } from '../observe/health/unhealthy-machines';
+import { MIN_HEALTHY_MS } from './replacement-rules';
 import { STARTUP_LIMIT_MS } from '../../machines/startup-progress';
 import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 

@@ -1,4 +1,5 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
+import { backoffMs } from '../../shared/backoff';
 import { isTalosDown } from '../../machines/machine-outages';
 import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
@@ -27,6 +28,7 @@ import {
   healthProblems,
   MAX_RETRIES,
   maxUnhealthyWorkers,
+  RETRY_PERIOD_MS,
   type HealthProblem,
 } from '../observe/health/unhealthy-machines';
 import { hasConfig } from '../observe/health/machine-health';
@@ -49,8 +51,6 @@ import {
 
 /** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
-/** Delay between consecutive replacements of a machine. It doubles each time. */
-export const RETRY_PERIOD_MS = 10 * 60_000;
 
 /** How many machines of a set may be unhealthy at once. For a control plane, as many as quorum tolerates. */
 export function maxUnhealthy(set: MachineSetView, membership: Membership): number {
@@ -313,7 +313,7 @@ function refuseRetry(snapshot: ClusterSnapshot, request: MachineRequestView, no:
       maxRetry: MAX_RETRIES,
     });
   }
-  const pause = RETRY_PERIOD_MS * 2 ** (attempt - 1);
+  const pause = backoffMs(attempt - 1, RETRY_PERIOD_MS);
   return snapshot.now.getTime() - startedAt.getTime() < pause
     ? no('RetryTooSoon', `the next attempt starts ${pause / 60_000} minutes after the last`, { attempt })
     : undefined;

@@ -1,6 +1,6 @@
 /** Reads a duration field. A value out of bounds is an error, not clamped. */
 import type { Fields } from '../../yaml/fields';
-import { parseDuration } from '../../shared/parse-duration';
+import { parseDuration, TYPED_UNITS } from '../../shared/parse-duration';
 
 export interface SecondsBounds {
   readonly min: number;
@@ -36,12 +36,10 @@ export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds):
   return seconds;
 }
 
-const UNITS = { d: 86_400, h: 3600, m: 60, s: 1 };
-
 /** Reads `4`, `4 hours` or `1d` as the writer probably meant it, and keeps the result within the bounds. */
 function suggest(written: string, { min, max }: SecondsBounds): string {
   const [, amount, unit] = /^(\d+(?:\.\d+)?)\s*([dhms])?/.exec(written.toLowerCase()) ?? [];
-  const meant = Object.entries(UNITS)
+  const meant = Object.entries(TYPED_UNITS)
     .filter(([name]) => (unit === undefined ? name !== 'd' : name === unit))
     .map(([, seconds]) => Number(amount) * seconds);
   return printDuration(meant.find((seconds) => seconds >= min && seconds <= max) ?? min);

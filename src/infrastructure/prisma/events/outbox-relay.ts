@@ -5,6 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from 'pg';
+import { backoffMs } from '../../../domain/shared/backoff';
 import { reasonOf } from '../../../reconcile/runtime/reason-of';
 import type { ReconcileLog, ReconcileMetrics } from '../../../reconcile/runtime/reconcile-metrics';
 import type { ReconcileQueue } from '../../../reconcile/runtime/reconcile-queue';
@@ -69,7 +70,7 @@ class Term {
           begun = true;
         }
         const published = await this.publish();
-        pollMs = published > 0 ? this.times.pollFirst : Math.min(pollMs * 2, this.times.pollLast);
+        pollMs = published > 0 ? this.times.pollFirst : backoffMs(1, pollMs, this.times.pollLast);
         if (published < BATCH) {
           await Promise.all([this.pause(pollMs), sleep(published > 0 ? BATCH_GAP_MS : 0)]);
         }

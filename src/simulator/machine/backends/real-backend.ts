@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { backoffMs } from '../../../domain/shared/backoff';
 import type { NodeConfig } from '../../config/node-config';
 import { startApiBalancer } from '../../control-plane/api-balancer';
 import { ApiClient } from '../../control-plane/api-client';
@@ -100,7 +101,7 @@ export class RealBackend implements KubeBackend {
         failed = failures.length === 0 ? 0 : failed + 1;
         applied = failed === 0 ? config : undefined;
       }
-      await pause(Math.min(1_000 * 2 ** failed, 30_000), running);
+      await pause(backoffMs(failed, 1_000, 30_000), running);
     }
   }
 

@@ -1,5 +1,6 @@
 /** One static pod under the kubelet: starts its container, restarts it with back-off, and reports its status. */
 import { randomBytes } from 'node:crypto';
+import { backoffMs } from '../../../domain/shared/backoff';
 import type { JsonObject } from '../../kubernetes/kube-object';
 import { timestamp } from '../../kubernetes/registry';
 import type { StopMode } from '../../../platform/supervised-process';
@@ -117,7 +118,7 @@ export class StaticPodRunner {
         const lastLine = this.containers.at(-1)?.lines.at(-1) ?? '';
         this.log(`${this.spec.name} exited with code ${exitCode}: ${lastLine}`);
       }
-      this.backOffMs = Math.min(FIRST_BACKOFF_MS * 2 ** crashes, MAX_BACKOFF_MS);
+      this.backOffMs = backoffMs(crashes, FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
       await pause(this.backOffMs, signal).catch(() => undefined);
     }
   }

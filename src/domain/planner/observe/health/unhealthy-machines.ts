@@ -38,6 +38,8 @@ export const BOOT_BLOCKED = 'BootBlocked';
 
 /** How many times a new machine that fails early is itself replaced, in a repair, a resize or a move. */
 export const MAX_RETRIES = 3;
+/** Delay between consecutive repairs of a machine. It doubles each time. */
+export const RETRY_PERIOD_MS = 10 * 60_000;
 
 /** A person has asked to replace a machine that has no problem. */
 export const ASKED_FOR = 'AskedFor';
