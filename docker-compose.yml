@@ -1,8 +1,8 @@
 # Single-host deployment: sh tools/init.sh ADDRESS STORE (creates .env), then docker compose up -d. See docs/how-to/deploy.md.
 # To try it with simulated machines: sh tools/generate-secrets.sh, then docker compose --profile lab up
 # The profiles https, link and discovery serve other hosts. tools/init.sh turns them on in .env.
-# The proxmox profile creates machines on Proxmox VE. tools/add-proxmox.sh turns it on: docs/tutorial-proxmox.md.
-# The omni profile creates machines with one of Omni's providers: docs/how-to/omni-providers.md.
+# The proxmox profile creates machines on Proxmox VE. tools/add-proxmox.sh turns it on: docs/tutorial.md.
+# The experimental omni profile creates machines with one of Omni's providers: docs/how-to/omni-providers.md.
 name: quorate
 
 x-logging: &logging

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Adds a Proxmox VE cluster to a running installation from tools/init.sh. See docs/tutorial-proxmox.md.
+# Adds a Proxmox VE cluster to a running installation from tools/init.sh. See docs/tutorial.md.
 set -eu
 umask 077
 

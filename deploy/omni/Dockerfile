@@ -1,4 +1,4 @@
-# Adds one of Omni's infrastructure providers to Quorate's image. See docs/how-to/omni-providers.md.
+# Experimental. Adds one of Omni's infrastructure providers to Quorate's image. See docs/how-to/omni-providers.md.
 ARG QUORATE_IMAGE=quorate:local
 ARG PROVIDER_IMAGE=ghcr.io/siderolabs/omni-infra-provider-proxmox:v0.3.0
 

@@ -18,12 +18,13 @@ const INVENTORY_MS = 10_000;
 /** A Proxmox inventory reads the config and the firewall of every machine. */
 const PROXMOX_INVENTORY_MS = 30_000;
 const FIRST_INVENTORY_MS = 30_000;
+const EXPERIMENTAL: readonly MainOptions['provider']['kind'][] = ['kubevirt', 'libvirt', 'omni'];
 
 const USAGE = `Usage: quorate-agent
 
 Runs a provider agent. It is configured by environment variables:
 
-  AGENT_PROVIDER    simulated (default), libvirt, kubevirt, proxmox or omni
+  AGENT_PROVIDER    simulated (default) or proxmox; experimental: kubevirt, libvirt or omni
   AGENT_ENDPOINT    host:port of the server's provider API
   AGENT_CA_FILE     the server's CA, or AGENT_CA_URL=https://SERVER/api/v1/provider-ca
   AGENT_JOIN_TOKEN  from: quorate provider token NAME
@@ -32,7 +33,7 @@ Runs a provider agent. It is configured by environment variables:
   AGENT_STATE_DIR   holds its certificate and key
   OUTBOUND_PROXY    optional proxy for the Image Factory
 
-For each provider's settings, see libvirt.md, kubevirt.md, proxmox.md and omni-providers.md in docs/how-to.
+For each provider's settings, see proxmox.md, kubevirt.md, libvirt.md and omni-providers.md in docs/how-to.
 `;
 
 async function main(): Promise<void> {
@@ -53,6 +54,11 @@ async function providerOf(
   { provider, site, link, proxy }: MainOptions,
   log: AgentLog,
 ): Promise<BaseProvider> {
+  if (EXPERIMENTAL.includes(provider.kind)) {
+    log.warn(
+      `the ${provider.kind} provider is experimental: it has not run on real infrastructure; see docs/tested.md`,
+    );
+  }
   const blocked = checkFactoryPort(provider);
   if (blocked !== undefined) {
     log.warn(blocked);

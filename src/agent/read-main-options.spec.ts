@@ -88,7 +88,7 @@ describe(readMainOptions.name, () => {
     expect(() => readMainOptions(wrong)).toThrow(
       [
         'the agent cannot start:',
-        '  AGENT_PROVIDER must be simulated, libvirt, kubevirt, proxmox or omni',
+        '  AGENT_PROVIDER must be simulated or proxmox, or the experimental kubevirt, libvirt or omni',
         '  AGENT_MAX_IN_FLIGHT must be a whole number from 1 to 1000',
         '  AGENT_ENDPOINT must be host:port',
         '  AGENT_NAME is not set',

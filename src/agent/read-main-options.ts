@@ -76,7 +76,9 @@ function readProvider(reader: Reader): MainOptions['provider'] {
     case 'omni':
       return readOmniOptions(reader, readImageFactory(reader));
     default:
-      reader.problems.push('AGENT_PROVIDER must be simulated, libvirt, kubevirt, proxmox or omni');
+      reader.problems.push(
+        'AGENT_PROVIDER must be simulated or proxmox, or the experimental kubevirt, libvirt or omni',
+      );
       return { kind: 'simulated', url: '', token: '' };
   }
 }

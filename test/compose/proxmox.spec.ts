@@ -10,7 +10,7 @@ import { SIMULATOR, Site } from './support/site';
 jest.setTimeout(WAIT_MS);
 
 const REPAIR_MS = 12 * 60_000;
-const step = (heading: string): string => commandsOf('docs/tutorial-proxmox.md', heading)[0]?.trim() ?? '';
+const step = (heading: string): string => commandsOf('docs/tutorial.md', heading)[0]?.trim() ?? '';
 const ADD = step('3. Add Proxmox');
 /** `cluster check` refuses simulated machines. */
 const CREATE = step('4. Create a cluster and check it').replace(/^quorate cluster check .*$/m, '');

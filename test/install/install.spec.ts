@@ -1,4 +1,4 @@
-/** The image and the chart, installed as docs/tutorial.md says. The tests are the steps of one scenario. */
+/** The image and the chart, installed as docs/tutorial-kubernetes.md says. The tests are the steps of one scenario. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_CHECK_IMAGE } from '../../src/domain/checks/check-job';
@@ -23,7 +23,7 @@ import {
 
 jest.setTimeout(15 * 60_000);
 
-const TUTORIAL = 'docs/tutorial.md';
+const TUTORIAL = 'docs/tutorial-kubernetes.md';
 const TESTED = 'docs/tested.md';
 const IMAGE = 'localhost/quorate';
 const UPGRADE = 'helm upgrade quorate deploy/helm/quorate -n quorate -f production.yaml --wait';

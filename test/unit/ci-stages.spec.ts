@@ -96,7 +96,10 @@ describe('the table of suites', () => {
         ([, page = '']) => ({ spec, page }),
       ),
     );
-    expect(reads).toContainEqual({ spec: 'test/install/install.spec.ts', page: 'docs/tutorial.md' });
+    expect(reads).toContainEqual({
+      spec: 'test/install/install.spec.ts',
+      page: 'docs/tutorial-kubernetes.md',
+    });
     const covers = (spec: string): string[] => suiteOfSpec(spec).covers;
     expect(reads.filter(({ spec, page }) => !covers(spec).some((start) => page.startsWith(start)))).toEqual(
       [],
@@ -142,7 +145,7 @@ describe('a change', () => {
     ['src/domain/fleet-upgrades/rollout-rules.ts', 'long'],
     ['src/domain/clusters/turnover.ts', 'long'],
     ['package-lock.json', 'long'],
-    ['docs/tutorial.md', 'install'],
+    ['docs/tutorial-kubernetes.md', 'install'],
     ['tools/template-schema.mjs', 'unit'],
     ['prisma/schema.prisma', 'integration'],
   ])('to %s needs the suite %s', (file, suite) => {

@@ -26,7 +26,7 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   DATABASE_OUTDATED: 'Clusters keep running. Try again after an operator has recovered the database.',
   PLATFORM_FROZEN: 'Clusters keep running. Try again after an operator lifts the freeze.',
   PROVIDER_NOT_ISOLATED:
-    'Connect an agent that isolates clusters, such as KubeVirt’s. If all tenants trust each other, select “Accept a shared network”.',
+    'Connect an agent that isolates clusters, such as Proxmox’s. If all tenants trust each other, select “Accept a shared network”.',
   REPLACEMENT_PENDING: 'Wait for the current replacement to finish.',
   RESTORE_RUNNING: 'Wait for the restore to finish. The overview shows its progress.',
   REVISION_NOT_FOUND: 'Only recent revisions are kept.',

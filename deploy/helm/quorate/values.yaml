@@ -116,7 +116,7 @@ serviceMonitor:
   labels: {}
   interval: 30s
 
-# A provider agent for KubeVirt in this cluster: docs/how-to/kubevirt.md.
+# Experimental. A provider agent for KubeVirt in this cluster: docs/how-to/kubevirt.md.
 kubevirt:
   enabled: false
   # An existing namespace that holds only the virtual machines.
@@ -144,7 +144,7 @@ proxmoxAgents: {}
 #      PROXMOX_WORKER_STORAGE: tenants
 #      PROXMOX_WORKER_DISK_IOPS: '2000'
 
-# Bridges to Omni's infrastructure providers, by name: docs/how-to/omni-providers.md.
+# Experimental. Bridges to Omni's infrastructure providers, by name: docs/how-to/omni-providers.md.
 omniBridges: {}
 #  proxmox:
 #    # Built from deploy/omni/Dockerfile.

@@ -225,7 +225,7 @@ it('a firewall that is off needs --accept-shared-network, and stays off', async 
 });
 
 it("a token with the tutorial's roles and no others passes the checks", async () => {
-  const page = readFileSync(path.resolve(__dirname, '../../../docs/tutorial-proxmox.md'), 'utf8');
+  const page = readFileSync(path.resolve(__dirname, '../../../docs/tutorial.md'), 'utf8');
   const documented = [...page.matchAll(/^grant \w+ (\S+) (\S+)$/gm)].map(
     ([, at = '', list = '']) => [at, list.split(',')] as const,
   );

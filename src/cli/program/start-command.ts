@@ -7,7 +7,7 @@ const ENVIRONMENT = `
 Environment:
   QUORATE_DATA_DIR      data directory (default ./.data)
   QUORATE_PORT          HTTP port (default 8080); the other ports follow it
-  AGENT_PROVIDER        libvirt uses real VMs on this host
+  AGENT_PROVIDER        libvirt (experimental) uses real VMs on this host
   SIMULATOR_KUBERNETES  simulated skips real control planes and their downloads
 `;
 

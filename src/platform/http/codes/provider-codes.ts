@@ -71,7 +71,7 @@ export const PROVIDER_CODES: Readonly<Record<string, ProblemCode>> = {
   PROVIDER_NOT_ISOLATED: {
     status: 409,
     title: 'The provider does not isolate clusters',
-    help: "Connect an agent that isolates clusters, such as KubeVirt's. If all tenants trust each other, accept the risk with --accept-shared-network.",
+    help: "Connect an agent that isolates clusters, such as Proxmox's. If all tenants trust each other, accept the risk with --accept-shared-network.",
   },
   MACHINE_CLASS_IN_USE: {
     status: 409,
