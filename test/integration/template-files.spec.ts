@@ -74,6 +74,58 @@ test.each([
   expect(await validate('t.yaml')).toMatch(expected);
 });
 
+describe('a template as editors and systems save it', () => {
+  const TEXT = `${managedTemplate('saved')}patches:
+  - name: site
+    inline:
+      machine:
+        nodeAnnotations:
+          site: Zürich
+`;
+  const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
+  async function render(content: string | Buffer): Promise<string> {
+    write({ 'Vorlagen (Kopie) 触/t.YAML': content });
+    const exitCode = await terminal.run('template', 'render', '-f', 'Vorlagen (Kopie) 触/t.YAML');
+    return exitCode === 0 ? terminal.stdout : terminal.stderr;
+  }
+  let original: string;
+  beforeAll(async () => {
+    original = await render(TEXT);
+    expect(original).toContain('Zürich');
+  });
+
+  test.each([
+    ['a UTF-8 byte order mark', `\ufeff${TEXT}`],
+    ['UTF-16LE and Windows line ends', utf16(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`)],
+    ['UTF-16BE', utf16(`\ufeff${TEXT}`).swap16()],
+    ['old Mac line ends', TEXT.replaceAll('\n', '\r')],
+    ['mixed line ends', TEXT.replace('\n', '\r\n')],
+    ['no final line end', TEXT.trimEnd()],
+    ['blank lines at the end', `${TEXT}\n\n`],
+    ['a line of spaces', TEXT.replace('\n', '\n   \n')],
+    ['trailing spaces', TEXT.replaceAll('\n', '  \n')],
+    ['a comment after a value', TEXT.replace('\n', ' # ours\n')],
+    ['True for true', TEXT.replace('true', 'True')],
+  ])('with %s gives the same result', async (_, content) => {
+    expect(await render(content)).toBe(original);
+  });
+
+  test.each([
+    ['Windows-1252', Buffer.from(TEXT, 'latin1'), `line ${TEXT.split('\n').length - 1} is not valid UTF-8`],
+    ['UTF-16 that is cut off', utf16(`\ufeff${TEXT}`).subarray(0, 41), 'line 2 is not valid UTF-16LE'],
+    ['UTF-16BE without a mark', utf16(TEXT).swap16(), 'line 1 is not valid UTF-8'],
+    ['a code fence', `\`\`\`yaml\n${TEXT}\`\`\`\n`, 'a Markdown code fence'],
+    ['a kind in lower case', TEXT.replace('Cluster', 'cluster'), 'Did you mean Cluster?'],
+    ['a kind in full-width letters', TEXT.replace('Cluster', 'Ｃｌｕｓｔｅｒ'), 'Did you mean Cluster?'],
+    ['a no-break space after a key', TEXT.replace(': ', ':\u00a0'), 'a non-breaking space'],
+    ['a tab as indentation', TEXT.replace('  - name', '\t- name'), 'does not allow tabs'],
+    ['a name with accents', TEXT.replace('saved', 'sävéd'), 'Invalid name "sävéd"'],
+    ['no content', '', 'is empty'],
+  ])('with %s is refused with the cause', async (_, content, cause) => {
+    expect(await render(content)).toContain(cause);
+  });
+});
+
 describe('paths', () => {
   beforeAll(() => {
     write(
