@@ -7,6 +7,8 @@ export interface CliErrorOptions {
   /** What to do next: a sentence or a command. */
   readonly next?: string;
   readonly requestId?: string;
+  /** The failure that this error rewords. */
+  readonly cause?: CliError;
 }
 
 export class CliError extends Error {

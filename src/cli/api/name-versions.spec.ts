@@ -1,6 +1,7 @@
 import { problem, type FakeApiServer } from '../../../test/fakes/api-server';
 import { PREVIEW, useCli } from '../../../test/fakes/cli';
 import type { FakeTerminal } from '../../../test/fakes/terminal';
+import { writeConfigFile } from '../config/config-file';
 
 let server: FakeApiServer;
 let terminal: FakeTerminal;
@@ -53,6 +54,20 @@ test.each([
     expect(terminal.stderr.split('\n')[0]).toBe(line);
   },
 );
+
+test('a logout that the server does not know names both versions, and says that the login is kept', async () => {
+  const context = {
+    name: 'work',
+    endpoint: server.url,
+    tenant: 'acme',
+    token: 't0ken',
+    renewable: true,
+  } as const;
+  await writeConfigFile(terminal, { currentContext: 'work', contexts: [context] });
+  server.on('DELETE auth/token', { status: 404, headers, body: problem(404, 'ROUTE_NOT_FOUND', 'Refused') });
+  expect(await terminal.run('context', 'delete-context', 'work')).toBe(1);
+  expect(terminal.stderr).toContain(`${BOTH}\n  the login was not ended, so context work is kept\n`);
+});
 
 test('with -o json, the error has the code VERSION_MISMATCH and the fix', async () => {
   server.on(`GET ${SHOP}`, { status: 404, headers, body: problem(404, 'ROUTE_NOT_FOUND', 'Refused') });

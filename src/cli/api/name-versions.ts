@@ -23,6 +23,10 @@ class VersionMismatchError extends CliError {
 
 /** Undefined if the error does not come from the API's routes or fields. Reading an absent field throws a TypeError. */
 function describeMismatch(error: unknown): string[] | undefined {
+  if (error instanceof CliError && error.options.cause !== undefined) {
+    const why = describeMismatch(error.options.cause);
+    return why && [error.message, ...why];
+  }
   if (error instanceof ApiError && isUnknownToServer(error.problem)) {
     return [`The server does not know this request: ${error.message}`, ...(error.options.why ?? [])];
   }

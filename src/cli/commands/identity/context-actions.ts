@@ -210,6 +210,7 @@ async function release(terminal: Terminal, context: Context, { local }: DeleteFl
   }
   throw new CliError(`the login was not ended, so context ${context.name} is kept`, {
     exitCode: outcome.exitCode,
+    cause: outcome,
     why: [outcome.message, ...(outcome.options.why ?? [])],
     next: 'try again, or add --local to remove the context and leave the login valid until it expires',
   });
