@@ -242,7 +242,12 @@ export class Orders {
       if (machine !== undefined) {
         this.world.replacedOnRequest.add(machine.name);
         await this.machines.mark(tx, machine, 'replace', { by: 'tenant', at: new Date(), reason: 'asked' });
-        await this.operations.start(tx, cluster, 'remediate', 'tenant');
+        await this.operations.startReplacement(
+          tx,
+          cluster,
+          { machineId: machine.id, supersedes: [] },
+          'tenant',
+        );
       }
     });
   }
