@@ -70,7 +70,6 @@ export const listAudit = declareRoute({
     object: Text,
     outcome: fields.outcome.optional(),
   }),
-  status: 200,
   response: pageOf(AuditView),
 });
 
@@ -84,7 +83,6 @@ export const exportAudit = declareRoute({
     "hash is SHA-256 over prevHash and the row. The final line, end, identifies the last row: an export without it is truncated. Exports are audited. Platform staff get a tenant's log without its reasons and names: a redacted row has detail.storedHash, and the export has hashes of its own, which the verification also accepts.",
   access: { resource: 'audit', verb: 'export' },
   params: TenantParams,
-  status: 200,
   contentType: 'application/x-ndjson',
   response: AuditLine,
 });
@@ -102,7 +100,6 @@ export const verifyAudit = declareRoute({
   query: z
     .strictObject({ seq: z.coerce.number().int().min(1).optional(), hash: Hash.optional() })
     .refine(({ seq, hash }) => (seq === undefined) === (hash === undefined), 'give both seq and hash'),
-  status: 200,
   response: z
     .strictObject({
       intact: z.boolean(),

@@ -41,7 +41,6 @@ export const getBackupBucket = declareRoute({
   summary: "Shows the tenant's own bucket for backups",
   access: { resource: 'backup-bucket', verb: 'get' },
   params: TenantParams,
-  status: 200,
   response: BackupBucketView,
 });
 
@@ -59,7 +58,6 @@ export const putBackupBucket = declareRoute({
     ...Place,
     secretAccessKey: z.string().min(1).max(256).describe('Never shown again.'),
   }),
-  status: 200,
   response: BackupBucketView,
 });
 
@@ -72,5 +70,4 @@ export const deleteBackupBucket = declareRoute({
   description: 'Existing backups are read from the bucket until they expire. Keep the keys valid until then.',
   access: { resource: 'backup-bucket', verb: 'remove' },
   params: TenantParams,
-  status: 204,
 });

@@ -72,7 +72,6 @@ export const listBackups = declareRoute({
   access: { resource: 'backup', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
-  status: 200,
   response: pageOf(BackupView),
 });
 
@@ -85,7 +84,6 @@ export const summarizeBackups = declareRoute({
   access: { resource: 'backup', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ cluster: z.string().max(253).optional() }),
-  status: 200,
   response: z
     .strictObject({
       days: z
@@ -145,7 +143,6 @@ export const followBackupDownload = declareRoute({
   description: 'The snapshot is verified while streaming. The download is aborted if it is corrupt.',
   access: 'public',
   params: z.strictObject({ code: PathName }),
-  status: 200,
   contentType: 'application/octet-stream',
   response: z.string().meta({ format: 'binary' }),
 });

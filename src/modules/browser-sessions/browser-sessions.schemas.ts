@@ -53,7 +53,6 @@ export const getBrowserSession = declareRoute({
     'X-Quorate-Support':
       "ID of a support session opened by this session's token. On any route, runs the request in that support session.",
   },
-  status: 200,
   secret: true,
   response: BrowserSessionView,
   alternatives: { 204: undefined },
@@ -69,7 +68,6 @@ export const endBrowserSession = declareRoute({
   headers: {
     'X-Quorate-CSRF': 'With a cookie, every request that is not a GET needs the csrfToken of its session.',
   },
-  status: 204,
 });
 
 export const createSignInLink = declareRoute({

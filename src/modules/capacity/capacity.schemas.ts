@@ -89,6 +89,5 @@ export const getFleetCapacity = declareRoute({
   summary: "Operators only: shows the room on the platform's providers",
   description: 'Hosts, storage and addresses that providers share are counted once.',
   access: { resource: 'fleet', verb: 'get' },
-  status: 200,
   response: FleetCapacityView,
 });

@@ -48,7 +48,6 @@ export const startClusterCheck = declareRoute({
     timeoutSeconds: CheckTimeout.default(300),
   }),
   relays: true,
-  status: 200,
   response: ClusterCheck,
 });
 
@@ -62,7 +61,6 @@ export const advanceClusterCheck = declareRoute({
   params: CheckParams,
   body: z.strictObject({}),
   relays: true,
-  status: 200,
   response: ClusterCheck,
 });
 
@@ -76,5 +74,4 @@ export const deleteClusterCheck = declareRoute({
   access,
   params: CheckParams,
   relays: true,
-  status: 204,
 });

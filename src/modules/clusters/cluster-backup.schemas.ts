@@ -49,6 +49,5 @@ export const cancelRestore = declareRoute({
   access: { resource: 'backup', verb: 'cancel-restore' },
   params: ClusterParams,
   body: z.strictObject({ reason: Reason }),
-  status: 200,
   response: ClusterView,
 });

@@ -16,7 +16,6 @@ export const pauseCluster = declareRoute({
   access: { resource: 'cluster', verb: 'pause' },
   params: ClusterParams,
   body: WithReason,
-  status: 200,
   response: ClusterView,
 });
 
@@ -68,7 +67,6 @@ export const resumeCluster = declareRoute({
   access: { resource: 'cluster', verb: 'resume' },
   params: ClusterParams,
   query: DryRun,
-  status: 200,
   response: z.union([ClusterView, DryRunView]),
 });
 
@@ -81,7 +79,6 @@ export const protectCluster = declareRoute({
   description: 'Every other change is still accepted.',
   access: { resource: 'cluster', verb: 'protect' },
   params: ClusterParams,
-  status: 200,
   response: ClusterView,
 });
 
@@ -94,7 +91,6 @@ export const unprotectCluster = declareRoute({
   description: 'If its template sets features.deletionProtection, the next sync protects it again.',
   access: { resource: 'cluster', verb: 'unprotect' },
   params: ClusterParams,
-  status: 200,
   response: ClusterView,
 });
 

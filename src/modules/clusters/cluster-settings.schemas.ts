@@ -62,6 +62,5 @@ export const getClusterSettings = declareRoute({
   description: 'Unlike a template export, this is open to viewers and is not audited.',
   access: { resource: 'template', verb: 'status' },
   params: ClusterParams,
-  status: 200,
   response: SettingsView,
 });

@@ -58,6 +58,5 @@ export const summarizeClusters = declareRoute({
   summary: 'Counts clusters by filter value',
   access: { resource: 'cluster', verb: 'list' },
   params: TenantParams,
-  status: 200,
   response: ClusterSummaryView,
 });

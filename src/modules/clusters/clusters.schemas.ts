@@ -305,7 +305,6 @@ export const listClusters = declareRoute({
     verdict: VerdictFilter,
     ...VersionFilters,
   }),
-  status: 200,
   response: pageOf(ClusterView),
 });
 
@@ -317,7 +316,6 @@ export const getCluster = declareRoute({
   summary: 'Reads one cluster',
   access: { resource: 'cluster', verb: 'get' },
   params: ClusterParams,
-  status: 200,
   etag: true,
   response: ClusterView,
 });
@@ -352,7 +350,6 @@ export const listClusterMachines = declareRoute({
   access: { resource: 'cluster-machine', verb: 'list' },
   params: ClusterParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(ClusterMachineView),
 });
 

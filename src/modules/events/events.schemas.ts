@@ -40,6 +40,5 @@ export const listEvents = declareRoute({
   access: { resource: 'event', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
-  status: 200,
   response: pageOf(EventView),
 });

@@ -103,7 +103,6 @@ export const getControlPlane = declareRoute({
   description: 'Actions are judged by the latest probes. The planner probes again before it acts.',
   access: { resource: 'control-plane', verb: 'get' },
   params: ClusterParams,
-  status: 200,
   response: ControlPlaneView,
 });
 

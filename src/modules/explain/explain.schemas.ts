@@ -77,7 +77,7 @@ export function presentExplain(
     verdict: presentVerdict(row.verdict, seesSuspension(viewer)),
     summary,
     next: next.map(({ type, target, because }) => ({ type, target, because })),
-    waiting: waiting.map(({ on, cause = null, message }) => ({ on, cause, message })),
+    waiting: waiting.map(({ on, cause, message }) => ({ on, cause, message })),
     advice: presentAdvice(row, viewer),
     refused: refused.map(({ action, target, reason, arithmetic }) => ({
       action,
@@ -96,7 +96,7 @@ function presentAdvice(row: ClusterRow, viewer: Viewer): z.output<typeof AdviceV
   const mayChange = refuseRole(viewer, role, { resource: 'cluster', verb: 'resume' }) === undefined;
   return [...row.stuck, ...haltsInConditions(row.name, row.conditions)].map((one) => ({
     on: one.name,
-    cause: one.cause ?? null,
+    cause: one.cause,
     waitsFor: one.waitsFor,
     message: one.message,
     ...(isPlatformRole(role) ? readAsOperator(one, viewer.tenant.name) : readAsTenant(one, mayChange)),
@@ -128,6 +128,5 @@ export const explainCluster = declareRoute({
     "A platform operator can read it for a managed control plane, without the tenant's names and reasons. That is audited.",
   access: { resource: 'cluster', verb: 'explain' },
   params: ClusterParams,
-  status: 200,
   response: Explain,
 });

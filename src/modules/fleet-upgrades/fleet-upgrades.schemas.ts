@@ -199,7 +199,6 @@ export const listFleetUpgrades = declareRoute({
       .optional()
       .describe('providers: only drains and lost sites. upgrades: only the other kinds.'),
   }),
-  status: 200,
   response: pageOf(FleetUpgradeModel),
 });
 
@@ -226,7 +225,6 @@ export const getFleetUpgrade = declareRoute({
   summary: 'Shows the status of a fleet upgrade',
   access: read,
   params,
-  status: 200,
   response: FleetUpgradeModel,
 });
 
@@ -239,7 +237,6 @@ export const listFleetUpgradeClusters = declareRoute({
   access: read,
   params,
   query: z.strictObject({ ...PageQuery, state: z.enum(MEMBER_STATES).optional() }),
-  status: 200,
   response: pageOf(FleetUpgradeClusterModel),
 });
 
@@ -251,7 +248,6 @@ export const pauseFleetUpgrade = declareRoute({
   summary: 'Pauses a fleet upgrade after the clusters in progress finish',
   access: { resource: 'fleet-upgrade', verb: 'pause' },
   params,
-  status: 200,
   response: FleetUpgradeModel,
 });
 
@@ -263,7 +259,6 @@ export const resumeFleetUpgrade = declareRoute({
   summary: 'Resumes a fleet upgrade; earlier failures no longer count',
   access: { resource: 'fleet-upgrade', verb: 'resume' },
   params,
-  status: 200,
   response: FleetUpgradeModel,
 });
 
@@ -275,6 +270,5 @@ export const abortFleetUpgrade = declareRoute({
   summary: 'Aborts a fleet upgrade after the clusters in progress finish; the rest stay unchanged',
   access: { resource: 'fleet-upgrade', verb: 'abort' },
   params,
-  status: 200,
   response: FleetUpgradeModel,
 });

@@ -177,7 +177,6 @@ export const getFleet = declareRoute({
   tag: 'Fleet',
   summary: 'Operators only: shows fleet health across all tenants',
   access,
-  status: 200,
   response: FleetView,
 });
 
@@ -222,7 +221,6 @@ export const listFleetClusters = declareRoute({
       .optional()
       .describe('Only clusters with such a machine in this failure domain.'),
   }),
-  status: 200,
   response: pageOf(FleetClusterView),
 });
 
@@ -234,7 +232,6 @@ export const listFleetOperations = declareRoute({
   summary: 'Operators only: lists operations that ended in the last 24 hours, slowest first',
   access,
   query: z.strictObject({ ...PageQuery, kind: z.string().max(100).optional() }),
-  status: 200,
   response: pageOf(FleetOperationView),
 });
 
@@ -246,6 +243,5 @@ export const listFleetAgents = declareRoute({
   summary: 'Operators only: lists platform provider agents, oldest heartbeat first',
   access,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(FleetAgentView),
 });

@@ -35,7 +35,6 @@ export const listFleetKernelLogs = declareRoute({
   description: `In name order. A machine stays listed for ${KEEP_KERNEL_LOG_MS / DAY_MS} days after its removal.`,
   access: { resource: 'kernel-log', verb: 'list' },
   query: z.strictObject({ ...PageQuery, tenant: PathName.optional(), cluster: PathName.optional() }),
-  status: 200,
   response: pageOf(LoggedMachineView),
 });
 
@@ -48,6 +47,5 @@ export const readFleetKernelLog = declareRoute({
   description: "The read is recorded in the audit log of the cluster's tenant, or else in the platform's.",
   access: { resource: 'kernel-log', verb: 'get' },
   params: z.strictObject({ machine: PathName }),
-  status: 200,
   response: z.strictObject({ ...fields, text: z.string() }).meta({ id: 'FleetKernelLog' }),
 });

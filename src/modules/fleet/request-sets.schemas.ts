@@ -94,6 +94,5 @@ export const listMachineRequestSets = declareRoute({
     cluster: PathName.optional(),
     provider: PathName.optional().describe('Also matches a set that is moving away from it.'),
   }),
-  status: 200,
   response: pageOf(MachineRequestSetView),
 });

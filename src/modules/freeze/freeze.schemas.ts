@@ -42,7 +42,6 @@ export const getFreeze = declareRoute({
   tag: 'Platform',
   summary: 'Shows whether changes are frozen, since when, and why',
   access: { resource: 'freeze', verb: 'get' },
-  status: 200,
   response: FreezeView,
 });
 
@@ -55,7 +54,6 @@ export const freezePlatform = declareRoute({
   description: 'Running steps finish. Clusters keep serving, and monitoring and backups continue.',
   access: { resource: 'freeze', verb: 'set' },
   body: z.strictObject({ reason: Reason.describe('Visible to all tenants.') }),
-  status: 200,
   response: FreezeView,
 });
 
@@ -66,5 +64,4 @@ export const unfreezePlatform = declareRoute({
   tag: 'Platform',
   summary: 'Lifts the change freeze',
   access: { resource: 'freeze', verb: 'end' },
-  status: 204,
 });

@@ -43,7 +43,6 @@ export const listIssuers = declareRoute({
   tag: 'Identity',
   summary: 'Lists identity providers',
   access: 'public',
-  status: 200,
   response: z
     .strictObject({
       items: z.array(z.strictObject({ name: z.string(), realm: z.enum(['platform', 'tenants']) })),
@@ -114,7 +113,6 @@ export const finishDeviceLogin = declareRoute({
   summary: 'Returns the token of a confirmed device login, once',
   access: 'public',
   body: z.strictObject({ code: z.string().max(8000) }),
-  status: 200,
   secret: true,
   response: z
     .strictObject({
@@ -145,7 +143,6 @@ export const endLogin = declareRoute({
   summary: "Ends the caller's login",
   description: 'An API token stays valid. It also works during a freeze or a suspension.',
   access: { resource: 'login', verb: 'end' },
-  status: 200,
   response: z
     .strictObject({ ended: z.boolean().describe('False if the token is not a login, and so stays valid.') })
     .meta({ id: 'Logout' }),
@@ -208,7 +205,6 @@ export const listRoleBindings = declareRoute({
   summary: "Lists the tenant's role bindings",
   access: { resource: 'role-binding', verb: 'list' },
   params: TenantParams,
-  status: 200,
   response: z.strictObject({ items: z.array(RoleBindingView) }).meta({ id: 'RoleBindings' }),
 });
 
@@ -252,7 +248,6 @@ export const getRoleBinding = declareRoute({
   summary: 'Reads one role binding',
   access: { resource: 'role-binding', verb: 'list' },
   params: BindingParams,
-  status: 200,
   response: RoleBindingView,
 });
 
@@ -267,7 +262,6 @@ export const updateRoleBinding = declareRoute({
   access: { resource: 'role-binding', verb: 'update' },
   params: BindingParams,
   body: RoleChangeBody,
-  status: 200,
   response: RoleBindingView,
 });
 

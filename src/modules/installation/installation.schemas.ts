@@ -54,6 +54,5 @@ export const getInstallation = declareRoute({
   tag: 'Platform',
   summary: 'Shows effective settings, encryption key age and the latest platform backup',
   access: { resource: 'installation', verb: 'get' },
-  status: 200,
   response: InstallationView,
 });

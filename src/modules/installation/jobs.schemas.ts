@@ -45,7 +45,6 @@ export const listJobs = declareRoute({
   summary:
     'Operators only: shows the queues and the periodic jobs, with their backlog, last run and last failure',
   access: { resource: 'installation', verb: 'get' },
-  status: 200,
   response: z
     .strictObject({
       problem: z.string().nullable().describe('Why the queues could not be read.'),

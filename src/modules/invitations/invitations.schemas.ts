@@ -71,7 +71,6 @@ export const listInvitations = declareRoute({
   access: { resource: 'invitation', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(InvitationView),
 });
 
@@ -98,7 +97,6 @@ export const revokeInvitation = declareRoute({
   summary: 'Revokes an open invitation',
   access: { resource: 'invitation', verb: 'revoke' },
   params: z.strictObject({ tenant: PathName, invitation: PathName }),
-  status: 204,
 });
 
 const Code = z.string().min(1).max(200).describe('The part of the link after #invitation=.');
@@ -111,7 +109,6 @@ export const inspectInvitation = declareRoute({
   summary: 'Describes an open invitation without using it',
   access: 'public',
   body: z.strictObject({ code: Code }),
-  status: 200,
   response: z
     .strictObject({
       tenant: z.string(),

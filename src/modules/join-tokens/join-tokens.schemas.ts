@@ -72,7 +72,6 @@ export const listMachineJoinTokens = declareRoute({
   access: { resource: 'machine-join-token', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(JoinTokenView),
 });
 
@@ -87,7 +86,6 @@ export const getMachineJoinToken = declareRoute({
   description: 'Takes the ID of the token.',
   access: { resource: 'machine-join-token', verb: 'list' },
   params: JoinTokenParams,
-  status: 200,
   response: JoinTokenView,
 });
 
@@ -100,5 +98,4 @@ export const revokeMachineJoinToken = declareRoute({
   description: 'Takes the ID of the token. Machines that have joined stay connected.',
   access: { resource: 'machine-join-token', verb: 'revoke' },
   params: JoinTokenParams,
-  status: 204,
 });

@@ -36,7 +36,6 @@ export const readClusterLogs = declareRoute({
       .describe('For the audit log: reads the events before those of the response whose `earlier` this is.'),
   }),
   relays: true,
-  status: 200,
   response: z
     .strictObject({
       lines: z
@@ -66,6 +65,5 @@ export const receiveKubernetesAudit = declareRoute({
   ownCredential: true,
   params: z.strictObject({ clusterId: z.guid() }),
   body: z.object({ items: z.array(z.record(z.string(), z.unknown())) }),
-  status: 200,
   response: z.strictObject({}),
 });

@@ -132,7 +132,6 @@ export const listMachines = declareRoute({
       .optional()
       .describe('Filters by whether the machine belongs to a cluster.'),
   }),
-  status: 200,
   response: pageOf(MachineView),
 });
 
@@ -146,7 +145,6 @@ export const listMachineClasses = declareRoute({
   access: { resource: 'machine-class', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(MachineClassView),
 });
 
@@ -195,7 +193,6 @@ export const getMachineClass = declareRoute({
   summary: "Reads one of the tenant's own machine classes",
   access: { resource: 'machine-class', verb: 'list' },
   params: ClassParams,
-  status: 200,
   response: MachineClassView,
 });
 
@@ -207,7 +204,6 @@ export const deleteMachineClass = declareRoute({
   summary: 'Deletes a machine class that no cluster uses',
   access: { resource: 'machine-class', verb: 'delete' },
   params: ClassParams,
-  status: 204,
 });
 
 const MachineParams = z.strictObject({ tenant: PathName, machine: PathName });
@@ -223,7 +219,6 @@ export const labelMachine = declareRoute({
   body: z.strictObject({
     labels: labelsOf(LabelValue.nullable()).describe('Null removes a label. Other labels stay.'),
   }),
-  status: 200,
   response: MachineView,
 });
 
@@ -237,7 +232,6 @@ export const removeMachine = declareRoute({
     'Closes its tunnel and makes its encrypted disks unreadable. It joins again if its join token is still valid.',
   access: { resource: 'machine', verb: 'delete' },
   params: MachineParams,
-  status: 204,
 });
 
 export const readKernelLog = declareRoute({
@@ -248,6 +242,5 @@ export const readKernelLog = declareRoute({
   summary: 'Returns the last 32 KiB of the kernel log of a linked machine',
   access: { resource: 'machine', verb: 'read-log' },
   params: MachineParams,
-  status: 200,
   response: z.strictObject({ text: z.string() }).meta({ id: 'KernelLog' }),
 });

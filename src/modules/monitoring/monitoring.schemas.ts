@@ -29,7 +29,6 @@ export const getClusterMetrics = declareRoute({
   access: { resource: 'metrics', verb: 'get' },
   params: ClusterParams,
   query: z.strictObject({ range: z.enum(RANGES).default('1h') }),
-  status: 200,
   response: z
     .strictObject({
       cluster: z.string(),
@@ -71,7 +70,6 @@ export const listFleetMetrics = declareRoute({
   summary: 'Operators only: lists managed control planes, worst first',
   access: { resource: 'fleet', verb: 'get' },
   query: z.strictObject({ limit: z.coerce.number().int().min(1).max(500).default(50) }),
-  status: 200,
   response: z.strictObject({
     total: Count,
     items: z.array(

@@ -20,6 +20,5 @@ export const moveControlPlane = declareRoute({
     to: Name.describe('A provider of the platform without offered classes.'),
     overrideWindow: z.boolean().default(false).describe('Do not wait for the maintenance window.'),
   }),
-  status: 200,
   response: DryRunView,
 });

@@ -148,7 +148,6 @@ export const listWebhooks = declareRoute({
   summary: "Lists the tenant's webhooks",
   access: { resource: 'webhook', verb: 'list' },
   params: TenantParams,
-  status: 200,
   response: z.strictObject({ items: z.array(WebhookView) }),
 });
 
@@ -182,7 +181,6 @@ export const getWebhook = declareRoute({
   summary: 'Shows a webhook',
   access: { resource: 'webhook', verb: 'get' },
   params: WebhookParams,
-  status: 200,
   response: WebhookView,
 });
 
@@ -202,7 +200,6 @@ export const updateWebhook = declareRoute({
     enabled: Enabled.optional(),
     authHeader: AuthHeader,
   }),
-  status: 200,
   response: WebhookView,
 });
 
@@ -214,7 +211,6 @@ export const deleteWebhook = declareRoute({
   summary: 'Deletes a webhook and its pending deliveries',
   access: { resource: 'webhook', verb: 'delete' },
   params: WebhookParams,
-  status: 204,
 });
 
 export const testWebhook = declareRoute({
@@ -240,6 +236,5 @@ export const listWebhookDeliveries = declareRoute({
   access: { resource: 'webhook', verb: 'get' },
   params: WebhookParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(DeliveryView),
 });

@@ -108,7 +108,6 @@ export const listOperations = declareRoute({
     cluster: z.string().max(253).optional(),
     state: z.enum(OPERATION_STATES).optional(),
   }),
-  status: 200,
   response: pageOf(OperationView),
 });
 
@@ -122,7 +121,6 @@ export const getOperation = declareRoute({
   summary: 'Reads one operation with its steps',
   access: { resource: 'operation', verb: 'get' },
   params: OperationParams,
-  status: 200,
   response: OperationView,
 });
 
@@ -137,6 +135,5 @@ export const acknowledgeOperation = declareRoute({
   access: { resource: 'operation', verb: 'acknowledge' },
   params: OperationParams,
   body: z.strictObject({}),
-  status: 200,
   response: OperationView,
 });

@@ -24,7 +24,6 @@ export const getOptions = declareRoute({
   tag: 'Options',
   summary: 'Lists the sizes, versions and managed control plane providers available to the caller',
   access: { resource: 'options', verb: 'get' },
-  status: 200,
   response: z
     .strictObject({
       managedControlPlanes: z.boolean(),

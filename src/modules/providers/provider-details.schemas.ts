@@ -42,7 +42,6 @@ export const getProvider = declareRoute({
   summary: 'Shows a provider: its type, abilities, machines, open requests and last error',
   access: { resource: 'provider-agent', verb: 'list' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
-  status: 200,
   response: ProviderDetailsView,
 });
 

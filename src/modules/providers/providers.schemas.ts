@@ -82,7 +82,6 @@ export const listProviders = declareRoute({
   access: { resource: 'provider', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(ProviderView),
 });
 
@@ -115,7 +114,6 @@ export const setIsolation = declareRoute({
   access: { resource: 'provider', verb: 'set-isolation' },
   params: TenantParams.extend({ name: PathName }),
   body: z.strictObject({ isolation: z.enum(ISOLATION_CHOICES) }),
-  status: 200,
   response: ProviderView,
 });
 
@@ -129,7 +127,6 @@ export const pointAlias = declareRoute({
   access: { resource: 'placement', verb: 'update' },
   params: z.strictObject({ name: Name }),
   body: z.strictObject({ provider: Name }),
-  status: 204,
 });
 
 export const deleteProvider = declareRoute({
@@ -141,7 +138,6 @@ export const deleteProvider = declareRoute({
   description: 'It must have no alias, offered class, control plane or machine.',
   access: { resource: 'placement', verb: 'delete' },
   params: z.strictObject({ name: PathName }),
-  status: 204,
 });
 
 export const deleteTenantProvider = declareRoute({
@@ -154,7 +150,6 @@ export const deleteTenantProvider = declareRoute({
     'It must have no machine class, and no machine in a cluster. Its free machines are forgotten, not destroyed.',
   access: { resource: 'provider', verb: 'delete' },
   params: TenantParams.extend({ name: PathName }),
-  status: 204,
 });
 
 export const AgentView = z
@@ -195,7 +190,6 @@ export const listAgents = declareRoute({
   summary: 'Lists the agents of a provider',
   access: { resource: 'provider-agent', verb: 'list' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
-  status: 200,
   response: z.strictObject({ items: z.array(AgentView) }).meta({ id: 'ProviderAgents' }),
 });
 
@@ -209,7 +203,6 @@ export const revokeAgent = declareRoute({
     "The agent's machines are kept. If its join token was not recorded, all that it can have used are revoked. Other agents keep working; the list of agents marks those that shared the token with `joinTokenRevoked`. SideroLink tokens that the provider has signed stop working.",
   access: { resource: 'provider-agent', verb: 'revoke' },
   params: z.strictObject({ tenant: PathName, name: PathName, agent: PathName }),
-  status: 204,
 });
 
 export const createJoinToken = declareRoute({
@@ -261,7 +254,6 @@ export const listJoinTokens = declareRoute({
   access: { resource: 'join-token', verb: 'list' },
   params: z.strictObject({ tenant: PathName, name: PathName }),
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(JoinTokenView),
 });
 
@@ -274,7 +266,6 @@ export const revokeJoinToken = declareRoute({
   description: 'Takes the ID of the token. Agents that already registered keep their access.',
   access: { resource: 'join-token', verb: 'revoke' },
   params: z.strictObject({ tenant: PathName, name: PathName, joinToken: PathName }),
-  status: 204,
 });
 
 export const getProviderCa = declareRoute({
@@ -285,7 +276,6 @@ export const getProviderCa = declareRoute({
   summary: 'Returns the root certificate of the provider agent gateway',
   description: 'PEM. Agents use it to verify the server when they register.',
   access: 'public',
-  status: 200,
   response: z.string().meta({ description: 'PEM' }),
   contentType: 'application/x-pem-file',
 });

@@ -75,7 +75,6 @@ export const getQuota = declareRoute({
   summary: "Reads the tenant's quota and usage",
   access: { resource: 'quota', verb: 'get' },
   params: TenantParams,
-  status: 200,
   response: QuotaView,
 });
 
@@ -101,7 +100,6 @@ export const putQuota = declareRoute({
       'Control planes by size. `*` stands for the sizes that it does not name, which otherwise get their defaults. If omitted, they all stay.',
     ),
   }),
-  status: 200,
   response: QuotaView,
 });
 
@@ -119,7 +117,6 @@ export const updateQuota = declareRoute({
     ...CHANGES,
     classes: z.record(Name, ChangedCount).optional().describe('Machines of each offered class.'),
   }),
-  status: 200,
   response: QuotaView,
 });
 
@@ -144,7 +141,6 @@ export const getQuotaDefaults = declareRoute({
   tag: 'Tenancy',
   summary: 'Operators only: reads the quota that a new tenant gets',
   access: { resource: 'quota-defaults', verb: 'get' },
-  status: 200,
   response: QuotaDefaultsView,
 });
 
@@ -163,7 +159,6 @@ export const putQuotaDefaults = declareRoute({
       'Control planes by size. `*` stands for the sizes that it does not name, which otherwise have no limit. If omitted, they all stay.',
     ),
   }),
-  status: 200,
   response: QuotaDefaultsView,
 });
 
@@ -177,6 +172,5 @@ export const updateQuotaDefaults = declareRoute({
     'Every limit that the request omits stays, also within `sizes`. The value `default` resets a limit to the built-in one.',
   access: { resource: 'quota-defaults', verb: 'write' },
   body: z.strictObject(CHANGES),
-  status: 200,
   response: QuotaDefaultsView,
 });

@@ -46,7 +46,6 @@ export const listKubernetesReleases = declareRoute({
   tag: 'Releases',
   summary: 'Lists known Kubernetes releases by minor version, newest first',
   access: { resource: 'release', verb: 'list' },
-  status: 200,
   response: z.strictObject({ items: z.array(KubernetesMinorView) }).meta({ id: 'KubernetesReleases' }),
 });
 
@@ -63,6 +62,5 @@ export const putKubernetesRelease = declareRoute({
   body: z.strictObject({
     withdrawn: Reason.optional().describe('Why it is withdrawn. Omit it to offer the release.'),
   }),
-  status: 200,
   response: KubernetesMinorView,
 });

@@ -73,7 +73,6 @@ export const listReleases = declareRoute({
   summary: 'Lists known Talos releases, newest first',
   description: 'See /options for the releases that version policies allow a tenant to use.',
   access: { resource: 'release', verb: 'list' },
-  status: 200,
   response: z
     .strictObject({
       items: z.array(ReleaseView),
@@ -100,7 +99,6 @@ export const withdrawRelease = declareRoute({
   access: { resource: 'release', verb: 'withdraw' },
   params: ReleaseParams,
   body: z.strictObject({ reason: Reason, use: VersionText.describe('The release to use instead.') }),
-  status: 200,
   response: ReleaseView,
 });
 
@@ -112,6 +110,5 @@ export const restoreRelease = declareRoute({
   summary: 'Restores a Talos release that an operator withdrew',
   access: { resource: 'release', verb: 'restore' },
   params: ReleaseParams,
-  status: 200,
   response: ReleaseView,
 });

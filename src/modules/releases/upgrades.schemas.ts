@@ -71,6 +71,5 @@ export const listUpgrades = declareRoute({
     'Includes all releases of the current and next minor versions, and one of each later minor. Each target is validated as a sync that changes nothing else. Any Kubernetes patch release that the Talos version supports is allowed; only the defaults of Talos releases are listed.',
   access: { resource: 'cluster', verb: 'list-upgrades' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
-  status: 200,
   response: ClusterUpgradesView,
 });

@@ -48,7 +48,6 @@ export const listBreakers = declareRoute({
       .optional()
       .describe('Only those that cover machines of this platform provider.'),
   }),
-  status: 200,
   response: BreakerList,
 });
 
@@ -64,6 +63,5 @@ export const releaseBreakers = declareRoute({
     reason: Reason,
     id: z.string().min(1).max(400).optional().describe('One breaker. Default: all open breakers.'),
   }),
-  status: 200,
   response: BreakerList,
 });

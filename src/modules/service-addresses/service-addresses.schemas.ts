@@ -37,6 +37,5 @@ export const getServiceAddresses = declareRoute({
   summary: "Lists a cluster's service addresses, with the MetalLB objects that announce them",
   access: { resource: 'template', verb: 'status' },
   params: ClusterParams,
-  status: 200,
   response: ServiceAddressesView,
 });

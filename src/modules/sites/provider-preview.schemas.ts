@@ -66,6 +66,5 @@ export const previewProviderAction = declareRoute({
   access: { resource: 'fleet', verb: 'get' },
   params: z.strictObject({ name: PathName }),
   query: PreviewQuery,
-  status: 200,
   response: ProviderPreviewView,
 });

@@ -79,7 +79,6 @@ export const listSizes = declareRoute({
   summary: 'Operators only: lists the control-plane sizes, including retired ones',
   description: 'Tenants find the available sizes in /options.',
   access: { resource: 'size', verb: 'list' },
-  status: 200,
   response: z.strictObject({ items: z.array(SizeView) }),
 });
 
@@ -91,7 +90,6 @@ export const getSize = declareRoute({
   summary: 'Operators only: reads one control-plane size, even if it is retired',
   access: { resource: 'size', verb: 'list' },
   params: z.strictObject({ tier: PathName }),
-  status: 200,
   response: SizeView,
 });
 

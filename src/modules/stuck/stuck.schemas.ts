@@ -110,7 +110,6 @@ export const listStuck = declareRoute({
   access: { resource: 'stuck-object', verb: 'list' },
   params: TenantParams,
   query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
-  status: 200,
   response: pageOf(StuckView),
 });
 
@@ -122,6 +121,5 @@ export const listStuckAnywhere = declareRoute({
   summary: 'Operators only: lists stuck resources of all tenants, and unowned machines of platform providers',
   access: { resource: 'stuck-object', verb: 'list-all' },
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(StuckAnywhereView),
 });

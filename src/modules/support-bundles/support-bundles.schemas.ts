@@ -31,7 +31,6 @@ export const getClusterSupportBundle = declareRoute({
   description: `${PLACEHOLDERS} In a support session it also has the planner's snapshot and the step log.`,
   access: { resource: 'support-bundle', verb: 'get' },
   params: ClusterParams,
-  status: 200,
   response: SupportBundleView,
 });
 
@@ -43,6 +42,5 @@ export const getInstallationSupportBundle = declareRoute({
   summary: "Operators only: returns the installation's support bundle, to attach to a bug report",
   description: PLACEHOLDERS,
   access: { resource: 'installation', verb: 'get' },
-  status: 200,
   response: SupportBundleView,
 });

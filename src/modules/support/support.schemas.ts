@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { SUPPORT_SECONDS } from '../../domain/access/check-support';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
-import { declareRoute, type ResponseOf } from '../../platform/http/route';
+import { declareRoute } from '../../platform/http/route';
 import type { ConsentRow, SupportSessionRow } from './support-session.repository';
 import { Reason } from '../../platform/http/reason.schemas';
 
@@ -77,7 +77,6 @@ export const listSupportSessions = declareRoute({
   access: { resource: 'support-session', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(SupportSessionView),
 });
 
@@ -111,7 +110,6 @@ export const elevateSupportSession = declareRoute({
   access: { resource: 'support-session', verb: 'elevate' },
   params: SessionParams,
   body: z.strictObject({ reason: SupportReason, clusters: z.array(Name).max(20) }),
-  status: 200,
   response: SupportSessionView,
 });
 
@@ -123,7 +121,6 @@ export const endSupportSession = declareRoute({
   summary: 'Ends a session immediately and closes its watches',
   access: { resource: 'support-session', verb: 'end' },
   params: SessionParams,
-  status: 204,
 });
 
 export const getSupportConsent = declareRoute({
@@ -134,7 +131,6 @@ export const getSupportConsent = declareRoute({
   summary: 'Shows whether support may view clusters that the platform does not manage',
   access: { resource: 'support-consent', verb: 'get' },
   params: TenantParams,
-  status: 200,
   response: ConsentView,
 });
 
@@ -147,7 +143,6 @@ export const giveSupportConsent = declareRoute({
   access: { resource: 'support-consent', verb: 'give' },
   params: TenantParams,
   body: z.strictObject({ until: Time.optional().describe('Omit to allow access until revoked.') }),
-  status: 200,
   response: ConsentView,
 });
 
@@ -159,7 +154,4 @@ export const withdrawSupportConsent = declareRoute({
   summary: 'Revokes support consent and ends all open sessions',
   access: { resource: 'support-consent', verb: 'withdraw' },
   params: TenantParams,
-  status: 204,
 });
-
-export type OpenedView = ResponseOf<typeof openSupportSession>;

@@ -31,7 +31,6 @@ export const exportTemplate = declareRoute({
       .optional()
       .describe('Generation of an earlier revision; omit for the current one.'),
   }),
-  status: 200,
   secret: true,
   response: ExportedTemplate,
 });
@@ -58,6 +57,5 @@ export const listRevisions = declareRoute({
   description: 'Returns the last 20. Export a revision by its generation.',
   access: { resource: 'template', verb: 'export' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
-  status: 200,
   response: z.strictObject({ items: z.array(RevisionView) }),
 });

@@ -58,7 +58,6 @@ export const whoAmI = declareRoute({
   tag: 'Tenancy',
   summary: "Shows the caller's identity and role",
   access: { resource: 'tenant', verb: 'get' },
-  status: 200,
   response: z
     .strictObject({
       name: z.string().describe("The token's name."),
@@ -103,7 +102,6 @@ export const listTokens = declareRoute({
   access: { resource: 'token', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(TokenView),
 });
 
@@ -118,7 +116,6 @@ export const getToken = declareRoute({
   description: 'Revoked and expired tokens are also returned.',
   access: { resource: 'token', verb: 'list' },
   params: TokenParams,
-  status: 200,
   response: TokenView,
 });
 
@@ -174,7 +171,6 @@ export const rotateToken = declareRoute({
       .default(0)
       .describe('How long the previous secret stays valid; 0 invalidates it immediately.'),
   }),
-  status: 200,
   secret: true,
   response: CreatedToken,
 });
@@ -190,7 +186,6 @@ export const reissueToken = declareRoute({
   access: { resource: 'token', verb: 'reissue' },
   params: TokenParams,
   body: z.strictObject(TokenTerms),
-  status: 200,
   secret: true,
   response: CreatedToken,
 });
@@ -219,7 +214,6 @@ export const updateToken = declareRoute({
   access: { resource: 'token', verb: 'update' },
   params: TokenParams,
   body: RoleChangeBody,
-  status: 200,
   response: TokenView,
 });
 

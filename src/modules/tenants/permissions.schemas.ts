@@ -17,7 +17,6 @@ export const listPermissions = declareRoute({
     "Based only on the role and the tenant's state. See an object's allowedActions for what its state allows.",
   access: { resource: 'tenant', verb: 'get' },
   params: TenantParams,
-  status: 200,
   response: z
     .strictObject({
       items: z.array(

@@ -75,7 +75,6 @@ export const listTenants = declareRoute({
     ...PageQuery,
     deleted: z.enum(['true', 'false']).default('false').describe('Lists the deleted tenants instead.'),
   }),
-  status: 200,
   response: pageOf(TenantView),
 });
 
@@ -108,7 +107,6 @@ export const getTenant = declareRoute({
   summary: 'Reads one tenant',
   access: { resource: 'tenant', verb: 'get' },
   params: TenantParams,
-  status: 200,
   response: TenantView,
 });
 
@@ -125,7 +123,6 @@ export const updateTenant = declareRoute({
     displayName: DisplayName.optional(),
     labels: labelsOf(LabelValue.nullable()).optional().describe('Null removes a label. Other labels stay.'),
   }),
-  status: 200,
   response: TenantView,
 });
 
@@ -140,7 +137,6 @@ export const suspendTenant = declareRoute({
   access: { resource: 'tenant', verb: 'suspend' },
   params: TenantParams,
   body: z.strictObject({ reason: Reason.describe('Visible to the tenant.') }),
-  status: 200,
   response: TenantView,
 });
 
@@ -152,7 +148,6 @@ export const resumeTenant = declareRoute({
   summary: 'Operators only: ends the suspension of a tenant',
   access: { resource: 'tenant', verb: 'resume' },
   params: TenantParams,
-  status: 200,
   response: TenantView,
 });
 
@@ -165,7 +160,6 @@ export const setExportPolicy = declareRoute({
   access: { resource: 'tenant', verb: 'configure' },
   params: TenantParams,
   body: z.strictObject({ exportPolicy: ExportPolicy }),
-  status: 200,
   response: TenantView,
 });
 
@@ -179,5 +173,4 @@ export const deleteTenant = declareRoute({
     'Revokes all its credentials. Its audit log and usage records stay, so its name cannot be used again.',
   access: { resource: 'tenant', verb: 'delete' },
   params: TenantParams,
-  status: 204,
 });

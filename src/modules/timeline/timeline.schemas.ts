@@ -39,6 +39,5 @@ export const readTimeline = declareRoute({
   access: { resource: 'event', verb: 'list' },
   params: z.strictObject({ tenant: PathName, cluster: PathName }),
   query: z.strictObject(PageQuery),
-  status: 200,
   response: pageOf(TimelineEntry),
 });

@@ -96,7 +96,6 @@ export const planUpgrade = declareRoute({
   access: { resource: 'cluster', verb: 'plan-upgrade' },
   params: ClusterParams,
   body: UpgradeBody,
-  status: 200,
   response: UpgradePlanView,
 });
 

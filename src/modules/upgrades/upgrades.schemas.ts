@@ -51,7 +51,6 @@ export const getUpgradeRun = declareRoute({
   summary: 'Shows upgrade and reboot progress, and who paused it',
   access: { resource: 'cluster', verb: 'get-upgrade' },
   params: ClusterParams,
-  status: 200,
   response: UpgradeRunView,
 });
 
@@ -65,7 +64,6 @@ export const pauseUpgrade = declareRoute({
   access: { resource: 'cluster', verb: 'pause-upgrade' },
   params: ClusterParams,
   body: WithReason,
-  status: 200,
   response: UpgradeRunView,
 });
 
@@ -77,7 +75,6 @@ export const resumeUpgrade = declareRoute({
   summary: 'Resumes paused upgrades and reboots',
   access: { resource: 'cluster', verb: 'resume-upgrade' },
   params: ClusterParams,
-  status: 200,
   response: UpgradeRunView,
 });
 
@@ -92,7 +89,6 @@ export const abortUpgrade = declareRoute({
   access: { resource: 'cluster', verb: 'abort-upgrade' },
   params: ClusterParams,
   body: WithReason,
-  status: 200,
   response: UpgradeRunView,
 });
 

@@ -49,7 +49,6 @@ export const watchChanges = declareRoute({
       .describe('Also replays this many seconds of changes, for clients that list concurrently.'),
   }),
   headers: { 'Last-Event-ID': 'ID of the last frame received; the stream resumes after it.' },
-  status: 200,
   contentType: 'text/event-stream',
   response: Frame,
 });

@@ -11,7 +11,6 @@ export const getIssuerConfiguration = declareRoute({
   summary: 'Gets the OpenID Connect discovery document of a cluster with workload identity',
   access: 'public',
   params,
-  status: 200,
   response: z
     .strictObject({
       issuer: z.string(),
@@ -31,6 +30,5 @@ export const getIssuerKeys = declareRoute({
   summary: "Gets the public key that verifies a cluster's service-account tokens",
   access: 'public',
   params,
-  status: 200,
   response: z.strictObject({ keys: z.array(z.record(z.string(), z.string())) }).meta({ id: 'IssuerKeys' }),
 });

@@ -74,8 +74,11 @@ export interface Call<D> extends RequestContext {
 
 export type ResponseOf<D> = D extends { readonly response: z.ZodType } ? z.output<D['response']> : undefined;
 
-export function declareRoute<const D extends RouteDeclaration>(declaration: D): D {
-  return declaration;
+/** The status is 200 by default, and 204 for a route without a response. */
+export function declareRoute<const D extends Omit<RouteDeclaration, 'status'> & { readonly status?: number }>(
+  declaration: D,
+): D & Pick<RouteDeclaration, 'status'> {
+  return { status: declaration.response === undefined ? 204 : 200, ...declaration };
 }
 
 /** Fastify writes parameters as `:name` and a literal colon as `::`. In `{name}:verb`, the parameter needs an explicit end. */

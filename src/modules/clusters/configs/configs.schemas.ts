@@ -28,7 +28,6 @@ export const listReadOnlyPatches = declareRoute({
     "The control plane's come first, then the workers', each in the order in which they apply. A rollout may still be sending them.",
   access: { resource: 'control-plane', verb: 'get' },
   params: ClusterParams,
-  status: 200,
   response: z.strictObject({ items: z.array(ReadOnlyPatchView) }),
 });
 
@@ -71,7 +70,6 @@ export const getMachineConfigs = declareRoute({
   summary: 'Shows whether each machine has its config and image, and which settings the platform owns',
   access: { resource: 'cluster-machine', verb: 'list' },
   params: ClusterParams,
-  status: 200,
   response: z
     .strictObject({
       machines: z.array(MachineConfigView).describe('Without those of a managed control plane.'),

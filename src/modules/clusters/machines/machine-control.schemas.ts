@@ -26,7 +26,6 @@ export const lockMachine = declareRoute({
   params: Params,
   query: DryRun,
   body: WithReason,
-  status: 200,
   response: ProtectedMachineView,
 });
 
@@ -38,7 +37,6 @@ export const unlockMachine = declareRoute({
   summary: 'Unlocks a worker',
   access: { resource: 'cluster-machine', verb: 'unlock' },
   params: Params,
-  status: 200,
   response: ClusterMachineView,
 });
 
@@ -54,7 +52,6 @@ export const keepMachine = declareRoute({
   params: Params,
   query: DryRun,
   body: WithReason,
-  status: 200,
   response: ProtectedMachineView,
 });
 
@@ -66,7 +63,6 @@ export const unkeepMachine = declareRoute({
   summary: 'Re-enables automatic replacement of a machine',
   access: { resource: 'cluster-machine', verb: 'unkeep' },
   params: Params,
-  status: 200,
   response: ClusterMachineView,
 });
 
@@ -91,7 +87,6 @@ export const forceEnd = declareRoute({
   params: Params,
   query: DryRun,
   body: ForceEndBody,
-  status: 200,
   response: z.union([ClusterMachineView, DryRunView]),
 });
 

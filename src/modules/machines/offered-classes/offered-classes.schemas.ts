@@ -63,7 +63,6 @@ export const listOfferedClasses = declareRoute({
   tag: 'Platform',
   summary: 'Operators only: lists the machine classes that tenants can use for workers',
   access: { resource: 'offered-class', verb: 'list' },
-  status: 200,
   response: z.strictObject({ items: z.array(OfferedClassView) }).meta({ id: 'OfferedClasses' }),
 });
 

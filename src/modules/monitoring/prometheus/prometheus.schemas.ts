@@ -58,7 +58,6 @@ export const scrapeCluster = declareRoute({
       'set both component and machine, or neither',
     ),
   relays: true,
-  status: 200,
   contentType: 'text/plain; version=0.0.4',
   response: z.string(),
 });
