@@ -49,11 +49,7 @@ const providers = [
     inject: [Config, PlatformRecords, DatabaseCheck],
     useFactory: makePlatformWorker,
   },
-  {
-    provide: JournalWriter,
-    inject: [Config, PlatformRecords, PlatformBackupWorker, DatabaseCheck],
-    useFactory: makeJournalWriter,
-  },
+  provide(JournalWriter, [Config, PlatformRecords, PlatformBackupWorker, DatabaseCheck], makeJournalWriter),
   provide(
     PgNotifications,
     [Config],

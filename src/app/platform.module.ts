@@ -40,6 +40,7 @@ import { connectSharedRates } from './connect-shared-rates';
 import { budgetName } from '../infrastructure/prisma/connection-budget';
 import { checkExampleCredentials } from './example-credentials';
 import { secretKeys } from './secret-keys';
+import { provide } from '../platform/provide';
 
 const now = (): Date => new Date();
 
@@ -50,76 +51,51 @@ const providers: Provider[] = [
   Lifecycle,
   HealthRegistry,
   OtherReleases,
-  {
-    provide: AppPrisma,
-    inject: [Config],
-    useFactory: ({ values }: Config) =>
+  provide(
+    AppPrisma,
+    [Config],
+    ({ values }) =>
       new AppPrisma({
         url: values.DATABASE_URL,
         poolSize: values.DATABASE_POOL,
         prepares: !hasPooler(values),
       }),
-  },
-  {
-    provide: SystemPrisma,
-    inject: [Config],
-    useFactory: (config: Config) =>
+  ),
+  provide(
+    SystemPrisma,
+    [Config],
+    (config) =>
       new SystemPrisma({
         url: config.values.DATABASE_SYSTEM_URL,
         applicationName: budgetName(config),
         poolSize: config.values.DATABASE_POOL,
         prepares: !hasPooler(config.values),
       }),
-  },
-  {
-    provide: TenantUnitOfWork,
-    inject: [AppPrisma],
-    useFactory: (prisma: AppPrisma) => new PrismaTenantUnitOfWork(prisma),
-  },
-  { provide: ClientIdentities, useFactory: () => new ClientIdentities(now) },
+  ),
+  provide(TenantUnitOfWork, [AppPrisma], (prisma) => new PrismaTenantUnitOfWork(prisma)),
+  provide(ClientIdentities, [], () => new ClientIdentities(now)),
   { provide: SharedRates, inject: [Config, Lifecycle], useFactory: connectSharedRates },
   { provide: Outbox, useClass: PrismaOutbox },
   { provide: AuditLog, useClass: PrismaAuditLog },
-  {
-    provide: SecretRepository,
-    inject: [SystemPrisma, Config],
-    useFactory: (prisma: SystemPrisma, { values }: Config) => {
-      const { current, second } = secretKeys(values);
-      return new PrismaSecretRepository(prisma, current, second);
-    },
-  },
-  {
-    provide: StoredPlatformConfigs,
-    inject: [SystemPrisma, SecretRepository, Config],
-    useFactory: (prisma: SystemPrisma, secrets: SecretRepository, { values }: Config) =>
+  provide(SecretRepository, [SystemPrisma, Config], (prisma, { values }) => {
+    const { current, second } = secretKeys(values);
+    return new PrismaSecretRepository(prisma, current, second);
+  }),
+  provide(
+    StoredPlatformConfigs,
+    [SystemPrisma, SecretRepository, Config],
+    (prisma, secrets, { values }) =>
       new StoredPlatformConfigs(prisma, secrets, values.MANAGED_CONFIG_PATCH, now()),
-  },
-  {
-    provide: RsaKeyPool,
-    inject: [Config],
-    useFactory: ({ values }: Config) => new RsaKeyPool({ size: values.KEY_POOL_SIZE }),
-  },
-  {
-    provide: ProviderCa,
-    inject: [SecretRepository],
-    useFactory: (store: SecretRepository) => new StoredProviderCa(store, now),
-  },
-  {
-    provide: TalosProxyCa,
-    inject: [SecretRepository],
-    useFactory: (store: SecretRepository) => new StoredTalosProxyCa(store, now),
-  },
-  {
-    provide: LinkKeyRepository,
-    inject: [SecretRepository],
-    useFactory: (store: SecretRepository) => new StoredLinkKeys(store),
-  },
-  {
-    provide: ClusterSecrets,
-    inject: [SecretRepository, RsaKeyPool],
-    useFactory: (store: SecretRepository, serviceAccountKeys: RsaKeyPool) =>
-      new StoredClusterSecrets({ store, serviceAccountKeys, now }),
-  },
+  ),
+  provide(RsaKeyPool, [Config], ({ values }) => new RsaKeyPool({ size: values.KEY_POOL_SIZE })),
+  provide(ProviderCa, [SecretRepository], (store) => new StoredProviderCa(store, now)),
+  provide(TalosProxyCa, [SecretRepository], (store) => new StoredTalosProxyCa(store, now)),
+  provide(LinkKeyRepository, [SecretRepository], (store) => new StoredLinkKeys(store)),
+  provide(
+    ClusterSecrets,
+    [SecretRepository, RsaKeyPool],
+    (store, serviceAccountKeys) => new StoredClusterSecrets({ store, serviceAccountKeys, now }),
+  ),
 ];
 
 @Global()

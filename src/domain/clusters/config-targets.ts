@@ -8,7 +8,7 @@ import { PLACEHOLDER_HOSTNAME, placeholderDocuments } from './placeholder-docume
 import { installDiskPatch, settleDocuments } from '../machine-config/render/render-machine-config';
 import { checkEmptyValues } from '../machine-config/validate/check-empty-values';
 import { checkKeptExpressions } from '../machine-config/validate/check-kept-expressions';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { DomainError } from '../shared/errors';
 
 /** The config after one more patch. Unchanged values are shared with the layer below. */

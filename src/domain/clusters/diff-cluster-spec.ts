@@ -1,5 +1,6 @@
 /** Lists the fields that a sync would change. Patches and manifests appear by name, without content. */
 import type { ClusterSpec } from './cluster-spec';
+import { isRecord } from '../shared/records';
 
 export interface SpecChange {
   readonly path: string;
@@ -67,10 +68,6 @@ function keyOf(item: unknown): string | undefined {
   }
   const key = KEYED_BY.map((name) => item[name]).find((name) => typeof name === 'string');
   return typeof key === 'string' ? key : undefined;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function shown(before: unknown, after: unknown, isHidden: boolean): Pick<SpecChange, 'before' | 'after'> {

@@ -7,6 +7,7 @@ import { redactConfig } from '../machine-config/secrets/redact-config';
 import { isManaged, type ClusterSpec, type MachineSetSpec, type MachineSpec } from './cluster-spec';
 import { listMachineSets } from './list-machine-sets';
 import { listTenantPatches, type TenantPatchDraft } from './list-tenant-patches';
+import { withoutAbsent } from '../shared/records';
 
 export interface RenderedResource {
   readonly kind: 'Cluster' | 'MachineSet' | 'Machine' | 'ConfigPatch' | 'Manifest' | 'HealthCheck';
@@ -44,7 +45,7 @@ function clusterResource(spec: ClusterSpec): RenderedResource {
   return {
     kind: 'Cluster',
     name,
-    spec: present({
+    spec: withoutAbsent({
       managed: isManaged(spec),
       talosVersion,
       kubernetesVersion,
@@ -61,11 +62,11 @@ function clusterResource(spec: ClusterSpec): RenderedResource {
 
 function machineSetResource(set: MachineSetSpec, replicas: number): RenderedResource {
   const { name, patches: _, ...rest } = set;
-  return { kind: 'MachineSet', name, spec: present({ ...rest, replicas }) };
+  return { kind: 'MachineSet', name, spec: withoutAbsent({ ...rest, replicas }) };
 }
 
 function machineResource({ machineId, patches: _, ...rest }: MachineSpec): RenderedResource {
-  return { kind: 'Machine', name: machineId, spec: present({ ...rest }) };
+  return { kind: 'Machine', name: machineId, spec: withoutAbsent({ ...rest }) };
 }
 
 function patchResource({ setName, machineId, name, weight, content }: TenantPatchDraft): RenderedResource {
@@ -73,10 +74,6 @@ function patchResource({ setName, machineId, name, weight, content }: TenantPatc
   return {
     kind: 'ConfigPatch',
     name: `${weight}-${target}-${name}`,
-    spec: present({ weight, machineSet: setName, machine: machineId, content: redactConfig(content) }),
+    spec: withoutAbsent({ weight, machineSet: setName, machine: machineId, content: redactConfig(content) }),
   };
-}
-
-function present(fields: Record<string, unknown>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

@@ -21,7 +21,6 @@ export const MACHINE_STAGES = [
   'resetting',
   'upgrading',
 ] as const;
-export type MachineStage = (typeof MACHINE_STAGES)[number];
 
 export const EtcdMemberFact = z.object({
   /** The etcd member ID: 16 hex digits, as talosctl prints it. */

@@ -8,6 +8,7 @@ import { splitDocuments } from '../yaml/split-documents';
 import { checkExpandedSize, checkTextSize } from '../yaml/yaml-limits';
 import type { YamlNode } from '../yaml/yaml-tree';
 import type { Stored } from '../shared/stored';
+import { isRecord } from '../shared/records';
 
 /** Identifies a Kubernetes object. */
 export const ObjectRef = z.object({
@@ -94,9 +95,6 @@ export const identityOf = (ref: ObjectRef, namespaced: boolean): string =>
 
 export const isSameObject = (a: ObjectRef, b: ObjectRef, namespaced: boolean): boolean =>
   a.name === b.name && identityOf(a, namespaced) === identityOf(b, namespaced);
-
-const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns the object, or a List's items; undefined if any is not a Kubernetes object. */
 export function toObjects(body: unknown): KubernetesObject[] | undefined {

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { sortKeys } from '../shared/sort-keys';
 import type { KubernetesObject } from './read-manifest';
+import { isRecord } from '../shared/records';
 
 /** The field manager for bootstrap manifests. Template manifests use another. */
 export const RENEWING = 'quorate-bootstrap-manifests';
@@ -110,9 +111,6 @@ const spell = (path: Path): string =>
     .map((step) => (typeof step === 'string' ? `.${step}` : `[${Object.values(step).join()}]`))
     .join('')
     .slice(1);
-
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isSame = (a: unknown, b: unknown): boolean =>
   JSON.stringify(sortKeys(a)) === JSON.stringify(sortKeys(b));

@@ -1,7 +1,7 @@
 /** Finds the addresses in a machine config that lie inside its own pod or Service subnets. */
 import { isMap, type ConfigMap, type ConfigValue, readField } from '../machine-config/config-document';
 import { subnetsIn } from '../machine-config/subnets';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { itemsIn, textIn } from '../machine-config/validate/field-rule';
 import { describeSubnet, subnetAround } from './subnet-overlap';
 

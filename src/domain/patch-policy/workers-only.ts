@@ -2,9 +2,10 @@
  * In a managed cluster, a cluster-wide patch with reserved machine settings applies to workers only. This keeps
  * templates written for unmanaged clusters working.
  */
-import { entryOf, isNull, type YamlNode } from '../yaml/yaml-tree';
+import { isNull, type YamlNode } from '../yaml/yaml-tree';
 import { findReserved, findReservedOrRepeated } from './find-reserved';
 import { reservedFor } from './reserved-fields';
+import { kindOf } from '../yaml/locate-in';
 
 const OF_CLUSTER = /^Kube(?!letConfig|NodeConfig|PrismConfig|CredentialProviderConfig)/;
 const hosted = reservedFor({ role: 'control-plane', managed: true });
@@ -30,11 +31,6 @@ function onlyForWorkers(
   );
   return touched.length > 0 && isAboutMachines ? [...new Set(touched.map(({ field }) => field))] : undefined;
 }
-
-const kindOf = (document: YamlNode): string | undefined => {
-  const kind = entryOf(document, 'kind')?.value;
-  return kind?.kind === 'scalar' ? kind.text : undefined;
-};
 
 /**
  * Whether a document has only machine settings. Most kinds that start with `Kube` are cluster settings, and so is

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { oncePer } from './once-per';
 import type { Stored } from './stored';
+import { isRecord } from './records';
 
 export interface Decoded<T> {
   readonly value: T;
@@ -20,9 +21,6 @@ export function decodeStored<S extends z.ZodType>(schema: S, stored: unknown): D
 
 type Revive = (stored: unknown) => unknown;
 type Entries = Readonly<Record<string, unknown>>;
-
-const isObject = (value: unknown): value is Entries =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** `revive` is absent if the schema has no times. */
 const reviverOf = oncePer((schema: z.core.$ZodType): { readonly revive?: Revive | undefined } => ({
@@ -46,7 +44,7 @@ function buildReviver(schema: z.core.$ZodType): Revive | undefined {
   }
   if (schema instanceof z.ZodRecord) {
     const { revive } = reviverOf(schema.valueType);
-    return revive && ((stored) => (isObject(stored) ? mapValues(stored, revive) : stored));
+    return revive && ((stored) => (isRecord(stored) ? mapValues(stored, revive) : stored));
   }
   if (schema instanceof z.ZodUnion) {
     // A time must therefore lie in an object that only its own option has.
@@ -70,7 +68,7 @@ function reviveFields(shape: z.core.$ZodShape): Revive | undefined {
     return undefined;
   }
   return (stored) => {
-    if (!isObject(stored)) {
+    if (!isRecord(stored)) {
       return stored ?? undefined;
     }
     const record = { ...stored };

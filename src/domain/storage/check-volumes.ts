@@ -2,7 +2,7 @@
 import { setPath } from '../clusters/set-path';
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import type { ConfigMap } from '../machine-config/config-document';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import type { Violation } from '../shared/errors';
 import { firstFew } from '../shared/first-few';
 import { GIB, MIB } from '../shared/units';

@@ -1,17 +1,16 @@
 /** The rules for those strings of a snapshot whose content the planner reads. */
 import { COMPONENT_NAMES, COMPONENTS } from '../kubernetes/components';
 import { TAINT_EFFECTS } from '../kubernetes/labels-and-taints';
-import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
-import { readPatch } from '../machine-config/merge/apply-patch';
+import { isV1Alpha1, valueAt } from '../machine-config/config-document';
 import { isGiven, itemsIn, mapIn, textIn } from '../machine-config/validate/field-rule';
 import { isExtensionService, isUserVolume } from '../machines/boot-waits';
 import { staticAddresses } from '../network/address-clash';
 import { AUTOSCALER_SUBJECT } from '../planner/autoscaling/check-before-shrinking';
 import { REBUILD_ACTOR } from '../planner/observe/etcd/observe-restore';
 import { PLAIN_SCHEMATIC } from '../schematic/schematic';
-import { DomainError } from '../shared/errors';
 import { BUILT_IN_TIERS } from '../sizes/size-tiers';
 import { forText, matching, oneOf, partsOf, type Rule } from './allow-list';
+import { documentsOf } from '../templates/translate-patches';
 
 export const ACTOR = oneOf([REBUILD_ACTOR]);
 export const SCHEMATIC = oneOf([PLAIN_SCHEMATIC]);
@@ -66,20 +65,9 @@ export const TALOS_ID = forText((id, placeholders) => {
   return `${prefix}${placeholders.name(id)}`;
 });
 
-function documentsOf(content: string): readonly ConfigMap[] {
-  try {
-    return readPatch(content).documents ?? [];
-  } catch (error) {
-    if (error instanceof DomainError) {
-      return [];
-    }
-    throw error;
-  }
-}
-
 /** Writes a new patch that has only what the planner reads: subnets, static addresses, and whether KubeSpan is named. */
 export const PATCH_CONTENT = forText((content, placeholders) => {
-  const documents = /Subnets|addresses|cidr/.test(content) ? documentsOf(content) : [];
+  const documents = /Subnets|addresses|cidr/.test(content) ? documentsOf({ content }) : [];
   const network =
     documents.find(({ kind }) => kind === 'KubeNetworkConfig') ??
     mapIn(valueAt(documents.find(isV1Alpha1) ?? {}, 'cluster.network'));

@@ -1,6 +1,6 @@
 /** Warns of an extension whose service waits for a document that the config lacks. Talos then finishes no boot. */
 import type { ConfigMap } from '../machine-config/config-document';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 
 /**
  * The official extensions whose service depends on `configuration`. Each service has its extension's name. Source: the

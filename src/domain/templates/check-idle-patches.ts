@@ -3,7 +3,7 @@
 import { readPatch } from '../machine-config/merge/apply-patch';
 import { identityOf, valueAt, type ConfigMap, readField } from '../machine-config/config-document';
 import { CONTROL_PLANE_FIELDS, IGNORED_ON_WORKERS } from '../machine-config/control-plane-settings';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { itemsIn } from '../machine-config/validate/field-rule';
 
 type Config = readonly ConfigMap[];

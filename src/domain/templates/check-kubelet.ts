@@ -8,7 +8,7 @@ import {
   isReservedLabel,
 } from '../kubernetes/labels-and-taints';
 import { type ConfigMap, readField } from '../machine-config/config-document';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { mapIn } from '../machine-config/validate/field-rule';
 import { pairsIn, taintsIn } from '../machine-config/kubelet-values';
 

@@ -3,7 +3,7 @@ import { isManaged, type ClusterSpec } from '../clusters/cluster-spec';
 import { identityOf, isMap, type ConfigMap, type ConfigValue } from '../machine-config/config-document';
 import { isKnownContract } from '../versions/talos-contract';
 import { admitDocuments } from '../machine-config/validate/admit-documents';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { validateDocuments } from '../machine-config/validate/validate-machine-config';
 import { refuseCoveredChoices, warnOfCoveredAddresses } from '../network/check-config-addresses';
 import { NEWEST_CONFIG_REVISION } from '../platform-config/config-revisions';

@@ -3,7 +3,7 @@
  * credentials, and Kubernetes's NodeRestriction admission plugin refuses the whole update.
  */
 import { type ConfigMap, readField } from '../machine-config/config-document';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { itemsIn, mapIn, textIn } from '../machine-config/validate/field-rule';
 import { talosHas } from '../versions/talos-capabilities';
 import { isReservedLabel } from '../kubernetes/labels-and-taints';

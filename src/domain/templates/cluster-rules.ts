@@ -5,7 +5,7 @@ import { DEFAULT_DNS_DOMAIN } from '../machine-config/render/base-cluster-sectio
 import { versionOfImage } from '../machine-config/render/kubernetes-images';
 import { PLACEHOLDER_HOSTNAME } from '../clusters/placeholder-documents';
 import { subnetsOf } from '../machine-config/subnets';
-import type { Finding } from '../machine-config/validate/config-rules';
+import type { Finding } from '../machine-config/validate/finding';
 import { mapIn, textIn } from '../machine-config/validate/field-rule';
 import { isUsed, type ConfigTarget } from '../clusters/config-targets';
 

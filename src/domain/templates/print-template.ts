@@ -21,6 +21,7 @@ import { ContentFiles } from './content-files';
 import { pickFeatures } from './feature-table';
 import { printPoolSettings } from './pool-table';
 import type { ManifestSpec } from '../manifest/manifest-spec';
+import { withoutAbsent } from '../shared/records';
 
 export interface PrintedTemplate {
   readonly template: string;
@@ -56,11 +57,6 @@ function toDocument(fields: Fields): Document {
     compat: 'yaml-1.1',
     aliasDuplicateObjects: false,
   });
-}
-
-/** Drops undefined fields. An omitted field differs from an empty list. */
-function withoutAbsent(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
 const unlessEmpty = <T extends object>(value: T): T | undefined =>

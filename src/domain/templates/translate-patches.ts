@@ -69,8 +69,8 @@ function listSurroundings(spec: ClusterSpec): Map<PatchSpec, () => Omit<PatchSur
   return found;
 }
 
-/** A patch that cannot be read has been reported already. */
-function documentsOf({ content }: PatchSpec): readonly ConfigMap[] {
+/** Empty for a patch that cannot be read, which its check reports. */
+export function documentsOf({ content }: Pick<PatchSpec, 'content'>): readonly ConfigMap[] {
   try {
     return readPatch(content).documents ?? [];
   } catch (error) {

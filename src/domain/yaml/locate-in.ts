@@ -9,7 +9,7 @@ export function locateIn(documents: readonly YamlNode[], path: string): Place | 
   return document && descend(document, ofKind === undefined ? steps : steps.slice(1), document.at);
 }
 
-function kindOf(document: YamlNode): string | undefined {
+export function kindOf(document: YamlNode): string | undefined {
   const kind = entryOf(document, 'kind')?.value;
   return kind?.kind === 'scalar' ? kind.text : undefined;
 }

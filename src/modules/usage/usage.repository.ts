@@ -46,44 +46,31 @@ export interface UsageRows {
   readonly serviceAddresses: AddressUsageRow[];
 }
 
-const DELETION = Prisma.sql`json_build_object(
-  'isGone', c.id IS NULL, 'deleteRequestedAt', c.delete_requested_at, 'pause', c.pause) AS deletion`;
-
-const usageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
-  SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.tier,
+/** `periods` has `tenant_id`, `cluster_id`, `cluster_name`, `started_at`, `ended_at`, and the billed thing as `item`. */
+const hoursIn = (periods: Prisma.Sql, { from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
+  SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.item,
     round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-    ${DELETION}
-  FROM usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
+    json_build_object('isGone', c.id IS NULL, 'deleteRequestedAt', c.delete_requested_at, 'pause', c.pause) AS deletion
+  FROM (${periods}) u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
     LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
   WHERE overlap > interval '0'
-  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.started_at)`;
+  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.started_at), 4`;
 
-const workerUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
-  SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.class_name AS "machineClass",
-         round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-         ${DELETION}
-  FROM worker_usage_periods u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
-       LATERAL (SELECT least(u.ended_at, now(), ${to}) - greatest(u.started_at, ${from}) AS overlap) o
-  WHERE overlap > interval '0'
-  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.started_at)`;
-
-const addressUsageIn = ({ from, to }: ReportPeriod): Prisma.Sql => Prisma.sql`
-  SELECT t.name AS tenant, u.cluster_name AS cluster, u.cluster_id AS "clusterId", u.address,
-         round(extract(epoch FROM sum(overlap))::numeric / 3600, 4)::float8 AS hours,
-         ${DELETION}
-  FROM service_addresses u JOIN tenants t ON t.id = u.tenant_id LEFT JOIN clusters c ON c.id = u.cluster_id,
-       LATERAL (SELECT least(u.released_at, now(), ${to}) - greatest(u.assigned_at, ${from}) AS overlap) o
-  WHERE overlap > interval '0' AND u.cluster_name IS NOT NULL
-  GROUP BY 1, 2, 3, 4, c.id ORDER BY 1, 2, min(u.assigned_at), 4`;
+const PERIODS = {
+  tier: Prisma.sql`SELECT *, tier AS item FROM usage_periods`,
+  machineClass: Prisma.sql`SELECT *, class_name AS item FROM worker_usage_periods`,
+  address: Prisma.sql`SELECT *, address AS item, assigned_at AS started_at, released_at AS ended_at
+                      FROM service_addresses WHERE cluster_name IS NOT NULL`,
+};
 
 async function read(client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> {
-  const select = async <Row>(query: Prisma.Sql): Promise<Row[]> =>
-    (await client.$queryRaw<{ deletion: Deletion }[]>(query)).map(
-      ({ deletion, ...row }) => ({ ...row, deleted: countsAsDeleted(deletion) }) as Row,
+  const select = async <Row>(key: keyof typeof PERIODS): Promise<Row[]> =>
+    (await client.$queryRaw<{ item: string; deletion: Deletion }[]>(hoursIn(PERIODS[key], period))).map(
+      ({ item, deletion, ...row }) => ({ ...row, [key]: item, deleted: countsAsDeleted(deletion) }) as Row,
     );
-  const items = await select<UsageRow>(usageIn(period));
-  const workers = await select<WorkerUsageRow>(workerUsageIn(period));
-  const serviceAddresses = await select<AddressUsageRow>(addressUsageIn(period));
+  const items = await select<UsageRow>('tier');
+  const workers = await select<WorkerUsageRow>('machineClass');
+  const serviceAddresses = await select<AddressUsageRow>('address');
   const names = new Set([...items, ...workers, ...serviceAddresses].map(({ tenant }) => tenant));
   const tenants = await client.$queryRaw<UsageTenant[]>`
     SELECT name, display_name AS "displayName", coalesce(labels, '{}') AS labels

@@ -14,7 +14,6 @@ const getOpenApi = declareRoute({
   tag: 'Options',
   summary: 'Returns this OpenAPI document',
   access: 'public',
-  status: 200,
   response: z.looseObject({ openapi: z.string() }),
 });
 

@@ -9,7 +9,7 @@ import { BREAKING_RULES } from './breaking-rules';
 import { checkApiServerDocuments } from './check-api-server-documents';
 import { checkFieldVersions } from './check-field-versions';
 import { checkShape } from './check-shape';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 import { DOCUMENT_RULES } from './document-rules';
 import { compileRules, type RuleContext } from './field-rule';
 import { FLAG_RULES } from './flag-rules';

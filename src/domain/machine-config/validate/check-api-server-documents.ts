@@ -1,6 +1,6 @@
 /** Talos gives `cluster.apiServer` defaults for authentication and authorization, but gives `KubeAPIServerConfig` none. */
 import type { ConfigMap } from '../config-document';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 
 const API_SERVER = 'KubeAPIServerConfig';
 

@@ -2,7 +2,7 @@
 import { identityOf, isMap, type ConfigMap, type ConfigValue } from '../config-document';
 import { shapeAt, shapeBelow } from '../schema/document-fields';
 import type { FieldShape } from '../schema/field-shape';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 
 /** Lists a patch's empty enum values. */
 export function checkEmptyValues(patch: ConfigMap): Finding[] {

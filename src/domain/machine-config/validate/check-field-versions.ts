@@ -3,7 +3,7 @@ import { isMap, type ConfigValue } from '../config-document';
 import { shapeBelow } from '../schema/document-fields';
 import type { FieldShape } from '../schema/field-shape';
 import type { TalosContract } from '../../versions/talos-contract';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 
 export function checkFieldVersions(
   value: ConfigValue,

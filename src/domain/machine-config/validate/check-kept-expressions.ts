@@ -3,7 +3,7 @@
  * doing so for stored clusters. talosctl erases them, so the same patches would give it another config.
  */
 import { identityOf, valueAt, type ConfigMap } from '../config-document';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 
 const DISK = 'provisioning.diskSelector.match';
 const VOLUME = 'provisioning.volumeSelector.match';

@@ -1,6 +1,6 @@
 /** Checks each config value's type. One wrong type makes Talos reject the whole config. */
 import { isMap, NumberText, textOf, type ConfigValue } from '../config-document';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 import type { FieldShape } from '../schema/field-shape';
 import type { TalosContract } from '../../versions/talos-contract';
 import { parseAddress, parsePrefix } from '../../shared/ip-address';

@@ -1,6 +1,6 @@
 /** Detects a config document that is used together with the v1alpha1 fields it replaces, which Talos rejects. */
 import { identityOf, isMap, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 
 const REPLACES: Readonly<Record<string, string>> = {
   CRIBaseRuntimeSpecConfig: 'machine.baseRuntimeSpecOverrides',

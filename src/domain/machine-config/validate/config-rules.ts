@@ -1,15 +1,6 @@
 /** Talos's rules for a complete config, beyond field names and types. */
 import { identityOf, isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-
-export interface Finding {
-  readonly path: string;
-  readonly code: string;
-  readonly reason: string;
-  readonly remedy: string;
-}
-
-const isFilled = (value: ConfigValue | undefined): boolean =>
-  value !== undefined && value !== null && value !== '';
+import { isFilled, type Finding } from './finding';
 
 const finding = (path: string, code: string, reason: string, remedy: string): Finding => ({
   path,

@@ -1,6 +1,6 @@
 /** Finds values that parse but fail Talos's validation of the whole config. */
-import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-import type { Finding } from './config-rules';
+import { isMap, textOf, valueAt, type ConfigMap } from '../config-document';
+import { invalid, isFilled, listAt, type Finding } from './finding';
 import { checkNetworkValues } from './network-value-rules';
 import { checkNodeValues } from './node-value-rules';
 import type { TalosContract } from '../../versions/talos-contract';
@@ -20,22 +20,6 @@ export function checkValues(document: ConfigMap, contract: TalosContract): Findi
     ...(type === 'controlplane' ? checkCni(document) : checkForWorkers(document)),
   ];
 }
-
-const invalid = (path: string, reason: string, remedy: string): Finding => ({
-  path,
-  code: 'CONFIG_VALUE_INVALID',
-  reason,
-  remedy,
-});
-
-function listAt(document: ConfigMap, path: string): readonly ConfigMap[] {
-  const value = valueAt(document, path);
-  // Replace a list entry that is not a mapping with an empty one, so that list indexes in errors stay correct.
-  return Array.isArray(value) ? value.map((item) => (isMap(item) ? item : {})) : [];
-}
-
-const filled = (value: ConfigValue | undefined): boolean =>
-  value !== undefined && value !== null && value !== '';
 
 function checkInlineManifests(document: ConfigMap): Finding[] {
   const at = 'cluster.inlineManifests';
@@ -115,8 +99,8 @@ function checkLogging(document: ConfigMap): Finding[] {
 function checkInterfaces(document: ConfigMap): Finding[] {
   const at = 'machine.network.interfaces';
   return listAt(document, at).flatMap((device, i) => {
-    const named = filled(device['interface']);
-    const selected = filled(device['deviceSelector']);
+    const named = isFilled(device['interface']);
+    const selected = isFilled(device['deviceSelector']);
     if (device['ignore'] === true || named !== selected) {
       return [];
     }
@@ -146,7 +130,7 @@ function checkKubeletConfig(document: ConfigMap): Finding[] {
 function checkForWorkers(document: ConfigMap): Finding[] {
   const access = 'machine.features.kubernetesTalosAPIAccess';
   const vips = listAt(document, 'machine.network.interfaces').flatMap(({ vip }, i) =>
-    filled(vip) ? [`machine.network.interfaces.${i}.vip`] : [],
+    isFilled(vip) ? [`machine.network.interfaces.${i}.vip`] : [],
   );
   const forbidden = [...(valueAt(document, `${access}.enabled`) === true ? [access] : []), ...vips];
   return forbidden.map((path) => ({

@@ -1,7 +1,7 @@
 /** Finds values in non-v1alpha1 documents that parse but fail Talos's validation. */
 import { isAddress, isSubnet } from './check-shape';
 import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-import type { Finding } from './config-rules';
+import { invalid, listOf, type Finding } from './finding';
 import type { FieldsShape } from '../schema/field-shape';
 import { checkEncryptionKeys } from './node-value-rules';
 import { numberIn } from './field-rule';
@@ -43,17 +43,15 @@ function checkEncryption({ encryption }: ConfigMap, kind: string): Finding[] {
 const UNSPECIFIED = /^(?:0(?:\.0){3}|[0:]+)(?:\/|$)/;
 
 function checkLink({ addresses, routes }: ConfigMap, kind: string): Finding[] {
-  const items = (list: ConfigValue | undefined): ConfigMap[] =>
-    Array.isArray(list) ? list.map((item) => (isMap(item) ? item : {})) : [];
   return [
-    ...items(addresses).flatMap(({ address }, i) =>
+    ...listOf(addresses).flatMap(({ address }, i) =>
       refuseUnless(isFilled(address) && !UNSPECIFIED.test(textOf(address ?? '')), [
         `${kind}.addresses.${i}.address`,
         'is not a valid host address',
         'Use CIDR notation, such as 192.0.2.5/24.',
       ]),
     ),
-    ...items(routes).flatMap(({ destination }, i) =>
+    ...listOf(routes).flatMap(({ destination }, i) =>
       refuseUnless(!isFilled(destination) || !UNSPECIFIED.test(textOf(destination ?? '')), [
         `${kind}.routes.${i}.destination`,
         'must not be the unspecified address',
@@ -252,10 +250,3 @@ const matches = (value: ConfigValue | undefined, pattern: RegExp): boolean =>
 
 const refuseUnless = (holds: boolean, fault: readonly [string, string, string]): Finding[] =>
   holds ? [] : [invalid(...fault)];
-
-const invalid = (path: string, reason: string, remedy: string): Finding => ({
-  path,
-  code: 'CONFIG_VALUE_INVALID',
-  reason,
-  remedy,
-});

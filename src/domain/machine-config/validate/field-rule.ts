@@ -1,7 +1,7 @@
 /** A notation for validation rules that apply to the values at one path of a config document. */
 import { identityOf, isMap, NumberText, textOf, type ConfigMap, type ConfigValue } from '../config-document';
 import type { TalosContract } from '../../versions/talos-contract';
-import type { Finding } from './config-rules';
+import type { Finding } from './finding';
 
 export interface RuleContext {
   readonly document: ConfigMap;

@@ -1,7 +1,7 @@
 /** Validates addresses, routes, links and names in the v1alpha1 document as Talos does. */
 import { isAddress, isSubnet } from './check-shape';
 import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-import type { Finding } from './config-rules';
+import { invalid, isFilled, listAt, listOf, type Finding } from './finding';
 
 const LABEL = '[A-Za-z0-9_](?:[-A-Za-z0-9_]*[A-Za-z0-9_])?';
 const DNS_NAME = new RegExp(String.raw`^${LABEL}(?:\.${LABEL})*\.?$`);
@@ -127,20 +127,6 @@ function checkKubeSpan(document: ConfigMap): Finding[] {
     : [];
 }
 
-const listOf = (value: ConfigValue | undefined): readonly ConfigMap[] =>
-  // Replace a list entry that is not a mapping with an empty one, so that list indexes in errors stay correct.
-  Array.isArray(value) ? value.map((item) => (isMap(item) ? item : {})) : [];
-const listAt = (document: ConfigMap, path: string): readonly ConfigMap[] => listOf(valueAt(document, path));
 const textsOf = (value: ConfigValue | undefined): readonly string[] =>
   Array.isArray(value) ? value.map((item) => (typeof item === 'string' ? item : '')) : [];
 const textsAt = (document: ConfigMap, path: string): readonly string[] => textsOf(valueAt(document, path));
-
-const isFilled = (value: ConfigValue | undefined): boolean =>
-  value !== undefined && value !== null && value !== '';
-
-const invalid = (path: string, reason: string, remedy: string): Finding => ({
-  path,
-  code: 'CONFIG_VALUE_INVALID',
-  reason,
-  remedy,
-});

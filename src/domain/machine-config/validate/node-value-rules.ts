@@ -1,6 +1,6 @@
 /** Validates node labels, annotations, taints and volume encryption keys as Talos does. */
 import { isMap, textOf, valueAt, type ConfigMap, type ConfigValue } from '../config-document';
-import type { Finding } from './config-rules';
+import { invalid, type Finding } from './finding';
 
 const NAME = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const PREFIX = /^(?=.{1,253}$)[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*$/;
@@ -92,10 +92,3 @@ export function checkEncryptionKeys({ keys }: ConfigMap, at: string): Finding[] 
     ]),
   ];
 }
-
-const invalid = (path: string, reason: string, remedy: string): Finding => ({
-  path,
-  code: 'CONFIG_VALUE_INVALID',
-  reason,
-  remedy,
-});

@@ -9,7 +9,8 @@ import {
 } from '../config-document';
 import { checkShape } from './check-shape';
 import { checkConflicts } from './config-conflicts';
-import { checkTogether, checkV1Alpha1, type Finding } from './config-rules';
+import { checkTogether, checkV1Alpha1 } from './config-rules';
+import type { Finding } from './finding';
 import { checkValues } from './config-value-rules';
 import { checkDocumentValues } from './document-value-rules';
 import { FIRST_CONTRACT_WITH_GAPS, kindSince, shapeAt } from '../schema/document-fields';
