@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Client } from 'pg';
 import { awaitDatabase } from '../../src/app/await-database';
 import { redisOptions } from '../../src/infrastructure/bullmq/redis-url';
 import { loadConfig } from '../../src/platform/config/config';
@@ -83,7 +84,9 @@ async function restartWith(settings: Record<string, string>) {
     ON CONFLICT (id) DO UPDATE SET last_heartbeat_at = now()`);
   // The fixture has no release feeds.
   expect(
-    (await doctor(world.env)).split('\n').filter((line) => !/^(warn {2}releases:| {6})/.test(line)),
+    (await doctor({ ...world.env, CONTROL_PLANE_NODES: 'hidden' }))
+      .split('\n')
+      .filter((line) => !/^(warn {2}releases:| {6})/.test(line)),
   ).toEqual([]);
   await world.restartWorker();
 }
@@ -122,6 +125,13 @@ ${process.getuid?.() === 0 ? 'user = nobody' : ''}
   await expect(check(await pooled('session', ''))).rejects.toThrow('ignore_startup_parameters');
   await expect(check(await pooled('session'))).resolves.toBeUndefined();
   await restartWith({ ...transactions, ...direct });
+  // The worker checks through the pooler, and gives way to a worker of 0.8.0 until that has stopped.
+  const other = new Client({ connectionString: DATABASE_SYSTEM_URL, application_name: 'quorate-leader-8' });
+  await other.connect();
+  const onStandby = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'quorate-standby%'`;
+  await until('the standby', async () => (await world.sql.query(onStandby)).rowCount === 1, LIMIT_MS).finally(
+    () => other.end(),
+  );
   await createCluster('pooled');
 });
 
