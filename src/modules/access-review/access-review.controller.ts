@@ -53,9 +53,9 @@ export class AccessReviewController {
   }
 
   private async listFor(reviewer: Reviewer, query: Call<typeof listAccess>['query']): Listed {
-    const scope = [reviewer.tenantId ?? 'all-tenants', 'access'];
-    const page = await this.queries.execute(new ListAccess(reviewer, this.pages.read(scope, query)));
-    return this.pages.write(scope, { ...page, items: page.items.map(presentAccessEntry) });
+    const paging = this.pages.open([reviewer.tenantId ?? 'all-tenants', 'access'], query);
+    const page = await this.queries.execute(new ListAccess(reviewer, paging.request));
+    return paging.answer(page, presentAccessEntry);
   }
 
   private async revokeFor(

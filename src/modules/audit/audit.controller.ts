@@ -33,18 +33,19 @@ export class AuditController {
   @Route(listAudit)
   async list(@Checked() call: Call<typeof listAudit>): Promise<ResponseOf<typeof listAudit>> {
     const { from, to, actor, action, object, outcome } = call.query;
-    const scope = [call.tenant.id, 'audit', from, to, actor, action, object, outcome];
+    const paging = this.pages.open(
+      [call.tenant.id, 'audit', from, to, actor, action, object, outcome],
+      call.query,
+    );
     // The platform's log has copies of what its staff did in other tenants.
     const isPlatformLog = call.principal.isPlatform && call.tenant.id === call.principal.tenantId;
     const actors = actor === undefined ? undefined : actorsNamed(actor, isPlatformLog);
     const filter = { from: timeFrom(from), to: timeFrom(to), actors, action, object, outcome };
-    const query = new ListAudit(call.tenant.id, filter, this.pages.read(scope, call.query));
+    const query = new ListAudit(call.tenant.id, filter, paging.request);
     const page = await this.queries.execute(query);
-    const entries = page.items.map(presentAudit);
-    const items = isRedactedFor(call)
-      ? entries.map((entry) => ({ ...entry, detail: auditDetailForOperators(entry.actor, entry.detail) }))
-      : entries;
-    return this.pages.write(scope, { ...page, items });
+    return paging.answer({ ...page, items: page.items.map(presentAudit) }, (entry) =>
+      isRedactedFor(call) ? { ...entry, detail: auditDetailForOperators(entry.actor, entry.detail) } : entry,
+    );
   }
 
   /** Streams the audit log, which may not fit in memory. */

@@ -34,10 +34,10 @@ export class BackupsController {
 
   @Route(listBackups)
   async list(@Checked() call: Call<typeof listBackups>): Promise<ResponseOf<typeof listBackups>> {
-    const scope = [call.tenant.id, 'backups', call.query.cluster];
-    const query = new ListBackups(call.tenant.id, call.query.cluster, this.pages.read(scope, call.query));
+    const paging = this.pages.open([call.tenant.id, 'backups', call.query.cluster], call.query);
+    const query = new ListBackups(call.tenant.id, call.query.cluster, paging.request);
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentBackup) });
+    return paging.answer(page, presentBackup);
   }
 
   @Route(summarizeBackups)

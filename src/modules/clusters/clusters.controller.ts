@@ -42,11 +42,9 @@ export class ClustersController {
   async list(@Checked() call: Call<typeof listClusters>): Promise<ResponseOf<typeof listClusters>> {
     const { pageSize: _size, pageToken: _token, state: states, verdict: verdicts, ...rest } = call.query;
     const input = { ...rest, states, verdicts };
-    const scope = [call.tenant.id, 'clusters', input];
-    const page = await this.queries.execute(
-      new ListClusters(call.tenant.id, this.pages.read(scope, call.query), input),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map((row) => presentCluster(row, call)) });
+    const paging = this.pages.open([call.tenant.id, 'clusters', input], call.query);
+    const page = await this.queries.execute(new ListClusters(call.tenant.id, paging.request, input));
+    return paging.answer(page, (row) => presentCluster(row, call));
   }
 
   @Route(summarizeClusters)
@@ -93,14 +91,9 @@ export class ClustersController {
     @Checked() call: Call<typeof listClusterMachines>,
   ): Promise<ResponseOf<typeof listClusterMachines>> {
     const { cluster } = call.params;
-    const scope = [call.tenant.id, 'cluster-machines', cluster];
-    const page = await this.queries.execute(
-      new ListClusterMachines(call.tenant.id, cluster, this.pages.read(scope, call.query)),
-    );
-    return this.pages.write(scope, {
-      ...page,
-      items: page.items.map((row) => presentClusterMachine(row, call)),
-    });
+    const paging = this.pages.open([call.tenant.id, 'cluster-machines', cluster], call.query);
+    const page = await this.queries.execute(new ListClusterMachines(call.tenant.id, cluster, paging.request));
+    return paging.answer(page, (row) => presentClusterMachine(row, call));
   }
 
   @Route(createKubeconfig)

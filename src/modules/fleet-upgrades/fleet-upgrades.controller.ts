@@ -32,10 +32,10 @@ export class FleetUpgradesController {
 
   @Route(listFleetUpgrades)
   async list(@Checked() call: Call<typeof listFleetUpgrades>): Promise<ResponseOf<typeof listFleetUpgrades>> {
-    const scope = ['fleet-upgrades', call.query.of];
-    const query = new ListFleetUpgrades(call.tenant.id, this.pages.read(scope, call.query), call.query.of);
+    const paging = this.pages.open(['fleet-upgrades', call.query.of], call.query);
+    const query = new ListFleetUpgrades(call.tenant.id, paging.request, call.query.of);
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentFleetUpgrade) });
+    return paging.answer(page, presentFleetUpgrade);
   }
 
   @Route(startFleetUpgrade)
@@ -59,11 +59,11 @@ export class FleetUpgradesController {
     @Checked() call: Call<typeof listFleetUpgradeClusters>,
   ): Promise<ResponseOf<typeof listFleetUpgradeClusters>> {
     const { tenant, params, query } = call;
-    const scope = ['fleet-upgrade-clusters', params.upgrade, query.state];
+    const paging = this.pages.open(['fleet-upgrade-clusters', params.upgrade, query.state], query);
     const page = await this.queries.execute(
-      new ListFleetUpgradeClusters(tenant.id, params.upgrade, this.pages.read(scope, query), query.state),
+      new ListFleetUpgradeClusters(tenant.id, params.upgrade, paging.request, query.state),
     );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentFleetUpgradeCluster) });
+    return paging.answer(page, presentFleetUpgradeCluster);
   }
 
   @Route(pauseFleetUpgrade)

@@ -36,9 +36,9 @@ export class FleetController {
   ): Promise<ResponseOf<typeof listFleetClusters>> {
     const { pageSize: _size, pageToken: _token, state: states, verdict: verdicts, ...rest } = call.query;
     const input = { ...rest, states, verdicts };
-    const scope = ['fleet-clusters', input];
-    const page = await this.queries.execute(new ListFleetClusters(this.pages.read(scope, call.query), input));
-    return this.pages.write(scope, { ...page, items: page.items.map(presentFleetCluster) });
+    const paging = this.pages.open(['fleet-clusters', input], call.query);
+    const page = await this.queries.execute(new ListFleetClusters(paging.request, input));
+    return paging.answer(page, presentFleetCluster);
   }
 
   @Route(listMachineRequestSets)
@@ -46,11 +46,11 @@ export class FleetController {
     @Checked() call: Call<typeof listMachineRequestSets>,
   ): Promise<ResponseOf<typeof listMachineRequestSets>> {
     const { tenant, cluster, provider } = call.query;
-    const scope = ['fleet-request-sets', tenant, cluster, provider];
+    const paging = this.pages.open(['fleet-request-sets', tenant, cluster, provider], call.query);
     const page = await this.queries.execute(
-      new ListRequestSets(this.pages.read(scope, call.query), { tenant, cluster, provider }),
+      new ListRequestSets(paging.request, { tenant, cluster, provider }),
     );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentRequestSet) });
+    return paging.answer(page, presentRequestSet);
   }
 
   @Route(listFleetKernelLogs)
@@ -58,11 +58,9 @@ export class FleetController {
     @Checked() call: Call<typeof listFleetKernelLogs>,
   ): Promise<ResponseOf<typeof listFleetKernelLogs>> {
     const { tenant, cluster } = call.query;
-    const scope = ['fleet-kernel-logs', tenant, cluster];
-    const page = await this.queries.execute(
-      new ListKernelLogs(this.pages.read(scope, call.query), { tenant, cluster }),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentLoggedMachine) });
+    const paging = this.pages.open(['fleet-kernel-logs', tenant, cluster], call.query);
+    const page = await this.queries.execute(new ListKernelLogs(paging.request, { tenant, cluster }));
+    return paging.answer(page, presentLoggedMachine);
   }
 
   @Route(readFleetKernelLog)
@@ -77,17 +75,15 @@ export class FleetController {
     @Checked() call: Call<typeof listFleetOperations>,
   ): Promise<ResponseOf<typeof listFleetOperations>> {
     const { kind } = call.query;
-    const scope = ['fleet-operations', kind];
-    const page = await this.queries.execute(
-      new ListFleetOperations(this.pages.read(scope, call.query), kind),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentFleetOperation) });
+    const paging = this.pages.open(['fleet-operations', kind], call.query);
+    const page = await this.queries.execute(new ListFleetOperations(paging.request, kind));
+    return paging.answer(page, presentFleetOperation);
   }
 
   @Route(listFleetAgents)
   async agents(@Checked() call: Call<typeof listFleetAgents>): Promise<ResponseOf<typeof listFleetAgents>> {
-    const scope = ['fleet-agents'];
-    const page = await this.queries.execute(new ListFleetAgents(this.pages.read(scope, call.query)));
-    return this.pages.write(scope, { ...page, items: page.items.map(presentFleetAgent) });
+    const paging = this.pages.open(['fleet-agents'], call.query);
+    const page = await this.queries.execute(new ListFleetAgents(paging.request));
+    return paging.answer(page, presentFleetAgent);
   }
 }

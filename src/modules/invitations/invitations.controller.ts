@@ -34,11 +34,11 @@ export class InvitationsController {
   @Route(listInvitations)
   async list(@Checked() call: Call<typeof listInvitations>): Promise<ResponseOf<typeof listInvitations>> {
     const { principal, tenant, query } = call;
-    const scope = [tenant.id, 'invitations'];
+    const paging = this.pages.open([tenant.id, 'invitations'], query);
     const page = await this.queries.execute(
-      new ListInvitations(tenant.id, makerOf(principal, tenant), this.pages.read(scope, query)),
+      new ListInvitations(tenant.id, makerOf(principal, tenant), paging.request),
     );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentInvitation) });
+    return paging.answer(page, presentInvitation);
   }
 
   @Route(createInvitation)

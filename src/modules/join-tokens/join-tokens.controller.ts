@@ -30,11 +30,9 @@ export class JoinTokensController {
   async list(
     @Checked() call: Call<typeof listMachineJoinTokens>,
   ): Promise<ResponseOf<typeof listMachineJoinTokens>> {
-    const scope = [call.tenant.id, 'machine-join-tokens'];
-    const page = await this.queries.execute(
-      new ListMachineJoinTokens(call.tenant.id, this.pages.read(scope, call.query)),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentJoinToken) });
+    const paging = this.pages.open([call.tenant.id, 'machine-join-tokens'], call.query);
+    const page = await this.queries.execute(new ListMachineJoinTokens(call.tenant.id, paging.request));
+    return paging.answer(page, presentJoinToken);
   }
 
   @Route(getMachineJoinToken)

@@ -31,11 +31,9 @@ export class MachinesController {
   async machines(@Checked() call: Call<typeof listMachines>): Promise<ResponseOf<typeof listMachines>> {
     const { search, provider, contact, free } = call.query;
     const input = { search, provider, contact, free: free === undefined ? undefined : free === 'true' };
-    const scope = [call.tenant.id, 'machines', input];
-    const page = await this.queries.execute(
-      new ListMachines(call.tenant.id, this.pages.read(scope, call.query), input),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentMachine) });
+    const paging = this.pages.open([call.tenant.id, 'machines', input], call.query);
+    const page = await this.queries.execute(new ListMachines(call.tenant.id, paging.request, input));
+    return paging.answer(page, presentMachine);
   }
 
   @Route(labelMachine)
@@ -61,11 +59,9 @@ export class MachinesController {
   async classes(
     @Checked() call: Call<typeof listMachineClasses>,
   ): Promise<ResponseOf<typeof listMachineClasses>> {
-    const scope = [call.tenant.id, 'machine-classes'];
-    const page = await this.queries.execute(
-      new ListMachineClasses(call.tenant.id, this.pages.read(scope, call.query)),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentMachineClass) });
+    const paging = this.pages.open([call.tenant.id, 'machine-classes'], call.query);
+    const page = await this.queries.execute(new ListMachineClasses(call.tenant.id, paging.request));
+    return paging.answer(page, presentMachineClass);
   }
 
   @Route(createMachineClass)

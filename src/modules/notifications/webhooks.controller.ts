@@ -65,10 +65,10 @@ export class WebhooksController {
   async deliveries(
     @Checked() { tenant, params, query }: Call<typeof listWebhookDeliveries>,
   ): Promise<ResponseOf<typeof listWebhookDeliveries>> {
-    const scope = [tenant.id, 'webhook-deliveries', params.webhook];
+    const paging = this.pages.open([tenant.id, 'webhook-deliveries', params.webhook], query);
     const page = await this.queries.execute(
-      new ListWebhookDeliveries(tenant.id, params.webhook, this.pages.read(scope, query)),
+      new ListWebhookDeliveries(tenant.id, params.webhook, paging.request),
     );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentDelivery) });
+    return paging.answer(page, presentDelivery);
   }
 }

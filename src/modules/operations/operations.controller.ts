@@ -18,13 +18,10 @@ export class OperationsController {
   @Route(listOperations)
   async list(@Checked() call: Call<typeof listOperations>): Promise<ResponseOf<typeof listOperations>> {
     const { cluster, state } = call.query;
-    const scope = [call.tenant.id, 'operations', cluster, state];
-    const query = new ListOperations(call.tenant.id, { cluster, state }, this.pages.read(scope, call.query));
+    const paging = this.pages.open([call.tenant.id, 'operations', cluster, state], call.query);
+    const query = new ListOperations(call.tenant.id, { cluster, state }, paging.request);
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, {
-      ...page,
-      items: page.items.map((row) => presentOperation(row, call.principal)),
-    });
+    return paging.answer(page, (row) => presentOperation(row, call.principal));
   }
 
   @Route(getOperation)

@@ -44,11 +44,9 @@ export class ProvidersController {
 
   @Route(listProviders)
   async list(@Checked() call: Call<typeof listProviders>): Promise<ResponseOf<typeof listProviders>> {
-    const scope = [call.tenant.id, 'providers'];
-    const page = await this.queries.execute(
-      new ListProviders(call.tenant.id, this.pages.read(scope, call.query)),
-    );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentProvider) });
+    const paging = this.pages.open([call.tenant.id, 'providers'], call.query);
+    const page = await this.queries.execute(new ListProviders(call.tenant.id, paging.request));
+    return paging.answer(page, presentProvider);
   }
 
   @Route(getProvider)
@@ -99,11 +97,11 @@ export class ProvidersController {
 
   @Route(listJoinTokens)
   async joinTokens(@Checked() call: Call<typeof listJoinTokens>): Promise<ResponseOf<typeof listJoinTokens>> {
-    const scope = [call.tenant.id, 'join-tokens', call.params.name];
+    const paging = this.pages.open([call.tenant.id, 'join-tokens', call.params.name], call.query);
     const page = await this.queries.execute(
-      new ListJoinTokens(call.tenant.id, call.params.name, this.pages.read(scope, call.query)),
+      new ListJoinTokens(call.tenant.id, call.params.name, paging.request),
     );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentJoinToken) });
+    return paging.answer(page, presentJoinToken);
   }
 
   @Route(revokeJoinToken)

@@ -24,27 +24,26 @@ export class StuckController {
   @Route(listStuck)
   async list(@Checked() call: Call<typeof listStuck>): Promise<ResponseOf<typeof listStuck>> {
     const { cluster } = call.query;
-    const scope = [call.tenant.id, 'stuck', cluster];
-    const query = new ListStuck(call.tenant.id, cluster, this.pages.read(scope, call.query));
+    const paging = this.pages.open([call.tenant.id, 'stuck', cluster], call.query);
+    const query = new ListStuck(call.tenant.id, cluster, paging.request);
     const page = await this.queries.execute(query);
-    const items = page.items.flatMap(({ id, name, stuck }) => {
+    return paging.answer(page, ({ id, name, stuck }) => {
       const no = refuseRole(call, roleOn(call.principal, { id }), { resource: 'cluster', verb: 'resume' });
       return stuck.map((row) => presentStuck(name, row, no === undefined));
     });
-    return this.pages.write(scope, { ...page, items });
   }
 
   @Route(listStuckAnywhere)
   async listAnywhere(
     @Checked() call: Call<typeof listStuckAnywhere>,
   ): Promise<ResponseOf<typeof listStuckAnywhere>> {
-    const scope = ['stuck-anywhere'];
-    const page = await this.queries.execute(new ListStuckAnywhere(this.pages.read(scope, call.query)));
-    const ofClusters = page.items.flatMap((cluster) =>
+    const paging = this.pages.open(['stuck-anywhere'], call.query);
+    const page = await this.queries.execute(new ListStuckAnywhere(paging.request));
+    const answer = paging.answer(page, (cluster) =>
       cluster.isStandby
         ? presentStuckStandby(cluster)
         : cluster.stuck.map((row) => presentStuckAnywhere(cluster, row)),
     );
-    return this.pages.write(scope, { ...page, items: [...page.unowned.map(presentUnowned), ...ofClusters] });
+    return { ...answer, items: [...page.unowned.map(presentUnowned), ...answer.items] };
   }
 }

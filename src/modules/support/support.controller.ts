@@ -32,10 +32,10 @@ export class SupportController {
   async list(
     @Checked() call: Call<typeof listSupportSessions>,
   ): Promise<ResponseOf<typeof listSupportSessions>> {
-    const scope = [call.tenant.id, 'support-sessions'];
-    const query = new ListSupportSessions(call.tenant.id, this.pages.read(scope, call.query));
+    const paging = this.pages.open([call.tenant.id, 'support-sessions'], call.query);
+    const query = new ListSupportSessions(call.tenant.id, paging.request);
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentSupportSession) });
+    return paging.answer(page, presentSupportSession);
   }
 
   @Route(openSupportSession)

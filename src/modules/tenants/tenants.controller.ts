@@ -36,11 +36,12 @@ export class TenantsController {
   @Route(listTenants)
   async list(@Checked() call: Call<typeof listTenants>): Promise<ResponseOf<typeof listTenants>> {
     const deleted = call.query.deleted === 'true';
-    const scope = [call.principal.tenantId, deleted ? 'deleted-tenants' : 'tenants'];
-    const page = await this.queries.execute(
-      new ListTenants(call.principal, this.pages.read(scope, call.query), deleted),
+    const paging = this.pages.open(
+      [call.principal.tenantId, deleted ? 'deleted-tenants' : 'tenants'],
+      call.query,
     );
-    return this.pages.write(scope, { ...page, items: page.items.map(presentTenant) });
+    const page = await this.queries.execute(new ListTenants(call.principal, paging.request, deleted));
+    return paging.answer(page, presentTenant);
   }
 
   @Route(createTenant)

@@ -26,23 +26,18 @@ export class EventsController {
         'the events belong to the tenant',
       );
     }
-    const scope = [call.tenant.id, 'events', call.query.cluster];
-    const query = new ListEvents(call.tenant.id, call.query.cluster, this.pages.read(scope, call.query));
+    const paging = this.pages.open([call.tenant.id, 'events', call.query.cluster], call.query);
+    const query = new ListEvents(call.tenant.id, call.query.cluster, paging.request);
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentEvent) });
+    return paging.answer(page, presentEvent);
   }
 
   @Route(readTimeline)
   async timeline(@Checked() call: Call<typeof readTimeline>): Promise<ResponseOf<typeof readTimeline>> {
     const { cluster } = call.params;
-    const scope = [call.tenant.id, 'timeline', cluster];
-    const query = new ReadTimeline(
-      invocationOf(call),
-      callerOf(call),
-      cluster,
-      this.pages.read(scope, call.query),
-    );
+    const paging = this.pages.open([call.tenant.id, 'timeline', cluster], call.query);
+    const query = new ReadTimeline(invocationOf(call), callerOf(call), cluster, paging.request);
     const page = await this.queries.execute(query);
-    return this.pages.write(scope, { ...page, items: page.items.map(presentTimelineEntry) });
+    return paging.answer(page, presentTimelineEntry);
   }
 }

@@ -43,34 +43,47 @@ export function cutPage<T>(rows: readonly T[], size: number, cursor: (row: T) =>
   return rows.length > size && last !== undefined ? { items, next: cursor(last) } : { items };
 }
 
+/** One request for a page of a list. */
+export interface Paging {
+  readonly request: PageRequest;
+  /** The response for a page, each of whose rows is presented as one item or as several. */
+  readonly answer: <Row, Item>(
+    page: Page<Row>,
+    present: (row: Row) => Item | readonly Item[],
+  ) => { items: Item[]; nextPageToken: string };
+}
+
 /** Page tokens are signed, and valid only for the same tenant, list and filter. */
 export class PageTokens {
   constructor(private readonly keys: DerivedKeys) {}
 
-  read(
+  open(
     scope: readonly unknown[],
-    query: { readonly pageSize: number; readonly pageToken?: string | undefined },
-  ): PageRequest {
-    const { pageSize: size, pageToken } = query;
-    if (pageToken === undefined || pageToken === '') {
-      return { size, after: undefined };
-    }
-    const [payload = '', mac = ''] = pageToken.split('.');
-    if (!this.keys.macFits('page-token', payload + JSON.stringify(scope), mac)) {
-      throw new DomainError('invalid', 'PAGE_TOKEN_INVALID', '');
-    }
-    return { size, after: JSON.parse(Buffer.from(payload, 'base64url').toString()) as string[] };
+    {
+      pageSize: size,
+      pageToken = '',
+    }: { readonly pageSize: number; readonly pageToken?: string | undefined },
+  ): Paging {
+    const signed = JSON.stringify(scope);
+    return {
+      request: { size, after: pageToken === '' ? undefined : this.read(signed, pageToken) },
+      answer: ({ items, next }, present) => ({
+        items: items.flatMap((row) => present(row)),
+        nextPageToken: next === undefined ? '' : this.write(signed, next),
+      }),
+    };
   }
 
-  write<T>(scope: readonly unknown[], page: Page<T>): { items: T[]; nextPageToken: string } {
-    const items = [...page.items];
-    if (page.next === undefined) {
-      return { items, nextPageToken: '' };
+  private read(scope: string, token: string): Cursor {
+    const [payload = '', mac = ''] = token.split('.');
+    if (!this.keys.macFits('page-token', payload + scope, mac)) {
+      throw new DomainError('invalid', 'PAGE_TOKEN_INVALID', '');
     }
-    const payload = Buffer.from(JSON.stringify(page.next)).toString('base64url');
-    return {
-      items,
-      nextPageToken: `${payload}.${this.keys.mac('page-token', payload + JSON.stringify(scope))}`,
-    };
+    return JSON.parse(Buffer.from(payload, 'base64url').toString()) as string[];
+  }
+
+  private write(scope: string, next: Cursor): string {
+    const payload = Buffer.from(JSON.stringify(next)).toString('base64url');
+    return `${payload}.${this.keys.mac('page-token', payload + scope)}`;
   }
 }
