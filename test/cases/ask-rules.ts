@@ -5,7 +5,7 @@ import { refuseEtcdDowngrade } from '../../src/domain/clusters/refuse-etcd-downg
 import { refuseUnavailableChange } from '../../src/domain/templates/refuse-unavailable-change';
 import { planCluster } from '../../src/domain/planner/plan-cluster';
 import { SHIPPED_RELEASES } from '../../src/domain/versions/shipped-releases';
-import type { Violation } from '../../src/domain/shared/errors';
+import type { Violation, CheckVerdict } from '../../src/domain/shared/errors';
 import { checkResults } from '../../src/domain/templates/check-results';
 import { parseTemplate } from '../../src/domain/templates/parse-template';
 import {
@@ -14,7 +14,7 @@ import {
 } from '../../src/domain/versions/check-version-change';
 import { checkCreate } from '../../src/domain/versions/check-versions';
 import { DEFAULT_VERSION_POLICY, type VersionPolicy } from '../../src/domain/versions/version-policy';
-import type { VersionPair, VersionVerdict } from '../../src/domain/versions/version-verdict';
+import type { VersionPair } from '../../src/domain/versions/version-verdict';
 import { A_SPEC, type SnapshotBuilder } from '../support/a-cluster';
 
 export interface Answer {
@@ -29,7 +29,7 @@ export const toldOf = (violations: readonly Violation[]): string =>
     .map((v) => `${v.code}${v.line ? ` ${v.file}:${v.line}:${v.column}` : ''} ${v.path}: ${v.reason}`)
     .join('\n      ');
 
-const answer = ({ violations, warnings }: VersionVerdict): Answer =>
+const answer = ({ violations, warnings }: CheckVerdict): Answer =>
   violations.length > 0
     ? { got: 'refuse', note: toldOf(violations) }
     : { got: warnings.length > 0 ? 'allow+warn' : 'allow', note: toldOf(warnings) };

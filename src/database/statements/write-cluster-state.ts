@@ -8,7 +8,7 @@ import { REQUESTED_REPAIRS } from '../../domain/machines/repair';
 import { MachineHistory } from '../../domain/machines/machine-history';
 import { AbandonedMachines } from '../../domain/moves/lost-site';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
-import type { ClusterEvent, RequestEnd, StatusWrite } from '../../reconcile/cluster/cluster-state.repository';
+import type { RequestEnd, StatusWrite } from '../../reconcile/cluster/cluster-state.repository';
 import { newId } from '../../platform/ids';
 import type { OutboxEntry } from '../outbox';
 import { clearColumns, json, readNullable, readColumn } from './json-columns';
@@ -19,6 +19,7 @@ import { Removal } from '../../domain/planner/model/stored/machine-removal';
 import { Strays } from '../../domain/planner/model/stored/etcd';
 import { RestoreView } from '../../domain/planner/model/stored/backups';
 import { isEtcdGivenUp } from '../../domain/planner/observe/etcd/waiting-restore';
+import type { EventDraft } from '../../domain/shared/event-draft';
 
 type Tx = Prisma.TransactionClient;
 
@@ -71,7 +72,7 @@ async function putOperation(
 }
 
 /** The topic tells events with the same reason apart, so that no code has to read their messages. */
-export type EventWithTopic = ClusterEvent & { readonly topic?: string };
+export type EventWithTopic = EventDraft & { readonly topic?: string };
 
 /** `WITH` queries that record a cluster event if `source` has a row. Repeated events share one row with a count. */
 export const eventWrites = (

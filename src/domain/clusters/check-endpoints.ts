@@ -1,8 +1,7 @@
 /** The template fields that cannot work with the installation's addresses or its private CA. */
 import { hasAutoscaledPool } from './autoscale-range';
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import { compareVersions, readVersion } from '../versions/parse-version';
-import type { FieldVerdict } from './check-unavailable-fields';
 import type { ClusterSpec } from './cluster-spec';
 
 export interface InstallationEndpoints {
@@ -17,7 +16,7 @@ const TRUSTS_ROOTS_SINCE = '1.9.0';
 export function checkEndpoints(
   spec: ClusterSpec,
   { unusable, hasPrivateCa }: InstallationEndpoints,
-): FieldVerdict {
+): CheckVerdict {
   const { auditLog, workloadIdentity } = spec.features;
   const uses: readonly (readonly [isUsed: boolean, path: string, what: string, setting: string])[] = [
     [Boolean(auditLog), 'Cluster.features.auditLog', 'Audit events cannot arrive', 'PUBLIC_URL'],

@@ -2,17 +2,12 @@
  * Template fields that this release does not implement (docs/compatibility.md). They are rejected if ignoring them would do
  * harm, and otherwise kept with a warning.
  */
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import type { ClusterSpec, MachineSetSpec } from './cluster-spec';
 import { setPath } from './set-path';
 
-export interface FieldVerdict {
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
-}
-
 /** @param hasKms the installation has SideroLink and an Image Factory, which disk encryption needs. */
-export function checkUnavailableFields(spec: ClusterSpec, hasKms = false): FieldVerdict {
+export function checkUnavailableFields(spec: ClusterSpec, hasKms = false): CheckVerdict {
   const encryption = refused(
     'Cluster.features.diskEncryption',
     'Disk encryption needs SideroLink, which is not set up in this installation.',

@@ -1,6 +1,7 @@
 /** The incidents that last as long as a cluster has a condition with a certain reason. */
 import type { ConditionDraft } from '../shared/condition';
 import type { ConditionReason } from '../shared/condition-names';
+import type { EventDraft } from '../shared/event-draft';
 
 interface ConditionIncident {
   /** The reason of both the condition and the event that opens the incident. */
@@ -30,24 +31,18 @@ export const DISK_EVENTS: ConditionIncident = {
 
 const INCIDENTS = [BACKUP_EVENTS, SCHEDULE_EVENTS, DISK_EVENTS];
 
-interface IncidentEvent {
-  readonly type: 'Normal' | 'Warning';
-  readonly reason: string;
-  readonly message: string;
-}
-
 export const opensIncident = ({ reason }: ConditionDraft): boolean =>
   INCIDENTS.some(({ opened }) => opened === reason);
 
 export function conditionIncidentEvents(
   before: readonly ConditionDraft[],
   after: readonly ConditionDraft[],
-): IncidentEvent[] {
+): EventDraft[] {
   // A cluster that is being deleted loses its conditions without having recovered. The deletion closes its incidents.
   if (after.some(({ reason }) => reason === 'Deleting')) {
     return [];
   }
-  return INCIDENTS.flatMap(({ opened, ended, withoutCondition }): IncidentEvent[] => {
+  return INCIDENTS.flatMap(({ opened, ended, withoutCondition }): EventDraft[] => {
     const earlier = before.find(({ reason }) => reason === opened);
     const current = after.find(({ reason }) => reason === opened);
     if (earlier === undefined && current !== undefined) {

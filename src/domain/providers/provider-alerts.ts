@@ -2,6 +2,7 @@
 import { formatTime } from '../shared/format-time';
 import { MINUTE_MS, SECOND_MS } from '../shared/units';
 import { evaluateHeartbeat } from './evaluate-heartbeat';
+import type { EventDraft } from '../shared/event-draft';
 
 export const PROVIDER_EVENTS = {
   offline: 'ProviderOffline',
@@ -32,12 +33,6 @@ export interface AlertedProvider {
   readonly alerts: ProviderAlerts;
 }
 
-export interface ProviderEvent {
-  readonly type: 'Warning' | 'Normal';
-  readonly reason: string;
-  readonly message: string;
-}
-
 /** After an outage of Quorate every heartbeat is old, so agents get this long to reconnect. */
 const OFFLINE_AFTER_MS = 90 * SECOND_MS;
 /** A move or a roll needs extra room for a moment. */
@@ -47,15 +42,15 @@ interface Check {
   /** Undefined if that is not known. */
   readonly isFailing: boolean | undefined;
   readonly isDue: (failingMs: number) => boolean;
-  readonly raised: Omit<ProviderEvent, 'type'>;
-  readonly ended: Omit<ProviderEvent, 'type'>;
+  readonly raised: Omit<EventDraft, 'type'>;
+  readonly ended: Omit<EventDraft, 'type'>;
 }
 
 function advance(
   alert: ProviderAlert | undefined,
   { isFailing, isDue, raised, ended }: Check,
   now: Date,
-): [ProviderAlert | undefined, ...ProviderEvent[]] {
+): [ProviderAlert | undefined, ...EventDraft[]] {
   if (alert?.isSent === true) {
     return isFailing === false ? [undefined, { type: 'Normal', ...ended }] : [alert];
   }
@@ -77,7 +72,7 @@ function advance(
 export function planProviderAlerts(
   { name, isLost, lastHeartbeatAt, capacityWarnings, alerts }: AlertedProvider,
   now: Date,
-): { readonly alerts: ProviderAlerts; readonly events: readonly ProviderEvent[] } {
+): { readonly alerts: ProviderAlerts; readonly events: readonly EventDraft[] } {
   if (isLost || lastHeartbeatAt === null) {
     return { alerts, events: [] };
   }

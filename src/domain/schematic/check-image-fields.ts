@@ -1,19 +1,14 @@
 /** Checks a template's `systemExtensions` and `kernelArgs` against the Image Factory. */
 import { isManaged, type ClusterSpec } from '../clusters/cluster-spec';
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import { suggestKey } from '../yaml/suggest-key';
-
-export interface ImageVerdict {
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
-}
 
 interface ImageField {
   readonly path: string;
   readonly extensions: readonly string[];
 }
 
-const NONE: ImageVerdict = { violations: [], warnings: [] };
+const NONE: CheckVerdict = { violations: [], warnings: [] };
 
 /** Lists the non-empty `systemExtensions` and `kernelArgs` fields. */
 export function listImageFields(spec: ClusterSpec): ImageField[] {
@@ -33,7 +28,7 @@ export function listImageFields(spec: ClusterSpec): ImageField[] {
 export function checkImageFields(
   spec: ClusterSpec,
   known: readonly string[] | 'none' | 'unknown',
-): ImageVerdict {
+): CheckVerdict {
   const fields = listImageFields(spec);
   if (fields.length === 0) {
     return NONE;

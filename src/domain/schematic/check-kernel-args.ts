@@ -10,8 +10,7 @@ import { applyPatch } from '../machine-config/merge/apply-patch';
 import { isV1Alpha1, valueAt, type ConfigMap } from '../machine-config/config-document';
 import { placeholderDocuments } from '../clusters/placeholder-documents';
 import { isKnownContract } from '../versions/talos-contract';
-import { DomainError, type Violation } from '../shared/errors';
-import type { ImageVerdict } from './check-image-fields';
+import { DomainError, type Violation, type CheckVerdict } from '../shared/errors';
 import { combineSchematic } from './schematic';
 import { talosHas } from '../versions/talos-capabilities';
 
@@ -28,7 +27,7 @@ export function checkKernelArgs(
   after: ClusterSpec,
   contractVersion: string,
   before?: ClusterSpec,
-): ImageVerdict {
+): CheckVerdict {
   if (![contractVersion, after.talosVersion].every(isKnownContract)) {
     return { violations: [], warnings: [] };
   }

@@ -55,3 +55,9 @@ export class DomainError extends Error {
     return this.options.violations ?? [];
   }
 }
+
+/** What a check has found. A violation refuses the request, and a warning does not. */
+export interface CheckVerdict {
+  readonly violations: readonly Violation[];
+  readonly warnings: readonly Violation[];
+}

@@ -8,7 +8,7 @@ import { validateDocuments } from '../machine-config/validate/validate-machine-c
 import { refuseCoveredChoices, warnOfCoveredAddresses } from '../network/check-config-addresses';
 import { NEWEST_CONFIG_REVISION } from '../platform-config/config-revisions';
 import { platformPatches } from '../platform-config/platform-patches';
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import { MIB } from '../shared/units';
 import { inMib } from '../yaml/yaml-limits';
 import type { Place } from '../yaml/yaml-tree';
@@ -48,18 +48,13 @@ export interface ResultContext {
   readonly konnectivityDefault?: boolean | undefined;
 }
 
-export interface ResultVerdict {
-  readonly violations: Violation[];
-  readonly warnings: Violation[];
-}
-
 type Inspect = (layer: Layer) => Finding[];
 
 const MAX_FINDINGS = 200;
 /** Size reserved for the base config and its certificates. */
 const BASE_BYTES = 32 * 1024;
 
-export function checkResults(spec: ClusterSpec, context: ResultContext): ResultVerdict {
+export function checkResults(spec: ClusterSpec, context: ResultContext): CheckVerdict {
   const { contractVersion = spec.talosVersion, before, locate, konnectivityDefault = false } = context;
   // The version checks report unknown Talos versions.
   if (![contractVersion, spec.talosVersion].every(isKnownContract)) {

@@ -3,9 +3,8 @@
  * reports them as warnings, because it does not know the stored cluster.
  */
 import type { ClusterSpec } from '../clusters/cluster-spec';
-import type { FieldVerdict } from '../clusters/check-unavailable-fields';
 import { isIanaName } from '../clusters/time-zone-names';
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import { listPatches } from './spec-patches';
 import { UNTRANSLATABLE } from './translate-patches';
 
@@ -14,7 +13,7 @@ export function refuseSlips(
   warnings: readonly Violation[],
   after: ClusterSpec,
   before: ClusterSpec | undefined,
-): FieldVerdict {
+): CheckVerdict {
   const [was, zone = 'UTC'] = [before, after].map((spec) => spec?.maintenanceWindow?.timeZone);
   const translated = listPatches(after).filter(({ patch }) => patch.written !== undefined);
   const isRefused = ({ code, path }: Violation): boolean => {

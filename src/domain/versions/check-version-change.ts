@@ -2,7 +2,7 @@
  * Checks a version change on a running cluster. The previous change may be incomplete, so the new one must be valid for
  * every machine. Reverting a version that no machine received is not a downgrade.
  */
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import { checkChange } from './check-versions';
 import { readVersion, sameVersion, compareVersions, minorOf } from './parse-version';
 import {
@@ -11,7 +11,6 @@ import {
   type VersionChange,
   type VersionContext,
   type VersionPair,
-  type VersionVerdict,
 } from './version-verdict';
 
 export interface ClusterVersionChange extends VersionChange {
@@ -24,7 +23,7 @@ export interface ClusterVersionChange extends VersionChange {
 export function checkClusterVersionChange(
   change: ClusterVersionChange,
   context: VersionContext,
-): VersionVerdict {
+): CheckVerdict {
   const { from, to } = change;
   if (!isLegible(from) || !isLegible(to) || isSame(from, to)) {
     return checkChange(change, context);

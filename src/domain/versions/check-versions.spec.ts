@@ -2,7 +2,8 @@ import { latestOfMinor, supportEndedOn } from './release';
 import { SHIPPED_RELEASES } from './shipped-releases';
 import { checkChange, checkCreate, upgradeSteps } from './check-versions';
 import { DEFAULT_VERSION_POLICY, narrowPolicy, type VersionPolicy } from './version-policy';
-import type { VersionChange, VersionContext, VersionVerdict } from './version-verdict';
+import type { VersionChange, VersionContext } from './version-verdict';
+import type { CheckVerdict } from '../shared/errors';
 
 const context = (managed: boolean, policy: Partial<VersionPolicy> = {}): VersionContext => ({
   catalogue: SHIPPED_RELEASES,
@@ -10,9 +11,9 @@ const context = (managed: boolean, policy: Partial<VersionPolicy> = {}): Version
   managed,
   now: new Date('2026-10-01T00:00:00Z'),
 });
-const said = ({ violations }: VersionVerdict): string =>
+const said = ({ violations }: CheckVerdict): string =>
   violations.map(({ code }) => code).join(' ') || 'allowed';
-const warned = ({ warnings }: VersionVerdict): string =>
+const warned = ({ warnings }: CheckVerdict): string =>
   warnings.map(({ code }) => code).join(' ') || 'nothing';
 
 describe('create', () => {
@@ -168,7 +169,7 @@ describe('change of Talos', () => {
     to: string,
     managed: boolean,
     more: Partial<VersionChange> = {},
-  ): VersionVerdict => {
+  ): CheckVerdict => {
     const kubernetesVersion = more.from?.kubernetesVersion ?? '1.33.2';
     const pair = (talosVersion: string) => ({ talosVersion, kubernetesVersion });
     return checkChange({ ...more, from: pair(from), to: pair(to) }, context(managed));

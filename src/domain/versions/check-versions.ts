@@ -15,14 +15,14 @@ import {
   type VersionChange,
   type VersionContext,
   type VersionPair,
-  type VersionVerdict,
 } from './version-verdict';
 import { warnOfKubernetesSupport } from './warn-of-kubernetes-support';
+import type { CheckVerdict } from '../shared/errors';
 
 export const UPGRADE_STEPS = ['talos', 'kubernetes'] as const;
 export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
 
-export function checkCreate(pair: VersionPair, context: VersionContext): VersionVerdict {
+export function checkCreate(pair: VersionPair, context: VersionContext): CheckVerdict {
   const findings = new VersionFindings(context);
   checkTalosVersion({ ...pair, version: pair.talosVersion }, context, findings);
   checkKubernetesVersion(pair, context, findings);
@@ -32,7 +32,7 @@ export function checkCreate(pair: VersionPair, context: VersionContext): Version
   return findings;
 }
 
-export function checkChange(change: VersionChange, context: VersionContext): VersionVerdict {
+export function checkChange(change: VersionChange, context: VersionContext): CheckVerdict {
   const findings = new VersionFindings(context);
   const legible = legibleChange(change, findings);
   if (legible === undefined) {

@@ -1,15 +1,10 @@
 import { latestKubernetes } from './kubernetes-releases';
 import { listRemedies, runs, type Offer } from './offer-talos';
 import { compareVersions, minorOf } from './parse-version';
-import type { VersionContext } from './version-verdict';
-
-interface Versions {
-  readonly talosVersion: string;
-  readonly kubernetesVersion: string;
-}
+import type { VersionContext, VersionPair } from './version-verdict';
 
 /** The versions of the shipped templates. Talos 1.13 runs this Kubernetes too. */
-export const STARTER_VERSIONS: Versions = { talosVersion: '1.14.7', kubernetesVersion: '1.36.8' };
+export const STARTER_VERSIONS: VersionPair = { talosVersion: '1.14.7', kubernetesVersion: '1.36.8' };
 
 /**
  * Fills in the versions of a new cluster: the newest offered patch releases of the starters' minor versions. If the policy
@@ -17,9 +12,9 @@ export const STARTER_VERSIONS: Versions = { talosVersion: '1.14.7', kubernetesVe
  * An installation with preferred Kubernetes releases gets the newest of those, because it may have no others.
  */
 export function chooseStarterVersions(
-  wanted: { readonly [K in keyof Versions]?: string | undefined },
+  wanted: { readonly [K in keyof VersionPair]?: string | undefined },
   context: VersionContext,
-): Versions {
+): VersionPair {
   const offers = listRemedies(undefined, context);
   const starter =
     offers.find(({ version }) => minorOf(version) === minorOf(STARTER_VERSIONS.talosVersion)) ?? offers[0];

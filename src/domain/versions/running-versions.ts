@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { compareVersions, readVersion } from './parse-version';
 import type { Stored } from '../shared/stored';
+import type { AskedVersions } from './version-verdict';
 
 /** Each list is in ascending order, without the `v` prefix. */
 export const RunningVersions = z.object({ talos: z.array(z.string()), kubernetes: z.array(z.string()) });
@@ -18,13 +19,8 @@ export interface RunningFilter {
   readonly runningKubernetesVersion?: string | undefined;
 }
 
-interface Versioned {
-  readonly talosVersion?: string;
-  readonly kubernetesVersion?: string;
-}
-
 /** While no machine reports a version, those from `before` stay. */
-export function runningVersions(machines: readonly Versioned[], before = NONE_RUNNING): RunningVersions {
+export function runningVersions(machines: readonly AskedVersions[], before = NONE_RUNNING): RunningVersions {
   const of = (part: keyof RunningVersions): readonly string[] => {
     const reported = machines.map((machine) => machine[`${part}Version`]?.replace(/^v/, '') ?? '');
     const versions = reported.filter((version) => readVersion(version) !== undefined);

@@ -1,6 +1,6 @@
 /** The result of version checks: errors and warnings, with template locations where known. */
 import type { ReleaseCatalogue } from './release';
-import type { Violation } from '../shared/errors';
+import type { Violation, CheckVerdict } from '../shared/errors';
 import type { VersionPolicy } from './version-policy';
 
 export const TALOS_PATH = 'Cluster.talos.version';
@@ -36,12 +36,7 @@ export interface VersionContext {
   ) => { readonly file: string; readonly line: number; readonly column: number } | undefined;
 }
 
-export interface VersionVerdict {
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
-}
-
-export class VersionFindings implements VersionVerdict {
+export class VersionFindings implements CheckVerdict {
   readonly violations: Violation[] = [];
   readonly warnings: Violation[] = [];
 

@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
-import type { ProviderAlerts, ProviderEvent } from '../../domain/providers/provider-alerts';
+import type { ProviderAlerts } from '../../domain/providers/provider-alerts';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { newId } from '../../platform/ids';
 import type { PlatformProvider } from './capacity.repository';
+import type { EventDraft } from '../../domain/shared/event-draft';
 
 @Injectable()
 export class ProviderAlertRepository {
@@ -13,7 +14,7 @@ export class ProviderAlertRepository {
   async record(
     before: PlatformProvider,
     alerts: ProviderAlerts,
-    events: readonly ProviderEvent[],
+    events: readonly EventDraft[],
   ): Promise<void> {
     const rows = JSON.stringify(events.map((event) => ({ id: newId(), ...event })));
     await this.prisma.$executeRaw`

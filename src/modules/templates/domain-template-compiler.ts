@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { isManaged } from '../../domain/clusters/cluster-spec';
 import { OPT_OUT_IGNORED, optsOut, withoutOptOut } from '../../domain/konnectivity/conversion';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
-import { DomainError, type Violation } from '../../domain/shared/errors';
+import { DomainError, type Violation, type CheckVerdict } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
 import { independent } from '../../domain/templates/independent-errors';
 import { keepBackupInterval } from '../../domain/templates/keep-backup-interval';
@@ -30,7 +30,6 @@ import {
   type SpecChangeRequest,
   type TemplateReview,
   type TemplateSource,
-  type TemplateVerdict,
   type VersionedCluster,
 } from './ports/template-compiler';
 import { TemplateRunner } from './ports/template-runner';
@@ -153,14 +152,11 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     };
   }
 
-  async checkCreate(tenantId: string, { spec, locate }: CompiledTemplate): Promise<TemplateVerdict> {
+  async checkCreate(tenantId: string, { spec, locate }: CompiledTemplate): Promise<CheckVerdict> {
     return checkCreate(spec, { ...(await this.rules.contextForSpec(tenantId, spec)), locate });
   }
 
-  async checkChange(
-    tenantId: string,
-    { before, after, ...terms }: SpecChangeRequest,
-  ): Promise<TemplateVerdict> {
+  async checkChange(tenantId: string, { before, after, ...terms }: SpecChangeRequest): Promise<CheckVerdict> {
     const context = { ...(await this.rules.contextForSpec(tenantId, after.spec)), locate: after.locate };
     return checkClusterVersionChange({ from: before, to: after.spec, ...terms }, context);
   }

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { checkEndpoints } from '../../domain/clusters/check-endpoints';
-import { checkUnavailableFields, type FieldVerdict } from '../../domain/clusters/check-unavailable-fields';
+import { checkUnavailableFields } from '../../domain/clusters/check-unavailable-fields';
 import { isManaged, type ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { checkImageFields, listImageFields } from '../../domain/schematic/check-image-fields';
-import type { Violation } from '../../domain/shared/errors';
+import type { Violation, CheckVerdict } from '../../domain/shared/errors';
 import { readVersion } from '../../domain/versions/parse-version';
 import { Config } from '../../platform/config/config';
 import { unusableAddresses } from '../../platform/config/public-addresses';
@@ -39,7 +39,7 @@ export class InstallationChecks {
   ) {}
 
   /** It may call the Image Factory, so call it outside a transaction. */
-  async check(spec: ClusterSpec): Promise<FieldVerdict> {
+  async check(spec: ClusterSpec): Promise<CheckVerdict> {
     const { LINK_URL, IMAGE_FACTORY_URL, TLS_ROOT_CERT } = this.config.values;
     const fields = checkUnavailableFields(spec, LINK_URL !== undefined && IMAGE_FACTORY_URL !== undefined);
     const endpoints = checkEndpoints(spec, {

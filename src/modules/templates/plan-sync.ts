@@ -12,7 +12,7 @@ import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
 import { NO_PENDING_REMOVALS, predictRemovals } from '../../domain/preview/pending-removals';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { wantedAddresses } from '../../domain/service-addresses/plan-addresses';
-import { DomainError, type Violation } from '../../domain/shared/errors';
+import { DomainError, type Violation, type CheckVerdict } from '../../domain/shared/errors';
 import { despiteVersions, independent } from '../../domain/templates/independent-errors';
 import { refuseSlips } from '../../domain/templates/refuse-slips';
 import { checkClassVolumes } from '../../domain/storage/check-volumes';
@@ -42,7 +42,6 @@ import {
   type CompiledTemplate,
   type TemplateReview,
   type TemplateSource,
-  type TemplateVerdict,
 } from './ports/template-compiler';
 import { refuseStaleRequest, requestToken } from './preview-token';
 import { HaltCheck, warnOfHalt } from './halt-check';
@@ -65,7 +64,7 @@ export interface ReviewedTemplate extends CompiledTemplate {
   readonly review: TemplateReview;
 }
 
-interface ActionFindings extends TemplateVerdict, Pick<SyncPlan, 'changes' | 'source'> {
+interface ActionFindings extends CheckVerdict, Pick<SyncPlan, 'changes' | 'source'> {
   /** The template is valid, but the cluster cannot change to it. */
   readonly isChangeRefused: boolean;
 }

@@ -1,7 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { FieldVerdict } from '../../domain/clusters/check-unavailable-fields';
 import { findSetOverlap, overlapViolation } from '../../domain/network/check-set-networks';
-import type { Violation } from '../../domain/shared/errors';
+import type { Violation, CheckVerdict } from '../../domain/shared/errors';
 import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import type { TemplateReview } from './ports/template-compiler';
@@ -16,7 +15,7 @@ export class SubnetCheck {
     tenantId: string,
     { controlPlane, workers }: ClusterSpec,
     { networks, keepsSubnets }: Pick<TemplateReview, 'networks' | 'keepsSubnets'>,
-  ): Promise<FieldVerdict> {
+  ): Promise<CheckVerdict> {
     const violations: Violation[] = [];
     const warnings: Violation[] = [];
     const sets = [controlPlane, ...workers];

@@ -32,8 +32,9 @@ import {
 import { printTemplate, type PrintedTemplate } from '../../domain/templates/print-template';
 import { warnOfAddOns } from '../../domain/templates/warn-of-add-ons';
 import { withInvisible } from '../../domain/yaml/find-invisible';
-import type { Place, StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
+import type { StoredCluster, TemplateReview, TemplateSource } from './ports/template-compiler';
 import { listClassVolumes } from '../../domain/storage/check-volumes';
+import type { Place } from '../../domain/yaml/yaml-tree';
 
 type SizedSource = TemplateSource & Pick<TemplateInput, 'sizes'>;
 

@@ -39,6 +39,7 @@ import type { ResetAttempts } from '../../domain/planner/model/stored/machine-re
 import type { ManifestRecord } from '../../domain/planner/model/stored/manifests';
 import type { ChangeOf } from '../../domain/shared/stored';
 import type { CLUSTER_COLUMNS, MACHINE_COLUMNS } from '../../domain/planner/model/stored/columns';
+import type { EventDraft } from '../../domain/shared/event-draft';
 
 export interface Reissue {
   readonly requestId: string;
@@ -67,12 +68,6 @@ export interface RequestEnd {
   readonly code?: string;
 }
 
-export interface ClusterEvent {
-  readonly type: 'Normal' | 'Warning';
-  readonly reason: string;
-  readonly message: string;
-}
-
 export interface StatusWrite {
   readonly state: string;
   readonly conditions: readonly Condition[];
@@ -91,7 +86,7 @@ export interface StatusWrite {
   readonly operations: readonly (OperationRow & {
     readonly error?: { readonly code: string; readonly message: string };
   })[];
-  readonly events: readonly ClusterEvent[];
+  readonly events: readonly EventDraft[];
 }
 
 export interface SeenFacts {
@@ -195,7 +190,7 @@ export abstract class ClusterStateRepository {
    * Returns a repository that records the event in the same transaction as its write, so a crash cannot separate
    * them.
    */
-  abstract withEvent(event: ClusterEvent): ClusterStateRepository;
+  abstract withEvent(event: EventDraft): ClusterStateRepository;
   /** Reads a consistent snapshot of a cluster's rows; undefined if the cluster does not exist. */
   abstract load(clusterId: string): Promise<ClusterRows | undefined>;
   /** Sets columns of the leased cluster. Undefined leaves a column as it is, and null clears it. */
@@ -414,5 +409,5 @@ export abstract class ClusterStateRepository {
   /** Deletes the cluster's rows, completes its delete operation and frees its name. */
   abstract deleteCluster(lease: Lease, cluster: ClusterRow): Promise<void>;
   /** Records a cluster event on its own. For an event that belongs to a database change, use `withEvent`. */
-  abstract recordEvent(lease: Lease, event: ClusterEvent): Promise<void>;
+  abstract recordEvent(lease: Lease, event: EventDraft): Promise<void>;
 }

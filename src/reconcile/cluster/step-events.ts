@@ -1,13 +1,13 @@
 import { DomainError } from '../../domain/shared/errors';
-import type { ClusterEvent } from './cluster-state.repository';
+import type { EventDraft } from '../../domain/shared/event-draft';
 
-export const normal = (reason: string, message: string): ClusterEvent => ({
+export const normal = (reason: string, message: string): EventDraft => ({
   type: 'Normal',
   reason,
   message,
 });
 
-export const warning = (reason: string, message: string): ClusterEvent => ({
+export const warning = (reason: string, message: string): EventDraft => ({
   type: 'Warning',
   reason,
   message,

@@ -23,7 +23,6 @@ import {
   type StoredBackup,
   type TakenBackup,
 } from '../../../reconcile/backup/backup-schedule.repository';
-import type { ClusterEvent } from '../../../reconcile/cluster/cluster-state.repository';
 import type { DrilledContent, SkippedDrill } from '../../../reconcile/ports/restore-drill';
 import {
   GOOD_BACKUP as GOOD,
@@ -43,6 +42,7 @@ import type { MachineKubernetes } from '../../../domain/planner/model/stored/mac
 import { backupOf } from '../../../database/statements/cluster-views';
 import { MachineHistory } from '../../../domain/machines/machine-history';
 import { survivorOf } from '../../../domain/planner/observe/etcd/backup-survivor';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 type Tx = Prisma.TransactionClient;
 
@@ -369,7 +369,7 @@ async function reportInterval(tx: Tx, task: BackupTask, minSeconds: number): Pro
   const { tenantId, clusterId: id, wantedSeconds: wanted } = task;
   const seconds = effectiveBackupSeconds(wanted, minSeconds);
   if (seconds !== effectiveBackupSeconds(wanted, task.minIntervalSeconds)) {
-    const event: ClusterEvent =
+    const event: EventDraft =
       seconds > wanted
         ? {
             type: 'Warning',

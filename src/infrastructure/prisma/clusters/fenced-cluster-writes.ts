@@ -1,21 +1,19 @@
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
 import type { Prisma } from '../../../generated/prisma/client';
-import {
-  ClusterStateRepository,
-  type ClusterEvent,
-} from '../../../reconcile/cluster/cluster-state.repository';
+import { ClusterStateRepository } from '../../../reconcile/cluster/cluster-state.repository';
 import type { FencedWrites } from '../../../reconcile/runtime/fenced-writes';
 import type { Lease } from '../../../reconcile/runtime/lease';
 import { systemClientOf } from '../reconcile/reconcile-fenced-writes';
 import { writeRowChange, type ClusterFields, type MachineFields } from './fenced-statements';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 /** The three forms of a write under a cluster's lease. Each also records the pending event, in the same transaction. */
 export abstract class FencedClusterWrites extends ClusterStateRepository {
   constructor(
     protected readonly prisma: SystemPrisma,
     protected readonly fenced: FencedWrites,
-    protected readonly pendingEvent?: ClusterEvent,
+    protected readonly pendingEvent?: EventDraft,
   ) {
     super();
   }

@@ -1,16 +1,13 @@
 /** The most frequent reconcile writes. Each is one SQL statement that also checks the lease, without a transaction. */
 import { Prisma } from '../../../generated/prisma/client';
 import { newId } from '../../../platform/ids';
-import type {
-  ClusterEvent,
-  SeenFacts,
-  StatusWrite,
-} from '../../../reconcile/cluster/cluster-state.repository';
+import type { SeenFacts, StatusWrite } from '../../../reconcile/cluster/cluster-state.repository';
 import { FencedOut, type Lease } from '../../../reconcile/runtime/lease';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { columnOf } from '../../../database/statements/json-columns';
 import { eventWrites } from '../../../database/statements/write-cluster-state';
 import { INSERT_OUTBOX } from '../../../database/statements/write-outbox';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 type Database = Pick<SystemPrisma, '$queryRaw'>;
 
@@ -40,7 +37,7 @@ export function writeRowChange(
   database: Database,
   lease: Lease,
   change: RowChange,
-  event?: ClusterEvent,
+  event?: EventDraft,
 ): Promise<void> {
   const [table, fields, where] =
     'cluster' in change

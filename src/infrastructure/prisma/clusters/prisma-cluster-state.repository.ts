@@ -11,7 +11,6 @@ import type {
   Abandonment,
   BackupTerms,
   Rebuild,
-  ClusterEvent,
   ClusterStateRepository,
   AppliedConfig,
   EndedRestore,
@@ -92,9 +91,10 @@ import type { SentUpgrade } from '../../../domain/planner/model/stored/machine-u
 import type { ManifestRecord } from '../../../domain/planner/model/stored/manifests';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
 import { writeUpgradeStart } from '../upgrades/write-upgrade-start';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 export class PrismaClusterStateRepository extends MachineRemovalWrites {
-  withEvent(event: ClusterEvent): ClusterStateRepository {
+  withEvent(event: EventDraft): ClusterStateRepository {
     return new PrismaClusterStateRepository(this.prisma, this.fenced, event);
   }
 
@@ -368,7 +368,7 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => deleteClusterRows(tx, cluster, lease.key));
   }
 
-  recordEvent(lease: Lease, event: ClusterEvent): Promise<void> {
+  recordEvent(lease: Lease, event: EventDraft): Promise<void> {
     return this.write(lease, (tx) => recordEvent(tx, lease, event));
   }
 }

@@ -6,12 +6,13 @@ import type { RunningVersions } from '../../../domain/versions/running-versions'
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { VersionPair, ReleaseInForce, VersionSpan } from '../../../domain/versions/version-verdict';
 import type { Condition } from '../../../domain/shared/condition';
-import type { Violation } from '../../../domain/shared/errors';
+import type { Violation, CheckVerdict } from '../../../domain/shared/errors';
 import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { TargetNetwork } from '../../../domain/network/configured-networks';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 import type { ClassVolumes } from '../../../domain/storage/check-volumes';
 import type { Consequence } from '../../../domain/shared/consequence';
+import type { Place } from '../../../domain/yaml/yaml-tree';
 
 export interface TemplateSource {
   readonly template: string;
@@ -33,14 +34,6 @@ export interface TemplateSource {
   readonly versions?: VersionPair;
 }
 
-export interface Place {
-  readonly file: string;
-  /** The line number in the template file, from 1. */
-  readonly line: number;
-  /** The column number in the template file, from 1. */
-  readonly column: number;
-}
-
 export interface CompiledTemplate {
   readonly source: TemplateSource;
   readonly spec: ClusterSpec;
@@ -54,11 +47,6 @@ export interface CompiledTemplate {
   readonly warnings: readonly Violation[];
   /** Finds the line and column of a template path such as `ControlPlane.managed`, or of its closest parent. */
   readonly locate: (path: string) => Place | undefined;
-}
-
-export interface TemplateVerdict {
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
 }
 
 export interface StoredCluster {
@@ -140,8 +128,8 @@ export abstract class TemplateCompiler {
     cluster: VersionedCluster | undefined,
   ): Promise<CompiledTemplate>;
   /** Checks a new cluster against the tenant's current version policy. */
-  abstract checkCreate(tenantId: string, compiled: CompiledTemplate): Promise<TemplateVerdict>;
-  abstract checkChange(tenantId: string, change: SpecChangeRequest): Promise<TemplateVerdict>;
+  abstract checkCreate(tenantId: string, compiled: CompiledTemplate): Promise<CheckVerdict>;
+  abstract checkChange(tenantId: string, change: SpecChangeRequest): Promise<CheckVerdict>;
   /** Renders and checks a template's machine configs. It can take seconds, so call it outside a transaction. */
   abstract review(
     tenantId: string,

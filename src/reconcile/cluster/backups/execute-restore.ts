@@ -10,7 +10,7 @@ import type { Rewrite } from '../../backup/snapshot-editor';
 import type { ConfiguredTarget } from '../../ports/talos-machines';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
-import type { ClusterEvent, KnownBackup } from '../cluster-state.repository';
+import type { KnownBackup } from '../cluster-state.repository';
 import { changeNode, liftRestoredCordons } from '../disruption/execute-node-cleanup';
 import type { StepTools, RestoreTools } from '../step-tools';
 import { findMachine, targetOf } from '../step-target';
@@ -18,6 +18,7 @@ import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { bootstrap } from '../provision/execute-bootstrap';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
 import { recordReadFailure, requireBackups } from './read-backup';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 export async function createSecrets(
   { secrets, backups }: StepTools,
@@ -82,7 +83,7 @@ function withoutOldTokens({ cluster }: ClusterRows, { secrets }: ConfiguredTarge
   return isCopy || cluster.credentials?.nodes !== undefined ? hideTokens(secrets, { isCopy }) : undefined;
 }
 
-const notBumped = (why: string): ClusterEvent => ({
+const notBumped = (why: string): EventDraft => ({
   type: 'Warning',
   reason: 'RevisionNotBumped',
   message: `Could not raise the etcd revision (${why}). After the restore, restart kubelets and pods that watch the Kubernetes API.`,
@@ -170,7 +171,7 @@ function describeLeftovers(left: readonly string[], lacksCa: string | undefined)
 }
 
 /** A copy has lost no writes, so it has no `lostUntil`. */
-function restoredEvent(takenAt: Date, lostUntil: Date | undefined, remarks: string): ClusterEvent {
+function restoredEvent(takenAt: Date, lostUntil: Date | undefined, remarks: string): EventDraft {
   const backup = `the backup from ${formatTime(takenAt)}`;
   const outcome =
     lostUntil === undefined

@@ -9,11 +9,11 @@ import { firstFew } from '../../../domain/shared/first-few';
 import type { StartedRestart } from '../../ports/kubernetes-objects';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows, MachineRow } from '../cluster-rows';
-import type { ClusterEvent } from '../cluster-state.repository';
 import { normal, oneLine } from '../step-events';
 import type { StepTools } from '../step-tools';
 import { findMachine, findSet, targetOf } from '../step-target';
 import type { WorkloadRestart } from '../../../domain/planner/model/stored/secrets';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 /**
  * Advances the CA rotation. A machine without the next CAs would become permanently unreachable, so stored config
@@ -135,7 +135,7 @@ function whySkipped(result: StartedRestart | { failure: string }): readonly stri
   return result.manual.length === 0 ? [] : [oneLine(`paused or OnDelete: ${firstFew(result.manual)}`)];
 }
 
-function restartEvent(reasons: readonly string[]): ClusterEvent {
+function restartEvent(reasons: readonly string[]): EventDraft {
   const next = 'Restart pods in other namespaces that use the Kubernetes API now.';
   if (reasons.length === 0) {
     return normal(

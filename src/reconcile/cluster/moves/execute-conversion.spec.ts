@@ -3,12 +3,12 @@ import { clusterRows } from '../../../../test/support/cluster-rows';
 import { stepTools } from '../../../../test/support/step-tools';
 import { step } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
-import type { ClusterEvent } from '../cluster-state.repository';
 import { executeStep } from '../execute-step';
 import type { StepTools } from '../step-tools';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
-async function eventsOf(isComplete: boolean, talosVersion: string): Promise<ClusterEvent[]> {
-  const events: ClusterEvent[] = [];
+async function eventsOf(isComplete: boolean, talosVersion: string): Promise<EventDraft[]> {
+  const events: EventDraft[] = [];
   const tools: StepTools = stepTools({
     store: {
       withEvent: (event) => {

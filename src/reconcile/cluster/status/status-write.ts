@@ -8,7 +8,7 @@ import { mergeConditions, type Condition } from '../../../domain/shared/conditio
 import { conditionForOperators } from '../../../domain/operator-view/conditions';
 import { reportChange } from '../../../domain/planner/status/report/report-change';
 import type { ClusterRow, ClusterRows, ObservedCluster, ProjectionRow } from '../cluster-rows';
-import type { ClusterEvent, StatusWrite } from '../cluster-state.repository';
+import type { StatusWrite } from '../cluster-state.repository';
 import { advanceOperations } from './advance-operations';
 import { recordVerdict, workerEvents } from '../../../domain/planner/status/verdict/record-verdict';
 import { runningVersions } from '../../../domain/versions/running-versions';
@@ -19,6 +19,7 @@ import { endConfigWait } from '../../../domain/planner/status/verdict/end-config
 import type { HeldPeriod, StoredVerdict } from '../../../domain/planner/model/verdict';
 import { announceRenewal, RENEWAL_ANNOUNCED } from '../../../domain/maintenance/planned-renewal';
 import { normal } from '../step-events';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 export function statusWrite(
   { rows, snapshot }: ObservedCluster,
@@ -74,7 +75,7 @@ function recordAlerts(
   rows: ClusterRows,
   plan: ClusterPlan,
   now: Date,
-): { readonly verdict: StoredVerdict; readonly alerts: readonly ClusterEvent[] } {
+): { readonly verdict: StoredVerdict; readonly alerts: readonly EventDraft[] } {
   const before = rows.cluster.verdict;
   const { stored, event } = recordVerdict(before, plan.verdict, now);
   const actions = recordActions(before ?? {}, plan, now);
@@ -139,7 +140,7 @@ function isMootUpgrade(cluster: ClusterRow, before: Condition, { type, status }:
 const isNewWithdrawal = (before: Condition, { type, reason }: Condition): boolean =>
   type === 'TalosUpToDate' && reason === 'Withdrawn' && before.reason !== reason;
 
-function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): EventDraft[] {
   const known = new Map(cluster.conditions.map((c) => [c.type, c]));
   // A condition that is only seen for the first time, or again, is no news unless it is false.
   const isNews = (before: Condition, { status, reason }: Condition): boolean =>
@@ -159,7 +160,7 @@ function turns(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Cond
       }));
 }
 
-function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): EventDraft[] {
   const renewal = announceRenewal(cluster.conditions, conditions);
   return [
     ...turns(cluster, plan, conditions),
@@ -169,7 +170,7 @@ function events(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Con
   ];
 }
 
-function summary(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): ClusterEvent[] {
+function summary(cluster: ClusterRow, plan: ClusterPlan, conditions: readonly Condition[]): EventDraft[] {
   const ready = conditions.find((c) => c.type === 'Ready');
   const before = cluster.conditions.find((c) => c.type === 'Ready');
   if (ready === undefined || (plan.state === cluster.state && ready.status === before?.status)) {

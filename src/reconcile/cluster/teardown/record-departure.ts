@@ -3,11 +3,11 @@ import type { Transition } from '../../../domain/machines/departure';
 import type { ClusterStep, StepOf } from '../../../domain/planner/model/cluster-step';
 import type { Lease } from '../../runtime/lease';
 import type { ClusterRows } from '../cluster-rows';
-import type { ClusterEvent } from '../cluster-state.repository';
 import { uncordonNode } from '../disruption/execute-drain';
 import { normal, warning } from '../step-events';
 import { findMachine } from '../step-target';
 import type { StepTools } from '../step-tools';
+import type { EventDraft } from '../../../domain/shared/event-draft';
 
 export function recordDeparture(
   { store, now }: StepTools,
@@ -24,7 +24,7 @@ export function recordDeparture(
 function eventOf(
   { type, target, because }: ClusterStep,
   { to, keepsDataDisk }: Transition,
-): ClusterEvent | undefined {
+): EventDraft | undefined {
   if (type === 'WithdrawRemoval') {
     return normal('RemovalWithdrawn', `${target}: the worker stays, because ${because}`);
   }

@@ -4,7 +4,7 @@ import { MINUTE_MS } from '../../../shared/units';
 import type { ClusterPlan, NeededAction } from '../../model/cluster-plan';
 import type { ActionKey, OpenAction, StoredVerdict } from '../../model/verdict';
 import { recordHolds, unheldMs } from './record-holds';
-import type { StatusEvent } from './record-verdict';
+import type { EventDraft } from '../../../shared/event-draft';
 
 /** A wait that returns within this time, as after a retry that fails again, continues its incident. */
 const RETURN_MS = 5 * MINUTE_MS;
@@ -22,7 +22,7 @@ export type StoredActions = Pick<StoredVerdict, 'openActions' | 'heldPeriods'>;
 
 interface RecordedActions {
   readonly stored: StoredActions;
-  readonly events: readonly StatusEvent[];
+  readonly events: readonly EventDraft[];
 }
 
 export function recordActions(previous: StoredActions, plan: Planned, now: Date): RecordedActions {
@@ -45,7 +45,7 @@ export function recordActions(previous: StoredActions, plan: Planned, now: Date)
     .filter((one) => one.isNotified && !known.get(keyOf(one))?.isNotified)
     .flatMap((one) => needed.get(keyOf(one)) ?? []);
 
-  const events = ACTORS.flatMap((actor): StatusEvent[] => {
+  const events = ACTORS.flatMap((actor): EventDraft[] => {
     const { required, resolved } = ACTION_EVENTS[actor];
     // Equal events share a row, which one status write cannot update twice.
     const messages = new Set(announced.filter((one) => one.actor === actor).map(({ message }) => message));

@@ -2,6 +2,7 @@
 import type { Alarm } from '../../model/alarm';
 import type { StoredVerdict, Verdict } from '../../model/verdict';
 import { recordDowntime } from '../../../monitoring/recorded-downtime';
+import type { EventDraft } from '../../../shared/event-draft';
 
 export const VERDICT_EVENTS = {
   'at-risk': 'ClusterAtRisk',
@@ -12,15 +13,9 @@ export const VERDICT_EVENTS = {
 
 export const WORKER_EVENTS = { lost: 'WorkersLost', recovered: 'WorkersRecovered' } as const;
 
-export interface StatusEvent {
-  readonly type: 'Normal' | 'Warning';
-  readonly reason: string;
-  readonly message: string;
-}
-
 export interface RecordedVerdict {
   readonly stored: StoredVerdict;
-  readonly event?: StatusEvent;
+  readonly event?: EventDraft;
 }
 
 /** `unknown` is no worse than `at-risk`: both send the same notification. */
@@ -73,7 +68,7 @@ function startOf(before: StoredVerdict | undefined, verdict: Verdict, now: Date)
 }
 
 /** Announces a loss of workers once, and then their recovery. A cluster that is being deleted has no count. */
-export function workerEvents(before: Verdict | undefined, { workers }: Verdict): StatusEvent[] {
+export function workerEvents(before: Verdict | undefined, { workers }: Verdict): EventDraft[] {
   if (workers === undefined || (workers.loss === undefined) === (before?.workers?.loss === undefined)) {
     return [];
   }
