@@ -91,15 +91,19 @@ fi
 settings=$(docker compose exec -T -e PROXMOX_TOKEN -e STORED_SETTINGS api node dist/agent/add-proxmox/main.js "$@") ||
   fail 'nothing was changed.'
 
-profiles=$(value_of COMPOSE_PROFILES | tr -d ' ')
+profiles=$(value_of COMPOSE_PROFILES)
+profiles=$(printf '%s' "$profiles" | tr -d ' ')
 case ,$profiles, in *,proxmox,*) ;; *) profiles=${profiles:+$profiles,}proxmox ;; esac
 copy_env_without 'PROXMOX_[A-Z0-9_]*|COMPOSE_PROFILES' .env.proxmox
 printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings" >>.env.proxmox
 mv .env.proxmox .env
 
 # The seed creates the provider workers, with a join token that does not expire.
-SEED_JSON="{\"operatorToken\":\"$(value_of OPERATOR_TOKEN)\",\"hiddenProviderJoinToken\":\"$(value_of HIDDEN_PROVIDER_JOIN_TOKEN)\",
-  \"workerProvider\":{\"joinToken\":\"$(value_of PROXMOX_WORKERS_JOIN_TOKEN)\",\"isSimulated\":false}}" \
+operator=$(value_of OPERATOR_TOKEN)
+hidden=$(value_of HIDDEN_PROVIDER_JOIN_TOKEN)
+workers=$(value_of PROXMOX_WORKERS_JOIN_TOKEN)
+SEED_JSON="{\"operatorToken\":\"$operator\",\"hiddenProviderJoinToken\":\"$hidden\",
+  \"workerProvider\":{\"joinToken\":\"$workers\",\"isSimulated\":false}}" \
   docker compose exec -T -e SEED_JSON api node dist/app/seed.js </dev/null
 docker compose up -d --no-deps proxmox proxmox-workers
 

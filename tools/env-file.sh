@@ -19,16 +19,20 @@ check_env() {
 }
 
 # Prints the value that .env gives a variable, whatever the shell's is. A line break is printed as \n.
+# Assign the result to a variable, so that `set -e` stops the script if Compose fails.
 value_of() (
   unset "$1"
   compose_config .env "image: \"=\${$1-}\"" --images 2>/dev/null |
-    awk '{ printf "%s", NR == 1 ? substr($0, 2) : "\\n" $0 } END { print "" }'
+    awk '{ printf "%s", NR == 1 ? substr($0, 2) : "\\n" $0 } END { print ""; exit !NR }' ||
+    fail "Docker Compose could not read $1 from .env. Run this again."
 )
 
 # Prints NAME=VALUE for each variable whose name matches a pattern.
 print_env() {
-  for name in $(variables_of .env 2>/dev/null | cut -d '"' -f 2 | grep -Ex "$1"); do
-    printf '%s=%s\n' "$name" "$(value_of "$name")"
+  variables=$(variables_of .env 2>/dev/null) || fail 'Docker Compose could not read .env. Run this again.'
+  for name in $(printf '%s\n' "$variables" | cut -d '"' -f 2 | grep -Ex "$1"); do
+    value=$(value_of "$name") || return
+    printf '%s=%s\n' "$name" "$value"
   done
 }
 

@@ -198,7 +198,8 @@ else
   echo 'Wrote .env.'
 fi
 
-fingerprint=$(value_of TLS_ROOT_CERT | sed -e 's/-----[A-Z ]*-----//g' -e 's/\\n//g')
+certificate=$(value_of TLS_ROOT_CERT)
+fingerprint=$(printf '%s\n' "$certificate" | sed -e 's/-----[A-Z ]*-----//g' -e 's/\\n//g')
 [ -z "$fingerprint" ] || fingerprint=$(printf '%s' "$fingerprint" | base64 -d | sha256sum | cut -c1-64)
 cat <<END
 

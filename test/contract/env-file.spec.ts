@@ -4,10 +4,16 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '../support/simulated-cloud';
 
-/** Stands in for a running installation and for the check of its Proxmox. The real Compose reads `.env`. */
+/**
+ * Stands in for a running installation and for the check of its Proxmox. The real Compose reads `.env`, but dies when it
+ * is asked for the variable that `DIES_AT` names.
+ */
 const DOCKER = `#!/bin/sh
 case "$*" in
-'compose --file - '*) shift; exec docker-compose "$@" ;;
+'compose --file - '*)
+  shift; config=$(cat)
+  case $config in *"{$DIES_AT-}"*) exit 137 ;; esac
+  printf '%s\\n' "$config" | docker-compose "$@" ;;
 *--format*) echo healthy ;;
 *'ps -q'*) echo api ;;
 *add-proxmox/main.js*) echo PROXMOX_URL=https://pve.example:8006 ;;
@@ -119,3 +125,14 @@ test.each([
   expect(addProxmox()).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
   expect(readFileSync(join(dir, '.env'), 'utf8')).toBe(`${SETTINGS}${line}\n`);
 });
+
+test.each(['COMPOSE_PROFILES', 'PROXMOX_POOL'])(
+  'add-proxmox.sh changes nothing if Compose dies while it reads %s',
+  (name) => {
+    const text = `${SETTINGS}COMPOSE_PROFILES=https,link\nPROXMOX_POOL=old\n`;
+    writeFileSync(join(dir, '.env'), text);
+    const result = run('env', `DIES_AT=${name}`, 'sh', 'tools/add-proxmox.sh', 'https://pve');
+    expect(readFileSync(join(dir, '.env'), 'utf8')).toBe(text);
+    expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining(`could not read ${name}`) });
+  },
+);
