@@ -13,12 +13,15 @@ const SHOP = 'tenants/acme/clusters/shop';
 
 test.each([
   'template diff -f shop.yaml',
+  'template diff -f shop.yaml -o json',
   'template sync -f shop.yaml --dry-run',
+  'template sync -f shop.yaml --dry-run -o json',
   'template sync -f shop.yaml --yes',
   'cluster pool remove shop db --yes',
   'cluster set authorized-networks shop 192.0.2.0/24',
   'cluster upgrade shop --kubernetes v1.37.1',
   'cluster upgrade shop --kubernetes v1.37.1 --dry-run',
+  'cluster upgrade shop --kubernetes v1.37.1 --dry-run -o json',
 ])('%s names both versions if a preview has no effects, and changes nothing', async (command) => {
   const body = { ...PREVIEW, allowed: true, operations: ['upgrade'], effects: undefined };
   server
@@ -29,7 +32,9 @@ test.each([
     .on(`POST ${SHOP}:remove-pool`, { body, headers })
     .on(`POST ${SHOP}/upgrade:plan`, { body, headers });
   expect(await terminal.run(...command.split(' '))).toBe(1);
-  expect(terminal.stderr.split('\n')[0]).toBe(BOTH);
+  const line: unknown = command.endsWith('json') ? expect.stringContaining('VERSION_MISMATCH') : BOTH;
+  expect(terminal.stderr.split('\n')[0]).toEqual(line);
+  expect(terminal.stdout).toBe('');
   const posts = server.asked.filter(({ method }) => method === 'POST').map(({ path }) => path);
   expect(posts).toEqual([expect.stringMatching(/:preview$|:plan$|dryRun=true$/)]);
 });

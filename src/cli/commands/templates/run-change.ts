@@ -4,9 +4,9 @@ import { CliError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
 import { isTable, printOne } from '../../output/print-result';
 import { finishOperation, finishUnchanged, type WaitFlags } from '../operations/finish-operation';
-import { changesText, previewText, dryRunText } from './preview-text';
+import { changesText, dryRunText } from './preview-text';
 import { durationFlag, type Session } from '../session';
-import { PREVIEW, warn } from './template-views';
+import { printSyncPreview, warn } from './template-views';
 import type { Input } from '../../api/routes';
 import { shouldAsk } from '../../terminal/confirm';
 import type { Effect } from '../../../domain/shared/effect';
@@ -64,8 +64,7 @@ async function sendChange<R extends ChangeRoute>(
   durationFlag('--timeout', flags.timeout);
   if (flags.dryRun === true) {
     const preview = await named(api.dryRun(route, input));
-    warn(terminal, preview.warnings);
-    await printOne(session, preview, PREVIEW, (p) => previewText(p, terminal));
+    await printSyncPreview(session, preview);
     refuseDestruction(preview, flags);
     return;
   }

@@ -35,6 +35,13 @@ export const termsQuery = ({ allowUnprotected }: TermFlags): Record<string, stri
 export const PREVIEW: Shape<SyncPreview> = { noun: 'cluster', name: (p) => p.cluster, columns: [] };
 const RENDERED: Shape<RenderedTemplate> = { noun: 'cluster', name: (r) => r.cluster, columns: [] };
 
+/** Builds the text for every format, so that a preview without `effects` fails, and no script reads it as harmless. */
+export function printSyncPreview(session: Session, preview: SyncPreview): Promise<void> {
+  const text = previewText(preview, session.terminal);
+  warn(session.terminal, preview.warnings);
+  return printOne(session, preview, PREVIEW, () => text);
+}
+
 export function warn(terminal: Terminal, warnings: readonly Violation[]): void {
   warnings.forEach((warning) => terminal.err(`Warning: ${violationLine(warning)}\n`));
 }
@@ -49,8 +56,7 @@ export async function diff(
     query: termsQuery(flags),
     writer: 'file',
   });
-  warn(session.terminal, preview.warnings);
-  await printOne(session, preview, PREVIEW, (p) => previewText(p, session.terminal));
+  await printSyncPreview(session, preview);
   if (preview.action === 'refused') {
     throw new CliError('a sync would be refused', {
       why: preview.violations.map(violationLine),

@@ -41,7 +41,9 @@ async function planUpgrade(session: Session, name: string, flags: VersionFlags):
   if (plan.allowed && plan.operations.length === 0) {
     warn(session.terminal, plan.warnings);
   }
-  await printOne(session, plan, shape, planText);
+  // The text is built for every format, so that a plan without `effects` fails.
+  const text = planText(plan);
+  await printOne(session, plan, shape, () => text);
   if (!plan.allowed) {
     throw new CliError(plan.refusal?.message ?? `the upgrade of ${name} would be refused`, {
       exitCode: EXIT.conflict,
