@@ -1,5 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { RELEASE } from '../../src/platform/release';
 import { createTestApi, type TestApi } from '../support/api';
 
 interface Parameter {
@@ -136,13 +137,16 @@ describe('the API listener', () => {
     },
   );
 
-  test('names unknown fields by JSON pointer', async () => {
+  test('names unknown fields by JSON pointer, and the version of the clients that fit', async () => {
     const answer = await api.send('POST', 'tenants/acme/tokens', {
       token: admin,
       body: { name: 'ci', role: 'viewer', 'a/b': 1 },
     });
     expect(answer.status).toBe(422);
-    expect(answer.body.errors).toEqual([expect.objectContaining({ path: '/a~1b', code: 'FIELD_UNKNOWN' })]);
+    const remedy: unknown = expect.stringContaining(`install that of version ${RELEASE}`);
+    expect(answer.body.errors).toEqual([
+      expect.objectContaining({ path: '/a~1b', code: 'FIELD_UNKNOWN', remedy }),
+    ]);
   });
 
   test.each(['templates:validate', 'templates%3Avalidate'])('routes the custom verb in %s', async (verb) => {

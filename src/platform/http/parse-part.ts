@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { UNSTORABLE } from '../../domain/shared/unstorable';
+import { RELEASE } from '../release';
 import { plainReason } from './plain-reason';
 
 type PartName = 'params' | 'query' | 'body';
@@ -19,7 +20,7 @@ function violations(issue: Issue, part: PartName): Violation[] {
       path: prefix + pointer([...issue.path, key]),
       code: 'FIELD_UNKNOWN',
       reason: `${JSON.stringify(key)} is not a known field`,
-      remedy: 'Remove it; the known fields are in /api/v1/openapi.json.',
+      remedy: `Remove it; the known fields are in /api/v1/openapi.json. If the CLI or the Terraform provider sent it, install that of version ${RELEASE}.`,
     }));
   }
   return [
