@@ -140,6 +140,8 @@ const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
 const BACKOFF = '^src/domain/shared/backoff\\.ts$';
 const GRPC_TLS = '^src/platform/network/grpc-tls\\.ts$';
 const PROXY = '^src/platform/network/proxy/';
+/** Wrappers of Node and grpc-js that hold no rule of Quorate or Talos. Every program may use them. */
+const PLUMBING = '^src/platform/plumbing/';
 
 /** Each folder of `parent` must be in the list, and may import only those before it. So the folders form no cycle. */
 function orderFolders({ parent, folders, list, advice }) {
@@ -285,16 +287,20 @@ module.exports = {
           BACKOFF,
           GRPC_TLS,
           PROXY,
+          PLUMBING,
         ],
       },
     },
     {
       name: 'simulated-provider-is-a-client',
       comment:
-        'The simulated provider calls the simulator over HTTP: import the types of its control API and nothing else.',
+        'The simulated provider calls the simulator over HTTP: import the types of its control API and nothing else of it.',
       severity: 'error',
       from: { path: '^src/agent/providers/simulated/', pathNot: TEST },
-      to: { path: '^src/', pathNot: ['^src/agent/', '^src/generated/proto/', '^src/simulator/control-api/'] },
+      to: {
+        path: '^src/',
+        pathNot: ['^src/agent/', '^src/generated/proto/', '^src/simulator/control-api/', PLUMBING],
+      },
     },
     {
       name: 'cli-knows-the-api',
@@ -310,6 +316,7 @@ module.exports = {
           LABELS,
           CLIENT_RULES,
           PROXY,
+          PLUMBING,
         ],
       },
     },
@@ -351,6 +358,7 @@ module.exports = {
           BACKOFF,
           GRPC_TLS,
           PROXY,
+          PLUMBING,
         ],
       },
     },
@@ -367,7 +375,7 @@ module.exports = {
         'The supervisor runs the server and agents as child processes. Configure them through their environment.',
       severity: 'error',
       from: { path: '^src/embedded/', pathNot: TEST },
-      to: { path: '^src/', pathNot: ['^src/(embedded|simulator)/', BLOCKED_PORTS, BACKOFF] },
+      to: { path: '^src/', pathNot: ['^src/(embedded|simulator)/', BLOCKED_PORTS, BACKOFF, PLUMBING] },
     },
     {
       name: 'no-circular',

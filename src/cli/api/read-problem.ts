@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import { CliError } from '../cli-error';
 import { exitCodeOfStatus, EXIT } from '../exit-codes';
 import type { Violation } from './api-types';
@@ -102,12 +103,8 @@ export class BusyProxyError extends ApiError {
 
 /** Undefined if the body is from a proxy or another program on that port. Some of those send JSON too. */
 function parseProblem(body: string): Problem | undefined {
-  try {
-    const parsed = JSON.parse(body) as Problem;
-    return typeof parsed.code === 'string' && typeof parsed.title === 'string' ? parsed : undefined;
-  } catch {
-    return undefined;
-  }
+  const parsed = parseJson(body) as Problem | null | undefined;
+  return typeof parsed?.code === 'string' && typeof parsed.title === 'string' ? parsed : undefined;
 }
 
 const NOT_QUORATE: Problem = {

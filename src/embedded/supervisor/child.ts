@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { backoffMs } from '../../domain/shared/backoff';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import { log } from '../messages';
 
 const MAX_BACKOFF_MS = 30_000;
@@ -132,12 +133,7 @@ export class Child {
 
 /** Formats a JSON log line for the terminal. Returns undefined below `level`, and for other text. */
 export function formatLogLine(line: string, level = WARN): string | undefined {
-  let entry;
-  try {
-    entry = JSON.parse(line) as LogEntry | null;
-  } catch {
-    return undefined;
-  }
+  const entry = parseJson(line) as LogEntry | null | undefined;
   if (typeof entry?.notice === 'string') {
     return entry.notice;
   }

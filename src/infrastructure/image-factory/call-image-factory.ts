@@ -2,6 +2,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { drillMode } from '../../platform/drill-mode';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
 import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import { withTimeout } from '../../platform/with-timeout';
 
 export interface ImageFactoryOptions {
@@ -64,14 +65,6 @@ async function readText({ body }: Response): Promise<string> {
     parts.push(part);
   }
   return Buffer.concat(parts).toString('utf8');
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Node's `fetch failed` error holds the real reason in its `cause`. */

@@ -1,7 +1,8 @@
 /** Finds the PodDisruptionBudget behind a refused eviction. */
 import { z } from 'zod';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import type { KubernetesResponse } from './kubernetes-call';
-import { failureMessage, parseJson } from './kubernetes-response';
+import { failureMessage } from './kubernetes-response';
 
 const Status = z.object({
   details: z.object({

@@ -3,8 +3,9 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { WebSocket, type ClientOptions } from 'ws';
 import { z } from 'zod';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import { connectionTo, type KubernetesTarget } from './kubernetes-call';
-import { failureMessage, parseJson } from './kubernetes-response';
+import { failureMessage } from './kubernetes-response';
 
 /** Only commands with a short output are run. */
 const OUTPUT_LIMIT = 16 * 1024;

@@ -1,21 +1,13 @@
 import { z } from 'zod';
 import { quote } from '../../domain/checks/check-report';
 import { DomainError } from '../../domain/shared/errors';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import type { KubernetesResponse } from './kubernetes-call';
 
 export const unavailable = (why: string, cause?: unknown): DomainError =>
   new DomainError('unavailable', 'KUBERNETES_UNAVAILABLE', `the Kubernetes API ${why}`, { cause });
 
 export const isSuccess = (status: number): boolean => status >= 200 && status < 300;
-
-/** Drops the syntax error, which would quote the response. */
-export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 const Status = z.object({ message: z.string().min(1) });
 

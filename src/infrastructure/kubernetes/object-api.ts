@@ -4,13 +4,14 @@ import { interpretStatus } from '../../domain/manifest/interpret-status';
 import { ObjectError } from '../../domain/manifest/object-error';
 import { namespaceOf, type ObjectRef } from '../../domain/manifest/read-manifest';
 import { DomainError } from '../../domain/shared/errors';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import {
   callKubernetes,
   type KubernetesResponse,
   type KubernetesCall,
   type KubernetesTarget,
 } from './kubernetes-call';
-import { isSuccess, parseJson, parseResponse } from './kubernetes-response';
+import { isSuccess, parseResponse } from './kubernetes-response';
 
 const Resources = z.object({
   resources: z.array(z.object({ name: z.string(), kind: z.string(), namespaced: z.boolean() })).nullable(),

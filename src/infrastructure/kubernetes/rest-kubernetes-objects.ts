@@ -7,6 +7,7 @@ import { isSameObject, type KubernetesObject, type ObjectRef } from '../../domai
 import { RENEWING, renewObject, type RenewedObject } from '../../domain/manifest/renew-object';
 import type { Renewals } from '../../domain/rotation/credential-record';
 import { DomainError } from '../../domain/shared/errors';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import {
   KubernetesObjects,
   type JobState,
@@ -17,7 +18,6 @@ import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import type { ClientIdentities } from '../talos/connection/client-identities';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
 import { applyObjects, serverSideApply } from './apply-objects';
-import { parseJson } from './kubernetes-response';
 import { listMetadata } from './list-metadata';
 import { ObjectApi } from './object-api';
 import { dropReplacedCas } from './drop-replaced-cas';

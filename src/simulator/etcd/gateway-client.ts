@@ -1,5 +1,6 @@
 /** Client of etcd's JSON gateway (/v3/...), so no gRPC descriptors of etcd are needed. */
 import http from 'node:http';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import { EtcdMembershipError, type MembershipProblem } from './etcd-engine';
 import { EtcdUnavailableError } from './etcd-store';
 
@@ -19,10 +20,8 @@ export class GatewayClient {
       chunks.push(chunk as Buffer);
     }
     const text = Buffer.concat(chunks).toString('utf8');
-    let answer: Json;
-    try {
-      answer = JSON.parse(text) as Json;
-    } catch {
+    const answer = parseJson(text) as Json | undefined;
+    if (answer === undefined) {
       throw new EtcdUnavailableError(`etcd answered ${response.statusCode}: ${text.slice(0, 200)}`);
     }
     if (response.statusCode === 200) {

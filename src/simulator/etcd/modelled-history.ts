@@ -1,5 +1,6 @@
 /** The modelled etcd's key-value store: revisions, events and a journal file that survives a SIGKILL. */
 import { closeSync, existsSync, openSync, readFileSync, renameSync, writeFileSync, writeSync } from 'node:fs';
+import { parseJson } from '../../platform/plumbing/parse-json';
 import { EtcdCompactedError, EtcdConflictError, type EtcdEvent, type EtcdItem } from './etcd-store';
 
 const KEPT_EVENTS = 5_000;
@@ -140,10 +141,8 @@ export class ModelledHistory {
       if (text === '') {
         continue;
       }
-      let line: Line;
-      try {
-        line = JSON.parse(text) as Line;
-      } catch {
+      const line = parseJson(text) as Line | undefined;
+      if (line === undefined) {
         break; // the last line was truncated by a kill
       }
       this.apply(line);

@@ -1,5 +1,6 @@
 /** Calls of the Proxmox API, and the tasks that they start. */
 import { randomUUID } from 'node:crypto';
+import { parseJson } from '../../../platform/plumbing/parse-json';
 import { ProviderError, type ProviderErrorCode } from '../../sdk/infra-provider';
 import { messageOf } from '../../sdk/provider-connection';
 import { limitTime, pause, throwIfAborted, unlessAborted } from '../../sdk/wait';
@@ -286,7 +287,7 @@ export class ProxmoxApi {
 const taskPathOf = (id: string): string => `/nodes/${id.split(':')[1] ?? ''}/tasks/${encodeURIComponent(id)}`;
 
 function dataOf(call: string, { statusCode, statusMessage, body }: HttpReply): unknown {
-  const answer = parse(body);
+  const answer: Answer = { ...(parseJson(body) as Answer | undefined) };
   if (statusCode === 401) {
     throw new ProxmoxError(401, 'Proxmox rejected the API token; check PROXMOX_TOKEN and its expiry');
   }
@@ -300,14 +301,6 @@ function dataOf(call: string, { statusCode, statusMessage, body }: HttpReply): u
     throw new ProviderError('DEPENDENCY', `${call} did not return a Proxmox answer; check PROXMOX_URL`);
   }
   return answer.data;
-}
-
-function parse(body: string): Answer {
-  try {
-    return { ...(JSON.parse(body) as Answer) };
-  } catch {
-    return {};
-  }
 }
 
 /** Maps with a few calls at a time, because Proxmox has only a few API workers. */

@@ -1,3 +1,4 @@
+import { parseJson } from '../../../platform/plumbing/parse-json';
 import type { ControlApiProblem } from '../../../simulator/control-api/control-api-types';
 import { ProviderError } from '../../sdk/infra-provider';
 import { limitTime, throwIfAborted } from '../../sdk/wait';
@@ -87,10 +88,5 @@ function problemOf(code: number, text: string): ProviderError {
   }
 }
 
-function detailOf(text: string): string {
-  try {
-    return (JSON.parse(text) as ControlApiProblem).error;
-  } catch {
-    return 'no reason given';
-  }
-}
+const detailOf = (text: string): string =>
+  (parseJson(text) as ControlApiProblem | undefined)?.error ?? 'no reason given';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { parseJson } from '../../../platform/plumbing/parse-json';
 import type { AuditLine } from '../../api/api-types';
 
 export type ExportEnd = Pick<AuditLine, 'tenantId' | 'seq' | 'hash'>;
@@ -38,12 +39,8 @@ function sorted(value: unknown): unknown {
 }
 
 function parse(text: string): Partial<AuditLine & { readonly end: ExportEnd }> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
+  return typeof value === 'object' && value !== null ? value : undefined;
 }
 
 /** Splits on line feeds only. From Node.js 24, readline also splits on Unicode separators, which JSON does not escape. */

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { CheckSettings, CONTAINERS, NodeName, SETTINGS_ANNOTATION } from '../../../domain/checks/check-job';
 import type { CheckNode } from '../../../domain/checks/choose-workers';
 import type { CheckPod, ContainerState } from '../../../domain/checks/pod-progress';
-import { parseJson } from '../kubernetes-response';
+import { parseJson } from '../../../platform/plumbing/parse-json';
 
 const text = z.string().default('');
 const texts = z.record(z.string(), z.string()).default({});

@@ -14,6 +14,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import { CheckApis, type CheckApi } from '../../../modules/checks/check-api';
 import type { ControlPlane } from '../../../modules/monitoring/control-planes';
 import { splitEndpoint } from '../../../platform/network/machine-dialer';
+import { parseJson } from '../../../platform/plumbing/parse-json';
 import type { ControlPlaneCredentials } from '../../monitoring/control-plane-credentials';
 import { execInPod } from '../exec-in-pod';
 import {
@@ -22,7 +23,7 @@ import {
   type KubernetesResponse,
   type KubernetesTarget,
 } from '../kubernetes-call';
-import { failureMessage, isSuccess, parseJson } from '../kubernetes-response';
+import { failureMessage, isSuccess } from '../kubernetes-response';
 import { listItems } from '../list-items';
 import { Events, Job, Node, Pods, ReadyEndpoints } from './check-objects';
 
