@@ -1,6 +1,7 @@
 /** Sends one call to several machines and merges the responses. */
 import { status } from '@grpc/grpc-js';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
+import { readAtMost } from '../../platform/plumbing/read-at-most';
 import type { GrpcResponse } from './grpc-response';
 import { failureIn, frameOf, GrpcFailure, readMessages, statusTrailers } from './grpc-wire';
 import { failureEntry, nameEntry, nameStreamed, streamedFailure } from './merge-answers';
@@ -28,7 +29,10 @@ export interface SeveralCalls {
 }
 
 export async function callSeveral({ answer, streams, targets }: SeveralCalls): Promise<void> {
-  const request = await readRequest(answer);
+  const request = await readAtMost(answer.stream.iterator({ destroyOnReturn: false }), LONGEST_REQUEST);
+  if (request === undefined) {
+    throw new GrpcFailure(status.RESOURCE_EXHAUSTED, 'the request is too large for several machines');
+  }
   const room: Room = { left: LONGEST_ANSWER };
   if (streams) {
     answer.begin();
@@ -62,19 +66,6 @@ export async function callSeveral({ answer, streams, targets }: SeveralCalls): P
     await answer.write(frameOf(Buffer.concat(entries)));
   }
   answer.end(statusTrailers(status.OK));
-}
-
-async function readRequest({ stream }: GrpcResponse): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  let length = 0;
-  for await (const part of stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    length += part.length;
-    if (length > LONGEST_REQUEST) {
-      throw new GrpcFailure(status.RESOURCE_EXHAUSTED, 'the request is too large for several machines');
-    }
-    parts.push(part);
-  }
-  return Buffer.concat(parts);
 }
 
 /** Yields one machine's messages. Throws if the final status is not OK, or once the client has left. */

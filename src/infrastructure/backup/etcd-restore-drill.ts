@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import http from 'node:http';
 import os from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { SupervisedProcess } from '../../platform/supervised-process';
 import { RestoreDrill, type DrilledContent, type SkippedDrill } from '../../reconcile/ports/restore-drill';
@@ -102,24 +103,15 @@ async function untilAnswered(
 }
 
 /** Reads all keys with a linearizable read; undefined while there is no leader. */
-function askForContent(socketPath: string): Promise<DrilledContent | undefined> {
-  return new Promise((resolve, reject) => {
-    const request = http.request(
-      { socketPath, method: 'POST', path: '/v3/kv/range', timeout: 5_000 },
-      (answer) => {
-        let text = '';
-        answer.setEncoding('utf8');
-        answer.on('data', (part: string) => (text += part));
-        answer.on('error', reject);
-        answer.on('end', () =>
-          resolve(answer.statusCode === 200 ? contentOf(JSON.parse(text) as RangeResponse) : undefined),
-        );
-      },
-    );
-    request.on('error', reject);
-    request.on('timeout', () => request.destroy(new Error('silent')));
-    request.end(JSON.stringify({ key: 'AA==', range_end: 'AA==', count_only: true }));
-  });
+async function askForContent(socketPath: string): Promise<DrilledContent | undefined> {
+  const request = http.request({ socketPath, method: 'POST', path: '/v3/kv/range', timeout: 5_000 });
+  request.on('timeout', () => request.destroy(new Error('silent')));
+  request.end(JSON.stringify({ key: 'AA==', range_end: 'AA==', count_only: true }));
+  const answer = await new Promise<http.IncomingMessage>((resolve, reject) =>
+    request.on('response', resolve).on('error', reject),
+  );
+  const body = await text(answer);
+  return answer.statusCode === 200 ? contentOf(JSON.parse(body) as RangeResponse) : undefined;
 }
 
 /** etcd sends 64-bit numbers as strings, and omits zeros. */

@@ -3,6 +3,7 @@ import { drillMode } from '../../platform/drill-mode';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
 import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
 import { parseJson } from '../../platform/plumbing/parse-json';
+import { readAtMost } from '../../platform/plumbing/read-at-most';
 import { withTimeout } from '../../platform/with-timeout';
 
 export interface ImageFactoryOptions {
@@ -48,23 +49,14 @@ export async function fetchText(
       await response.body?.cancel();
       throw unavailable(`it returned HTTP ${response.status}`);
     }
-    return await readText(response);
+    const bytes = response.body === null ? '' : await readAtMost(response.body, MAX_BYTES);
+    if (bytes === undefined) {
+      throw unavailable(`the response exceeds ${MAX_BYTES} bytes`);
+    }
+    return bytes.toString();
   } catch (error) {
     throw error instanceof DomainError ? error : unavailable(reasonOf(error), error);
   }
-}
-
-async function readText({ body }: Response): Promise<string> {
-  const parts: Uint8Array[] = [];
-  let size = 0;
-  for await (const part of (body ?? []) as AsyncIterable<Uint8Array>) {
-    size += part.length;
-    if (size > MAX_BYTES) {
-      throw unavailable(`the response exceeds ${MAX_BYTES} bytes`);
-    }
-    parts.push(part);
-  }
-  return Buffer.concat(parts).toString('utf8');
 }
 
 /** Node's `fetch failed` error holds the real reason in its `cause`. */

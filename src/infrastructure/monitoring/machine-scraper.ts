@@ -5,6 +5,7 @@ import {
   type ControlPlaneMachine,
   type ScrapedComponent,
 } from '../../modules/monitoring/control-planes';
+import { readAtMost } from '../../platform/plumbing/read-at-most';
 import {
   apiServerAt,
   type ComponentConnection,
@@ -104,21 +105,10 @@ export class MachineScraper extends ControlPlaneScraper {
     const ask = async (): Promise<MachineReading> => {
       const signal = AbortSignal.timeout(timeoutMs);
       const { status, body, certificate } = await connection.request({ path: '/readyz', signal });
-      await skip(body).catch(() => undefined);
+      await readAtMost(body, PROBE_BYTES).catch(() => undefined);
       return { apiReady: status === 200, certificateExpiresAt: Date.parse(certificate?.valid_to ?? '') };
     };
     return new CallTimer(timeoutMs).run(() => ask().catch(() => undefined));
-  }
-}
-
-/** Reads a short body to its end, which frees its connection. A longer one ends the connection. */
-async function skip(body: AsyncIterable<Buffer>): Promise<void> {
-  let bytes = 0;
-  for await (const chunk of body) {
-    bytes += chunk.length;
-    if (bytes > PROBE_BYTES) {
-      return;
-    }
   }
 }
 

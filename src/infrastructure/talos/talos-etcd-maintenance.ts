@@ -5,6 +5,7 @@ import {
   EtcdMemberAlarm_AlarmType,
   MachineServiceService,
 } from '../../generated/proto/talos/machine/machine';
+import { readAtMost } from '../../platform/plumbing/read-at-most';
 import { EtcdMaintenance } from '../../reconcile/ports/etcd-maintenance';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import {
@@ -128,12 +129,9 @@ async function post(
   timeoutMs: number,
 ): Promise<{ status: number; text: string }> {
   const response = await requestComponent(etcd, { path, body, signal: AbortSignal.timeout(timeoutMs) });
-  let text = '';
-  for await (const chunk of response.body.setEncoding('utf8')) {
-    text += String(chunk);
-    if (text.length > MAX_RESPONSE_BYTES) {
-      throw new Error('the response is too large');
-    }
+  const bytes = await readAtMost(response.body, MAX_RESPONSE_BYTES);
+  if (bytes === undefined) {
+    throw new Error('the response is too large');
   }
-  return { status: response.status, text };
+  return { status: response.status, text: bytes.toString('utf8') };
 }

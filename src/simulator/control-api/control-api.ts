@@ -2,6 +2,7 @@ import { timingSafeEqual, createHash } from 'node:crypto';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { z } from 'zod';
+import { readAtMost } from '../../platform/plumbing/read-at-most';
 import { FAULT_KINDS, RELEASE_FAULTS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
 import { POWER_SWITCHES } from './control-api-types';
@@ -254,14 +255,9 @@ async function readJson(request: http.IncomingMessage): Promise<unknown> {
 }
 
 async function readText(request: http.IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of request) {
-    chunks.push(chunk as Buffer);
-    length += (chunk as Buffer).length;
-    if (length > MAX_BODY) {
-      throw new SyntaxError('too large');
-    }
+  const body = await readAtMost(request, MAX_BODY);
+  if (body === undefined) {
+    throw new SyntaxError('too large');
   }
-  return Buffer.concat(chunks).toString('utf8');
+  return body.toString('utf8');
 }

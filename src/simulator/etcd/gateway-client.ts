@@ -1,5 +1,7 @@
 /** Client of etcd's JSON gateway (/v3/...), so no gRPC descriptors of etcd are needed. */
 import http from 'node:http';
+import { createInterface } from 'node:readline';
+import { text as readText } from 'node:stream/consumers';
 import { parseJson } from '../../platform/plumbing/parse-json';
 import { EtcdMembershipError, type MembershipProblem } from './etcd-engine';
 import { EtcdUnavailableError } from './etcd-store';
@@ -15,11 +17,7 @@ export class GatewayClient {
 
   async call(path: string, body: Json, timeoutMs = TIMEOUT_MS): Promise<Json> {
     const response = await this.open(path, body, timeoutMs);
-    const chunks: Buffer[] = [];
-    for await (const chunk of response) {
-      chunks.push(chunk as Buffer);
-    }
-    const text = Buffer.concat(chunks).toString('utf8');
+    const text = await readText(response);
     const answer = parseJson(text) as Json | undefined;
     if (answer === undefined) {
       throw new EtcdUnavailableError(`etcd answered ${response.statusCode}: ${text.slice(0, 200)}`);
@@ -64,18 +62,10 @@ export class GatewayClient {
 
   /** Yields the messages of a finite server stream. */
   async *messages(path: string, body: Json): AsyncIterable<Json> {
-    const response = await this.open(path, body, 0);
-    let rest = '';
-    response.setEncoding('utf8');
-    for await (const chunk of response) {
-      const lines = (rest + String(chunk)).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines.filter((text) => text !== '')) {
+    for await (const line of createInterface({ input: await this.open(path, body, 0) })) {
+      if (line !== '') {
         yield JSON.parse(line) as Json;
       }
-    }
-    if (rest !== '') {
-      yield JSON.parse(rest) as Json;
     }
   }
 

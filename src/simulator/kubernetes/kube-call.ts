@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
+import { readAtMost } from '../../platform/plumbing/read-at-most';
 import type { KubeUser } from './authenticate';
 import { decodeProtobuf, PROTOBUF_TYPE } from './decode-protobuf';
 import { isJsonObject, type JsonObject, type KubeObject } from './kube-object';
@@ -18,16 +19,11 @@ export interface KubeCall {
 }
 
 export async function readBody(request: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > MAX_BODY_BYTES) {
-      throw new StatusError('RequestEntityTooLarge', `the request is larger than ${MAX_BODY_BYTES} bytes`);
-    }
-    chunks.push(chunk);
+  const body = await readAtMost(request, MAX_BODY_BYTES);
+  if (body === undefined) {
+    throw new StatusError('RequestEntityTooLarge', `the request is larger than ${MAX_BODY_BYTES} bytes`);
   }
-  return parseBody(Buffer.concat(chunks), request.headers['content-type'] ?? 'application/json');
+  return parseBody(body, request.headers['content-type'] ?? 'application/json');
 }
 
 function parseBody(body: Buffer, type: string): unknown {

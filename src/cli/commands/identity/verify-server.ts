@@ -1,5 +1,6 @@
 /** Finds out which private CA, if any, the CLI should trust for a server, before any token is sent to it. */
 import { createHash, X509Certificate } from 'node:crypto';
+import { readAtMost } from '../../../platform/plumbing/read-at-most';
 import { UnreachableError } from '../../api/api-client';
 import { isBusyStatus, toApiError } from '../../api/read-problem';
 import { retryWhileBusy } from '../../api/retry-busy';
@@ -49,7 +50,7 @@ export async function verifyServer(
 
 /** Only this request is unverified. Its answer counts only if it has the fingerprint, and then verifies all later ones. */
 async function fetchRoot(endpoint: string): Promise<X509Certificate | undefined> {
-  let pem = '';
+  let pem: Buffer | undefined;
   try {
     const url = new URL(`${endpoint}/api/v1/client-setup/root-ca`);
     const tls = { rejectUnauthorized: false };
@@ -58,17 +59,12 @@ async function fetchRoot(endpoint: string): Promise<X509Certificate | undefined>
       // The text of an unverified answer is not shown.
       throw toApiError(response.destroy(), '');
     }
-    for await (const piece of response) {
-      pem += String(piece);
-      if (pem.length > MAX_BYTES) {
-        return undefined;
-      }
-    }
+    pem = await readAtMost(response, MAX_BYTES);
   } catch (error) {
     throw error instanceof CliError ? error : new UnreachableError(endpoint, error);
   }
   try {
-    return new X509Certificate(pem);
+    return pem && new X509Certificate(pem.toString());
   } catch {
     return undefined;
   }
