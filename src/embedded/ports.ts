@@ -1,6 +1,6 @@
 /** All ports derive from QUORATE_PORT, so one variable moves the whole installation. */
-import net from 'node:net';
 import { describeBlockedPort, isBlockedPort } from '../domain/shared/blocked-ports';
+import { probePort } from '../platform/plumbing/sockets';
 import { errorCode, StartError } from './messages';
 
 /** PostgreSQL is not checked: it falls back to a free port. */
@@ -53,11 +53,7 @@ function simulatorPort(base: number): number {
 
 /** Returns the error code if this process cannot listen on the address. */
 export function listenError(port: number, host: string): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    const server = net.createServer();
-    server.once('error', (error) => resolve(errorCode(error)));
-    server.listen(port, host, () => server.close(() => resolve(undefined)));
-  });
+  return probePort(port, host).then(() => undefined, errorCode);
 }
 
 export async function checkPorts(ports: Ports, host: string): Promise<void> {

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
+import { probePort } from '../../platform/plumbing/sockets';
 import { StartError } from '../messages';
 import { isAlive, isRunning, waitWhile } from '../processes';
 import { postgresBinDirectory, postgresUser, type SystemUser } from './postgres-binaries';
@@ -97,17 +98,6 @@ function findRunning({ data }: Storage): { pid: number; port: number; ready: boo
   return isRunning(Number(pid), /postgres/)
     ? { pid: Number(pid), port: Number(port), ready: status?.trim() === 'ready' }
     : undefined;
-}
-
-function probePort(port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = net.createServer();
-    server.on('error', reject);
-    server.listen(port, '127.0.0.1', () => {
-      const address = server.address() as net.AddressInfo;
-      server.close(() => resolve(address.port));
-    });
-  });
 }
 
 async function launch(storage: Storage, options: PostgresOptions): Promise<{ pid: number; port: number }> {

@@ -2,11 +2,12 @@
  * Passes TLS connections through to a control-plane machine. The shared port finds the cluster by SNI; a cluster's own port
  * needs none. Only for a cluster's access name, which kubeconfigs use, does the gateway end TLS.
  */
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { accessNameOf, endpointHostOf } from '../../domain/access/access-name';
 import { isInNetworks, parseNetworks } from '../../domain/network/authorized-networks';
 import type { Prefix } from '../../domain/shared/ip-address';
 import { KeyedSemaphore } from '../../platform/keyed-semaphore';
+import { listenOn } from '../../platform/plumbing/sockets';
 import { within } from '../../platform/within';
 import type { AccessConnection, AccessSplicer } from './access-splicer';
 import { ClientFilter } from './client-filter';
@@ -87,8 +88,7 @@ export class KubeGateway {
   async start(): Promise<number> {
     this.server = await this.listen(this.options.port);
     await this.clusterListeners.start();
-    const address = this.server.address();
-    return typeof address === 'object' && address !== null ? address.port : this.options.port;
+    return (this.server.address() as AddressInfo).port;
   }
 
   /** Stops accepting, gives open connections `drainMs` to finish, and closes the rest. */
@@ -120,10 +120,7 @@ export class KubeGateway {
       { highWaterMark: SOCKET_BUFFER_BYTES },
       (socket) => void this.accept(socket, endpointHost),
     );
-    await new Promise<void>((resolve, reject) => {
-      server.on('error', reject);
-      server.listen(port, this.options.host, resolve);
-    });
+    await listenOn(server, { port, host: this.options.host });
     return server;
   }
 

@@ -1,6 +1,8 @@
 /** The provider gateway: gRPC over TLS, with client certificates checked on each call. */
 import { experimental, Server, type ServerCredentials } from '@grpc/grpc-js';
-import { createServer, type AddressInfo, type Server as NetServer } from 'node:net';
+import { createServer, type Server as NetServer } from 'node:net';
+import { listenOn } from '../../platform/plumbing/sockets';
+import { within } from '../../platform/within';
 import { ServerCertificate, type ServerCertificateSource } from '../server-certificate';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
 import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
@@ -66,12 +68,8 @@ export class ProviderGateway {
     const tcpServer = createServer((socket) => injector.injectConnection(socket));
     tcpServer.maxConnections = this.options.maxConnections ?? MAX_CONNECTIONS;
     this.tcpServer = tcpServer;
-    await new Promise<void>((resolve, reject) => {
-      tcpServer.once('error', reject);
-      // All agents reconnect at once after a restart, which overflows the default backlog of 511.
-      tcpServer.listen({ port, host, backlog: MAX_CONNECTIONS }, resolve);
-    });
-    return (tcpServer.address() as AddressInfo).port;
+    // All agents reconnect at once after a restart, which overflows the default backlog of 511.
+    return listenOn(tcpServer, { port, host, backlog: MAX_CONNECTIONS });
   }
 
   async stop(): Promise<void> {
@@ -82,16 +80,8 @@ export class ProviderGateway {
     this.closing.abort();
     this.certificate.stop();
     this.tcpServer?.close();
-    await new Promise<void>((resolve) => {
-      const force = setTimeout(() => {
-        server.forceShutdown();
-        resolve();
-      }, DRAIN_MS);
-      server.tryShutdown(() => {
-        clearTimeout(force);
-        resolve();
-      });
-    });
+    const drained = new Promise((resolve) => server.tryShutdown(resolve));
+    await within(DRAIN_MS, drained).catch(() => server.forceShutdown());
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import { listenOn } from '../../platform/plumbing/sockets';
 import { ServerCertificate, type ServerIdentity } from '../server-certificate';
 import { DomainError } from '../../domain/shared/errors';
 import type { TalosRole } from '../../domain/talos-access/check-talos-call';
@@ -117,12 +118,7 @@ export class TalosProxy {
       this.calls.confirmAll();
       this.connections.confirmAll();
     }, CONFIRM_MS).unref();
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(port, host, resolve);
-    });
-    const address = server.address();
-    return typeof address === 'object' && address !== null ? address.port : port;
+    return listenOn(server, { port, host });
   }
 
   /** Lets unary calls finish and ends streams, whose clients reconnect to another replica. */

@@ -1,5 +1,5 @@
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { acceptsConnections } from '../plumbing/sockets';
 import { SupervisedProcess } from '../supervised-process';
 
 const START_TIMEOUT_MS = 30_000;
@@ -18,7 +18,7 @@ export class WireGuardGo {
    */
   async ready(signal?: AbortSignal): Promise<void> {
     const deadline = Date.now() + START_TIMEOUT_MS;
-    while (!(await accepts(`/var/run/wireguard/${this.name}.sock`))) {
+    while (!(await acceptsConnections({ path: `/var/run/wireguard/${this.name}.sock` }))) {
       if (!this.process.running || Date.now() > deadline) {
         throw new Error(`wireguard-go did not start: ${this.lastLine}`);
       }
@@ -26,11 +26,3 @@ export class WireGuardGo {
     }
   }
 }
-
-const accepts = (path: string): Promise<boolean> =>
-  new Promise((resolve) => {
-    const socket = connect(path, () => {
-      socket.destroy();
-      resolve(true);
-    }).on('error', () => resolve(false));
-  });

@@ -1,8 +1,8 @@
 import { timingSafeEqual, createHash } from 'node:crypto';
 import http from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { z } from 'zod';
 import { readAtMost } from '../../platform/plumbing/read-at-most';
+import { listenOn } from '../../platform/plumbing/sockets';
 import { FAULT_KINDS, RELEASE_FAULTS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
 import { POWER_SWITCHES } from './control-api-types';
@@ -92,12 +92,8 @@ export async function startControlApi(
       response.end(body === undefined ? undefined : JSON.stringify(body));
     });
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, host, () => resolve());
-  });
   return {
-    port: (server.address() as AddressInfo).port,
+    port: await listenOn(server, { port, host }),
     close: async () => {
       server.closeAllConnections();
       await new Promise<void>((resolve) => server.close(() => resolve()));

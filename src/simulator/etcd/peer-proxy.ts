@@ -1,6 +1,7 @@
 /** Stands at a real etcd member's peer port, so that a partition can cut its connections to other sites. */
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
+import { probePort } from '../../platform/plumbing/sockets';
 import type { SitePartition } from '../site-partition';
 
 /** etcd names the sender in every Raft request. */
@@ -17,7 +18,7 @@ export async function startPeerProxy(
   partition: SitePartition,
   isCutFrom: (memberId: bigint) => boolean,
 ): Promise<PeerProxy> {
-  const listenPort = await freePort();
+  const listenPort = await probePort(0);
   const senders = new Map<Socket, bigint | undefined>();
   const dropCut = (): void =>
     senders.forEach((sender, socket) => sender !== undefined && isCutFrom(sender) && socket.destroy());
@@ -52,12 +53,4 @@ export async function startPeerProxy(
       senders.forEach((_, socket) => socket.destroy());
     },
   };
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
 }

@@ -1,6 +1,7 @@
 /** The Kubernetes API server of one simulated control-plane machine, good enough for a real `kubectl`. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
+import { createServer } from 'node:https';
+import { listenOn } from '../../platform/plumbing/sockets';
 import { EtcdUnavailableError, type EtcdStore } from '../etcd/etcd-store';
 import { authenticate } from './authenticate';
 import { discoveryDocument, versionDocument } from './discovery-documents';
@@ -118,16 +119,6 @@ async function handle(
   }
 }
 
-function listen(server: Server, host: string, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, host, () => {
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : port);
-    });
-  });
-}
-
 export async function startKubernetesApi(options: KubernetesApiOptions): Promise<KubernetesApi> {
   const registry = new Registry(options.store);
   const ca = { certPem: options.caCertPem, keyPem: options.caKeyPem };
@@ -147,7 +138,7 @@ export async function startKubernetesApi(options: KubernetesApiOptions): Promise
   });
   // kube-apiserver closes an idle connection after 90 seconds, and Node.js after 5.
   server.keepAliveTimeout = 90_000;
-  const port = await listen(server, options.host, options.port);
+  const port = await listenOn(server, { host: options.host, port: options.port });
   const closing = new AbortController();
   const seeded = seedCluster(registry, options.manifests, closing.signal);
   return {

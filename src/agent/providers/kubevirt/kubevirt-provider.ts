@@ -1,6 +1,5 @@
 /** KubeVirt machines in one namespace. Names follow from the request ID, and all state is in the objects. */
-import { once } from 'node:events';
-import { connect } from 'node:net';
+import { acceptsConnections } from '../../../platform/plumbing/sockets';
 import {
   ProviderError,
   type InfraProvider,
@@ -328,12 +327,5 @@ function requireMachine({ name, machine }: Observed): Resource {
   return machine;
 }
 
-function talosListens(host: string): Promise<boolean> {
-  const socket = connect({ host, port: TALOS_PORT });
-  return once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_MS) })
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
-}
+const talosListens = (host: string): Promise<boolean> =>
+  acceptsConnections({ host, port: TALOS_PORT, timeout: CONNECT_MS });

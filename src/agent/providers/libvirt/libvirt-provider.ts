@@ -2,7 +2,7 @@
  * KVM machines on the agent's own host, managed with `virsh`. A machine's UUID is its request ID, and its file names and MAC
  * address derive from it. So a partly created machine is found again without stored state.
  */
-import { connect } from 'node:net';
+import { acceptsConnections } from '../../../platform/plumbing/sockets';
 import {
   ProviderError,
   type DomainCapacity,
@@ -199,7 +199,10 @@ export class LibvirtProvider implements InfraProvider {
     const until = performance.now() + bootLimitMs;
     while (performance.now() < until) {
       const address = (await this.addresses(signal)).get(macOf(id));
-      if (address !== undefined && (await answers(address, talosPort))) {
+      if (
+        address !== undefined &&
+        (await acceptsConnections({ host: address, port: talosPort, timeout: KNOCK_MS }))
+      ) {
         return address;
       }
       await pause(pollMs, signal);
@@ -257,15 +260,4 @@ export class LibvirtProvider implements InfraProvider {
   private refOf({ name }: WorkRequest): string {
     return `${this.options.site}.${name}`;
   }
-}
-
-function answers(host: string, port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: KNOCK_MS });
-    const end = (isThere: boolean) => (): void => {
-      socket.destroy();
-      resolve(isThere);
-    };
-    socket.once('connect', end(true)).once('error', end(false)).once('timeout', end(false));
-  });
 }

@@ -4,6 +4,7 @@
  */
 import { ServerCredentials, type Server } from '@grpc/grpc-js';
 import { createServer, type PeerCertificate, type Server as TlsServer, type TLSSocket } from 'node:tls';
+import { listenOn } from '../../../platform/plumbing/sockets';
 import type { KeyPairPem } from '../../pki/certificates';
 
 export const DRAIN_MS = 250;
@@ -53,10 +54,7 @@ export class Apid {
       (socket) => this.accept(socket, injector, keys.clientCas !== undefined),
     );
     tls.on('tlsClientError', () => undefined);
-    await new Promise<void>((resolve, reject) => {
-      tls.once('error', reject);
-      tls.listen(this.port, '127.0.0.1', () => resolve());
-    });
+    await listenOn(tls, { port: this.port, host: '127.0.0.1' });
     this.listener = { tls, injector };
   }
 
