@@ -18,16 +18,12 @@ import {
 import type { SimulatedProvider } from '../../src/agent/providers/simulated/simulated-provider';
 import { createCertificateRequest } from '../../src/agent/sdk/agent-identity';
 import { ProviderError, type Work } from '../../src/agent/sdk/infra-provider';
-import {
-  ProviderConnection,
-  statusOf,
-  type ClientKey,
-  type Method,
-} from '../../src/agent/sdk/provider-connection';
+import { ProviderConnection, statusOf, type ClientKey } from '../../src/agent/sdk/provider-connection';
 import { toMachine } from '../../src/agent/sdk/run-work';
 import { pause } from '../../src/agent/sdk/wait';
 import type { RunningAgent } from '../../src/agent/check/agent-command';
 import type { LocalProviderService } from '../../src/agent/check/local-provider-service';
+import type { UnaryMethod } from '../../src/platform/plumbing/grpc-unary';
 
 /** What a call is told whose server goes away: the second when it was being answered. */
 const AWAY = new Set<number | undefined>([status.UNAVAILABLE, status.CANCELLED]);
@@ -172,7 +168,7 @@ export class SmallAgent implements RunningAgent {
     this.connection = new ProviderConnection(this.service.endpoint, this.service.caPem, key);
   }
 
-  private async call<Q, R>(method: Method<Q, R>, request: Q): Promise<R> {
+  private async call<Q, R>(method: UnaryMethod<Q, R>, request: Q): Promise<R> {
     const { signal } = this.over;
     const responseDeserialize = (bytes: Buffer): R => {
       const answer = method.responseDeserialize(bytes);

@@ -17,8 +17,8 @@ import {
 } from '../../src/infrastructure/prisma/discovery/prisma-affiliate.repository';
 import { PgNotifications } from '../../src/infrastructure/prisma/pg-notifications';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
-import { unary } from '../../src/infrastructure/talos/connection/talos-connection';
 import { newId } from '../../src/platform/ids';
+import { unary } from '../../src/platform/plumbing/grpc-unary';
 import { maintenanceCertificate } from '../../src/simulator/pki/certificates';
 import { createTestDatabase, type TestDatabase } from '../support/database';
 

@@ -1,8 +1,9 @@
 /** Reads the UUID and the disks of a machine in maintenance mode, as Quorate does before sending a config. */
 import { createSecureContext } from 'node:tls';
-import { ChannelCredentials, Metadata, type ServiceError } from '@grpc/grpc-js';
+import { ChannelCredentials, Metadata } from '@grpc/grpc-js';
 import { parse } from 'yaml';
-import { StateClient, type GetResponse, type ListResponse } from '../../generated/proto/talos/cosi/state';
+import { StateClient, StateService, type ListResponse } from '../../generated/proto/talos/cosi/state';
+import { unary } from '../../platform/plumbing/grpc-unary';
 
 const REQUEST = {
   namespace: 'hardware',
@@ -28,11 +29,7 @@ function connect(endpoint: string): StateClient {
 export async function uuidAt(endpoint: string, timeoutMs: number): Promise<string> {
   const client = connect(endpoint);
   try {
-    const { resource } = await new Promise<GetResponse>((resolve, reject) => {
-      const done = (error: ServiceError | null, answer: GetResponse): void =>
-        error === null ? resolve(answer) : reject(error);
-      client.get(REQUEST, new Metadata(), { deadline: Date.now() + timeoutMs }, done);
-    });
+    const { resource } = await unary(client, StateService.get, REQUEST, Date.now() + timeoutMs);
     const spec = parse(resource?.spec?.yamlSpec ?? '') as { uuid?: string } | null;
     return spec?.uuid ?? '';
   } finally {

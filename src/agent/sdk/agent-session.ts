@@ -2,12 +2,13 @@
 import { status } from '@grpc/grpc-js';
 import { readFile } from 'node:fs/promises';
 import { ProviderServiceService } from '../../generated/proto/quorate/provider/v1/provider';
+import type { UnaryMethod } from '../../platform/plumbing/grpc-unary';
 import { RELEASE } from '../../platform/release';
 import { createCertificateRequest, identityProblem, renewalTime, type AgentIdentity } from './agent-identity';
 import type { AgentLog } from './agent-log';
 import { BackOff } from './back-off';
 import type { IdentityStore } from './identity-store';
-import { ProviderConnection, statusOf, messageOf, type CallLimits, type Method } from './provider-connection';
+import { ProviderConnection, statusOf, messageOf, type CallLimits } from './provider-connection';
 import { isAborted, pause, throwIfAborted, unlessAborted } from './wait';
 
 const CALL_MS = 10_000;
@@ -51,7 +52,7 @@ export class AgentSession {
   constructor(private readonly options: SessionOptions) {}
 
   /** Waits for registration if needed, then makes the call once. */
-  async call<Req, Res>(method: Method<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
+  async call<Req, Res>(method: UnaryMethod<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
     const { identity, connection } = await unlessAborted(this.stand(), limits.signal);
     try {
       const response = await connection.call(method, request, limits);

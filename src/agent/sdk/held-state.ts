@@ -4,10 +4,11 @@ import {
   ProviderServiceService,
   type LeaseStateResponse,
 } from '../../generated/proto/quorate/provider/v1/provider';
+import type { UnaryMethod } from '../../platform/plumbing/grpc-unary';
 import type { AgentSession } from './agent-session';
 import { BackOff } from './back-off';
 import type { JoinSigning, ProviderState } from './infra-provider';
-import { isTransient, statusOf, type Method } from './provider-connection';
+import { isTransient, statusOf } from './provider-connection';
 import { limitTime, pause, throwIfAborted } from './wait';
 
 const CALL_MS = 5_000;
@@ -134,7 +135,7 @@ export class HeldState implements ProviderState {
     }
   }
 
-  private call<Req, Res>(method: Method<Req, Res>, request: Req, signal: AbortSignal): Promise<Res> {
+  private call<Req, Res>(method: UnaryMethod<Req, Res>, request: Req, signal: AbortSignal): Promise<Res> {
     return this.session.call(method, request, { timeoutMs: CALL_MS, signal });
   }
 }

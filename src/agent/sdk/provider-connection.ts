@@ -1,7 +1,8 @@
 /** One channel to the server; every call on it has a deadline and can be aborted. */
-import { Client, Metadata, status, type ChannelOptions, type ServiceError } from '@grpc/grpc-js';
+import { Client, status, type ChannelOptions } from '@grpc/grpc-js';
 import { createTls } from '../../platform/network/grpc-tls';
-import { reasonOf } from './wait';
+import { unary, type UnaryMethod } from '../../platform/plumbing/grpc-unary';
+import { reasonOf, throwIfAborted } from './wait';
 
 /** Reconnect quickly, and detect a dead peer within a minute. */
 const OPTIONS: ChannelOptions = {
@@ -13,12 +14,6 @@ const OPTIONS: ChannelOptions = {
   'grpc.use_local_subchannel_pool': 1,
   'grpc.enable_http_proxy': 0,
 };
-
-export interface Method<Req, Res> {
-  readonly path: string;
-  readonly requestSerialize: (value: Req) => Buffer;
-  readonly responseDeserialize: (value: Buffer) => Res;
-}
 
 export interface CallLimits {
   readonly timeoutMs: number;
@@ -46,10 +41,14 @@ export class ProviderConnection {
   }
 
   /** Makes a call. Rejects with gRPC's ServiceError, or with the signal's abort reason. */
-  async call<Req, Res>(method: Method<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
+  async call<Req, Res>(method: UnaryMethod<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
+    const { timeoutMs, signal } = limits;
+    throwIfAborted(signal);
     this.calls += 1;
     try {
-      return await this.unary(method, request, limits);
+      return await unary(this.client, method, request, Date.now() + timeoutMs, { signal });
+    } catch (error) {
+      throw signal.aborted ? reasonOf(signal) : error;
     } finally {
       this.calls -= 1;
       this.closeWhenUnused();
@@ -60,39 +59,6 @@ export class ProviderConnection {
   retire(): void {
     this.isRetired = true;
     this.closeWhenUnused();
-  }
-
-  private unary<Req, Res>(method: Method<Req, Res>, request: Req, limits: CallLimits): Promise<Res> {
-    const { timeoutMs, signal } = limits;
-    return new Promise((resolve, reject) => {
-      if (signal.aborted) {
-        reject(reasonOf(signal));
-        return;
-      }
-      const deadline = Date.now() + timeoutMs;
-      const { path, requestSerialize, responseDeserialize } = method;
-      const done = (error: ServiceError | null, response?: Res): void => {
-        signal.removeEventListener('abort', cancel);
-        if (error === null) {
-          resolve(response as Res);
-        } else {
-          reject(signal.aborted ? reasonOf(signal) : error);
-        }
-      };
-      const call = this.client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        request,
-        new Metadata(),
-        { deadline },
-        done,
-      );
-      const cancel = (): void => {
-        call.cancel();
-      };
-      signal.addEventListener('abort', cancel);
-    });
   }
 
   private closeWhenUnused(): void {

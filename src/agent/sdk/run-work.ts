@@ -6,6 +6,7 @@ import {
   type Machine,
   type MachineRequest,
 } from '../../generated/proto/quorate/provider/v1/provider';
+import type { UnaryMethod } from '../../platform/plumbing/grpc-unary';
 import type { AgentLog } from './agent-log';
 import type { AgentSession } from './agent-session';
 import type { HeldLease } from './held-lease';
@@ -19,7 +20,7 @@ import {
   type WorkRequest,
 } from './infra-provider';
 import { stopForRejoin, supportsRejoin } from './installations';
-import { statusOf, messageOf, type Method } from './provider-connection';
+import { statusOf, messageOf } from './provider-connection';
 import { requireStopped } from './require-stopped';
 import { limitTime, throwIfAborted, unlessAborted } from './wait';
 
@@ -156,7 +157,7 @@ function workOf(context: WorkContext, request: MachineRequest, signal: AbortSign
 
 async function send<Req, Res>(
   { lease, session }: WorkContext,
-  method: Method<Req, Res>,
+  method: UnaryMethod<Req, Res>,
   request: Req,
 ): Promise<Res> {
   try {

@@ -3,8 +3,8 @@ import { createTls } from '../../platform/network/grpc-tls';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterClient, ClusterService } from '../../generated/proto/talos/discovery/discovery';
 import { drillMode } from '../../platform/drill-mode';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import { Discovery, type Affiliate } from '../../reconcile/ports/discovery';
-import { unary } from '../talos/connection/talos-connection';
 import { openAffiliateRecord } from './affiliate-record';
 
 export interface GrpcDiscoveryOptions {

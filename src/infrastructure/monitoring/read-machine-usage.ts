@@ -1,6 +1,7 @@
 import type { MachineReading } from '../../domain/monitoring/derive-sample';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
-import { type ClientIdentity, type TalosConnection, unary } from '../talos/connection/talos-connection';
+import { unary } from '../../platform/plumbing/grpc-unary';
+import type { ClientIdentity, TalosConnection } from '../talos/connection/talos-connection';
 import { withConnection } from '../talos/connection/shared-connections';
 import { readMemoryRatio } from '../talos/probe/read-memory';
 import { CallTimer } from '../talos/connection/call-timer';

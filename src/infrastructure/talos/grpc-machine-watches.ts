@@ -2,6 +2,7 @@ import {
   EtcdMemberAlarm_AlarmType,
   MachineServiceService,
 } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
 import { MachineWatches, type WatchTerms } from '../../reconcile/ports/machine-watches';
 import { areAllHealthy, type ObjectWatch } from '../../reconcile/runtime/idle-watch';
@@ -16,7 +17,7 @@ import { readDiskSpace } from './probe/read-disk-space';
 import { isDiskFull } from '../../domain/machines/disk-space';
 import { listResources } from './read-resource';
 import { splitEndpoint } from '../../platform/network/machine-dialer';
-import { type TalosConnection, unary } from './connection/talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 import { withConnection } from './connection/shared-connections';
 import { AUTOSCALER } from '../../domain/autoscaling/autoscaler-pod';
 import { CallTimer } from './connection/call-timer';

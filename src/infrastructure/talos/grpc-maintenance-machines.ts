@@ -3,10 +3,11 @@ import { linkEndpoints } from '../../domain/link/link-addresses';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
 import { MaintenanceMachines } from '../../modules/link/link-ports';
 import type { Inspection } from '../../modules/link/link.repository';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import { maintenanceVersion } from './probe/gather-machine-facts';
 import { listDisks } from './list-disks';
 import { readResource } from './read-resource';
-import { TalosConnection, unary } from './connection/talos-connection';
+import { TalosConnection } from './connection/talos-connection';
 
 const TIMEOUT_MS = 10_000;
 const UNIQUE_TOKEN_KEY = 0x10;

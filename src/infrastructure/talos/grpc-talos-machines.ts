@@ -4,6 +4,7 @@ import type { KubernetesObject } from '../../domain/manifest/read-manifest';
 import { refuseIllegalUpgrade } from '../../domain/versions/check-upgrade-call';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
 import { ResetRequest_WipeMode, MachineServiceService } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import {
   TalosMachines,
   type ConfiguredTarget,
@@ -33,7 +34,7 @@ import { readLog } from './read-log';
 import { restartContainer } from './restart-container';
 import { readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
-import { TalosConnection, unary } from './connection/talos-connection';
+import { TalosConnection } from './connection/talos-connection';
 import { closeConnections, withConnection } from './connection/shared-connections';
 import { wantsStaging } from '../../domain/versions/wants-staging';
 import { talosHas } from '../../domain/versions/talos-capabilities';

@@ -10,11 +10,12 @@ import {
   RebootRequest_Mode,
   UpgradeRequest_RebootMode,
 } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import type { TalosUpgrade } from '../../reconcile/ports/talos-machines';
 import { isServiceError } from './connection/call-failures';
 import { bootId } from './probe/gather-machine-facts';
 import { NAMESPACES, pullFailure, pullImage } from './pull-image';
-import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './connection/talos-connection';
+import { collect, MESSAGE_BYTES, type TalosConnection } from './connection/talos-connection';
 import type { ImageStore } from '../../domain/machines/installer-store';
 
 /** Returns once the machine has pulled the image and accepted the call. */

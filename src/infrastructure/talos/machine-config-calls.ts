@@ -8,12 +8,13 @@ import {
   MachineServiceService,
   type ApplyConfiguration,
 } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import type { ConfigMode, ConfigVerdict } from '../../reconcile/ports/talos-machines';
 import { isServiceError, messageOf } from './connection/call-failures';
 import { talosVersion } from './probe/gather-machine-facts';
 import { reboot } from './install-talos';
 import { readResourceYaml } from './read-resource';
-import { unary, type TalosConnection } from './connection/talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 import { talosHas } from '../../domain/versions/talos-capabilities';
 
 export async function readConfig(connection: TalosConnection, deadline: number): Promise<string> {

@@ -4,8 +4,9 @@ import { DomainError } from '../../domain/shared/errors';
 import { ContainerDriver, ContainerdNamespace } from '../../generated/proto/talos/common/common';
 import { ImageServiceService } from '../../generated/proto/talos/machine/lifecycle';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import { isServiceError, messageOf } from './connection/call-failures';
-import { collect, MESSAGE_BYTES, unary, type TalosConnection } from './connection/talos-connection';
+import { collect, MESSAGE_BYTES, type TalosConnection } from './connection/talos-connection';
 import { talosHas } from '../../domain/versions/talos-capabilities';
 
 const ON_DISK = { driver: ContainerDriver.CRI, namespace: ContainerdNamespace.NS_SYSTEM } as const;

@@ -2,7 +2,8 @@
 import { LRUCache } from 'lru-cache';
 import { parse } from 'yaml';
 import { StateService } from '../../generated/proto/talos/cosi/state';
-import { collect, unary, type TalosConnection } from './connection/talos-connection';
+import { unary } from '../../platform/plumbing/grpc-unary';
+import { collect, type TalosConnection } from './connection/talos-connection';
 
 type ResourceType = readonly [namespace: string, type: string];
 type ResourceId = readonly [...ResourceType, id: string];

@@ -3,10 +3,11 @@ import { status } from '@grpc/grpc-js';
 import { z } from 'zod';
 import type { MachineFacts } from '../../domain/machines/machine-facts';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import type { RunningImage } from '../../reconcile/ports/talos-machines';
 import { isServiceError, isTransportFailure } from './connection/call-failures';
 import { listResources, parseSpec, readResource } from './read-resource';
-import { unary, type TalosConnection } from './connection/talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 
 /** An overlay is stored with every probe, so a machine must not be able to report a large one. */
 const MAX_OVERLAY_LENGTH = 16 * 1024;

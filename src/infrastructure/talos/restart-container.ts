@@ -1,6 +1,7 @@
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import type { PodContainer } from '../../reconcile/ports/talos-machines';
-import { unary, type TalosConnection } from './connection/talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 import { containersOf, KUBERNETES, listContainers, RUNNING } from './probe/list-containers';
 
 /** Talos only stops the container, within 10 seconds. The kubelet then starts another one. */

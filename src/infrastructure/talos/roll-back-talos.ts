@@ -1,8 +1,9 @@
 /** Sends Talos's Rollback, which flips the default boot entry and reboots without any check. */
 import { refuseIllegalRollback } from '../../domain/versions/check-upgrade-call';
 import { MachineServiceService } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import type { TalosRollbackCall } from '../../reconcile/ports/talos-machines';
-import { unary, type TalosConnection } from './connection/talos-connection';
+import type { TalosConnection } from './connection/talos-connection';
 import { bootId, talosVersion } from './probe/gather-machine-facts';
 
 /** It asks the machine first, because Talos may have reverted by itself since the last probe. */

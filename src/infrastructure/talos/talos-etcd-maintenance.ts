@@ -5,6 +5,7 @@ import {
   EtcdMemberAlarm_AlarmType,
   MachineServiceService,
 } from '../../generated/proto/talos/machine/machine';
+import { unary } from '../../platform/plumbing/grpc-unary';
 import { readAtMost } from '../../platform/plumbing/read-at-most';
 import { EtcdMaintenance } from '../../reconcile/ports/etcd-maintenance';
 import type { ConfiguredTarget } from '../../reconcile/ports/talos-machines';
@@ -17,7 +18,7 @@ import {
 import { readEtcdCounters } from '../monitoring/read-counters';
 import { commandFailure } from './connection/call-failures';
 import type { ClientIdentities } from './connection/client-identities';
-import { TalosConnection, unary } from './connection/talos-connection';
+import { TalosConnection } from './connection/talos-connection';
 
 const CALL_MS = 15_000;
 /** The timeout for calls that rewrite the etcd database. */

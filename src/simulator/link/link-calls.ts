@@ -1,5 +1,6 @@
-import { Client, credentials, Metadata, type ChannelCredentials, type MethodDefinition } from '@grpc/grpc-js';
+import { Client, credentials, type ChannelCredentials, type Metadata } from '@grpc/grpc-js';
 import { createTls } from '../../platform/network/grpc-tls';
+import { unary, type UnaryMethod } from '../../platform/plumbing/grpc-unary';
 import type { Machine } from '../machine/machine-environment';
 import { pause, unlessAborted } from '../machine/notifier';
 
@@ -13,22 +14,10 @@ export function dial({ protocol, host }: URL, tls: ChannelCredentials = createTl
 
 export const call = <Q, R>(
   client: Client,
-  method: MethodDefinition<Q, R>,
+  method: UnaryMethod<Q, R>,
   request: Q,
-  metadata = new Metadata(),
-): Promise<R> =>
-  new Promise((resolve, reject) => {
-    const { path, requestSerialize, responseDeserialize } = method;
-    client.makeUnaryRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      request,
-      metadata,
-      { deadline: Date.now() + TIMEOUT_MS },
-      (error, response) => (error === null ? resolve(response as R) : reject(error)),
-    );
-  });
+  metadata?: Metadata,
+): Promise<R> => unary(client, method, request, Date.now() + TIMEOUT_MS, { metadata });
 
 /** Makes one call, then closes the client. */
 export const callOnce: typeof call = (client, ...rest) => call(client, ...rest).finally(() => client.close());

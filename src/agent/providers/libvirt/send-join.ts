@@ -3,8 +3,11 @@ import {
   ApplyConfigurationRequest,
   ApplyConfigurationRequest_Mode,
   MachineServiceClient,
+  MachineServiceService,
 } from '../../../generated/proto/talos/machine/machine';
+import { unary } from '../../../platform/plumbing/grpc-unary';
 import { ProviderError, type JoinConfiguration } from '../../sdk/infra-provider';
+import { statusOf } from '../../sdk/provider-connection';
 
 const TIMEOUT_MS = 30_000;
 const PROBE_MS = 2_000;
@@ -31,24 +34,19 @@ export function lacksJoin(endpoint: string): Promise<boolean> {
 }
 
 /** Sends the link documents to a machine in maintenance mode. It stays in that mode, and forgets them when it reboots. */
-export function sendJoin(endpoint: string, { configDocuments }: JoinConfiguration): Promise<void> {
+export async function sendJoin(endpoint: string, { configDocuments }: JoinConfiguration): Promise<void> {
   const client = maintenanceClient(endpoint);
   const request = ApplyConfigurationRequest.create({
     data: Buffer.from(configDocuments),
     mode: ApplyConfigurationRequest_Mode.AUTO,
   });
-  return new Promise((resolve, reject) => {
-    client.applyConfiguration(request, new Metadata(), { deadline: Date.now() + TIMEOUT_MS }, (error) => {
-      client.close();
-      // Talos quotes config values in its errors, and these include a token.
-      return error === null
-        ? resolve()
-        : reject(
-            new ProviderError(
-              'DEPENDENCY',
-              `cannot send the join configuration to ${endpoint} (gRPC status ${error.code})`,
-            ),
-          );
-    });
-  });
+  try {
+    await unary(client, MachineServiceService.applyConfiguration, request, Date.now() + TIMEOUT_MS);
+  } catch (error) {
+    // Talos quotes config values in its errors, and these include a token.
+    const message = `cannot send the join configuration to ${endpoint} (gRPC status ${statusOf(error)})`;
+    throw new ProviderError('DEPENDENCY', message);
+  } finally {
+    client.close();
+  }
 }

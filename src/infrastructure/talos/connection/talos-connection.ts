@@ -4,12 +4,10 @@ import {
   type Client,
   InterceptingCall,
   logVerbosity,
-  Metadata,
   setLogVerbosity,
   status,
   type ChannelOptions,
   type Interceptor,
-  type MethodDefinition,
 } from '@grpc/grpc-js';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
@@ -19,6 +17,7 @@ import { ImageServiceClient, LifecycleServiceClient } from '../../../generated/p
 import { MachineServiceClient } from '../../../generated/proto/talos/machine/machine';
 import { drillMode } from '../../../platform/drill-mode';
 import { linkProxyFor, splitEndpoint } from '../../../platform/network/machine-dialer';
+import type { UnaryMethod } from '../../../platform/plumbing/grpc-unary';
 
 /** Talos's message size limit in both directions. */
 export const MESSAGE_BYTES = 32 * 1024 * 1024;
@@ -99,11 +98,6 @@ const cancelOn =
     return call;
   };
 
-export type UnaryMethod<Req, Res> = Pick<
-  MethodDefinition<Req, Res>,
-  'path' | 'requestSerialize' | 'responseDeserialize'
->;
-
 export class TalosConnection {
   readonly machine: MachineServiceClient;
   readonly state: StateClient;
@@ -169,29 +163,6 @@ export class TalosConnection {
   close(): void {
     this.channel.close();
   }
-}
-
-/** Rejects with gRPC's ServiceError, or DEADLINE_EXCEEDED at `deadline` (Unix milliseconds). */
-export function unary<Req, Res>(
-  client: Client,
-  method: UnaryMethod<Req, Res>,
-  request: Req,
-  deadline: number,
-): Promise<Res> {
-  const { path, requestSerialize, responseDeserialize } = method;
-  return new Promise((resolve, reject) => {
-    const done = (error: Error | null, response?: Res): void =>
-      error === null ? resolve(response as Res) : reject(error);
-    client.makeUnaryRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      request,
-      new Metadata(),
-      { deadline },
-      done,
-    );
-  });
 }
 
 /** Reads a response stream to its end, or cancels it once it exceeds `maxBytes`. */

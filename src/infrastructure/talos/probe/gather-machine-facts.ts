@@ -13,6 +13,7 @@ import {
   type ServiceInfo,
   type EtcdMemberAlarm,
 } from '../../../generated/proto/talos/machine/machine';
+import { unary } from '../../../platform/plumbing/grpc-unary';
 import type { TalosTarget } from '../../../reconcile/ports/talos-machines';
 import { kubeletSpec, staticPods } from './gather-components';
 import { inspectBootPartition } from './inspect-boot-partition';
@@ -23,7 +24,7 @@ import { failedVolumes, waitingServices } from './read-waits';
 import { listResources, parseSpec, readResource } from '../read-resource';
 import { schematicFacts } from '../read-running-image';
 import { readFile } from '../read-file';
-import { unary, type TalosConnection } from '../connection/talos-connection';
+import type { TalosConnection } from '../connection/talos-connection';
 import { isKonnectivityKilled, withoutExcusedPods } from './excuse-static-pods';
 
 const MachineStatus = z.object({

@@ -2,7 +2,8 @@
 import { AUTOSCALER } from '../../../domain/autoscaling/autoscaler-pod';
 import { ContainerDriver } from '../../../generated/proto/talos/common/common';
 import { MachineServiceService, type ContainerInfo } from '../../../generated/proto/talos/machine/machine';
-import { unary, type TalosConnection } from '../connection/talos-connection';
+import { unary } from '../../../platform/plumbing/grpc-unary';
+import type { TalosConnection } from '../connection/talos-connection';
 
 export const KUBERNETES = { namespace: 'k8s.io', driver: ContainerDriver.CRI };
 export const RUNNING = 'CONTAINER_RUNNING';

@@ -3,8 +3,9 @@ import { diskSpaceOf } from '../../../domain/machines/disk-space';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { HOUR_MS } from '../../../domain/shared/units';
 import { MachineServiceService } from '../../../generated/proto/talos/machine/machine';
+import { unary } from '../../../platform/plumbing/grpc-unary';
 import { isServiceError } from '../connection/call-failures';
-import { unary, type TalosConnection } from '../connection/talos-connection';
+import type { TalosConnection } from '../connection/talos-connection';
 
 /**
  * The call covers every mount, so a pod's dead network volume can make it hang. It therefore gets only half of the time,

@@ -5,7 +5,8 @@
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { StateService } from '../../../generated/proto/talos/cosi/state';
 import { MachineServiceService } from '../../../generated/proto/talos/machine/machine';
-import { collect, unary, type TalosConnection } from '../connection/talos-connection';
+import { unary } from '../../../platform/plumbing/grpc-unary';
+import { collect, type TalosConnection } from '../connection/talos-connection';
 import { LONG_LIST_BYTES } from '../read-resource';
 
 const KEPT_KILLS = 5;
