@@ -5,6 +5,7 @@ import {
   type LeaseStateResponse,
 } from '../../generated/proto/quorate/provider/v1/provider';
 import type { UnaryMethod } from '../../platform/plumbing/grpc-unary';
+import { oneAtATime } from '../../platform/plumbing/one-at-a-time';
 import type { AgentSession } from './agent-session';
 import { BackOff } from './back-off';
 import type { JoinSigning, ProviderState } from './infra-provider';
@@ -27,7 +28,7 @@ export class HeldState implements ProviderState {
   private durationMs = 0;
   private expiry: NodeJS.Timeout | undefined;
   private sequence = 0;
-  private writes: Promise<unknown> = Promise.resolve();
+  private readonly inTurn = oneAtATime();
 
   /** After `stop` the provider is told to finish, and can still write until `release`. */
   constructor(
@@ -61,11 +62,9 @@ export class HeldState implements ProviderState {
     this.sequence += 1;
     const { fencingToken, sequence } = this;
     const request = { fencingToken, sequence, key, value: value && Buffer.from(value) };
-    const written = this.writes.then(async () => {
+    return this.inTurn(async () => {
       await this.retry(signal, () => this.call(ProviderServiceService.writeState, request, signal));
     });
-    this.writes = written.catch(() => undefined);
-    return written;
   }
 
   /** Never rejects: a lease that is not released expires. */

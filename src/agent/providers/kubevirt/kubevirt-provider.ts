@@ -1,4 +1,5 @@
 /** KubeVirt machines in one namespace. Names follow from the request ID, and all state is in the objects. */
+import { oneAtATime } from '../../../platform/plumbing/one-at-a-time';
 import { acceptsConnections } from '../../../platform/plumbing/sockets';
 import {
   ProviderError,
@@ -58,7 +59,8 @@ export class KubeVirtProvider implements InfraProvider {
   private readonly selector: string;
   /** Until the server has answered, the agent claims no more than strict isolation would. */
   private isStrict = true;
-  private changing: Promise<unknown> = Promise.resolve();
+  /** One change at a time, so that each choice of a zone and each budget counts the machines before it. */
+  private readonly inTurn = oneAtATime();
 
   constructor(private readonly options: KubeVirtProviderOptions) {
     this.client = new NamespaceClient(options.namespace, options.kubeconfigFile);
@@ -162,13 +164,6 @@ export class KubeVirtProvider implements InfraProvider {
 
   private get deleteLimitMs(): number {
     return this.options.deleteLimitMs ?? DELETE_LIMIT_MS;
-  }
-
-  /** One change at a time, so that each choice of a zone and each budget counts the machines before it. */
-  private inTurn(change: () => Promise<void>): Promise<void> {
-    const done = this.changing.then(change);
-    this.changing = done.catch(() => undefined);
-    return done;
   }
 
   private async zoneFor(

@@ -2,6 +2,7 @@
  * KVM machines on the agent's own host, managed with `virsh`. A machine's UUID is its request ID, and its file names and MAC
  * address derive from it. So a partly created machine is found again without stored state.
  */
+import { oneAtATime } from '../../../platform/plumbing/one-at-a-time';
 import { acceptsConnections } from '../../../platform/plumbing/sockets';
 import {
   ProviderError,
@@ -62,7 +63,7 @@ export class LibvirtProvider implements InfraProvider {
   private readonly files: MachineFiles;
   private readonly reserve: MemoryReserve;
   /** Serializes this agent's capacity checks and allocation. */
-  private making: Promise<unknown> = Promise.resolve();
+  private readonly inTurn = oneAtATime();
 
   constructor(private readonly options: LibvirtProviderOptions) {
     this.host = new LibvirtHost(options.virsh, options.network);
@@ -79,9 +80,7 @@ export class LibvirtProvider implements InfraProvider {
     const imageFile = await this.options.images.take(request.schematicId, request.talosVersion);
     throwIfAborted(signal);
     await progress('create-machine', 2, STEPS, 'Creating the machine', ref);
-    const made = this.making.then(() => this.make(ref, request, imageFile, signal));
-    this.making = made.catch(() => undefined);
-    await made;
+    await this.inTurn(() => this.make(ref, request, imageFile, signal));
     await progress('boot', 3, STEPS, 'Waiting for the machine to boot', ref);
     const address = await this.waitForBoot(ref, request.id, signal);
     await this.keepAddress(request.id, address, signal);

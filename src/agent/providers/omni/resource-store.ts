@@ -1,5 +1,6 @@
 /** The bridge's resources. A change becomes visible only after the server has stored it. */
 import { Event_Type, Resource, type Event } from '../../../generated/proto/talos/cosi/state';
+import { oneAtATime } from '../../../platform/plumbing/one-at-a-time';
 import type { ProviderState } from '../../sdk/infra-provider';
 import { isDurable, isOfKind, type Kind, type Pointer, type StoredResource } from './resource-kinds';
 
@@ -8,7 +9,7 @@ const keyOf = ({ namespace, type, id }: Pointer): string => `${namespace}/${type
 export class ResourceStore {
   private readonly resources = new Map<string, StoredResource>();
   private readonly watchers = new Set<{ kind: Kind; notify: (event: Event) => void }>();
-  private changes: Promise<unknown> = Promise.resolve();
+  private readonly inTurn = oneAtATime();
 
   constructor(private readonly state: Pick<ProviderState, 'entries' | 'write'>) {
     for (const [key, value] of state.entries) {
@@ -39,13 +40,11 @@ export class ResourceStore {
     pointer: Pointer,
     change: (current: StoredResource | undefined) => StoredResource | undefined,
   ): Promise<StoredResource | undefined> {
-    const changed = this.changes.then(() => {
+    return this.inTurn(() => {
       const old = this.get(pointer);
       const next = change(old);
       return next === old ? old : this.commit(pointer, old, next && withNextVersion(next, old));
     });
-    this.changes = changed.catch(() => undefined);
-    return changed;
   }
 
   private async commit(

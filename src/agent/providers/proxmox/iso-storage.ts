@@ -1,4 +1,5 @@
 /** The ISO storage: Talos images, which stay as a cache, and join ISOs, which contain a secret. */
+import { oneAtATime } from '../../../platform/plumbing/one-at-a-time';
 import { ProviderError, type JoinConfiguration, type WorkRequest } from '../../sdk/infra-provider';
 import { writeIso } from './iso9660';
 import { ProxmoxError, type ProxmoxApi } from './proxmox-api';
@@ -26,7 +27,7 @@ interface Content {
 
 export class IsoStorage {
   /** The last download of each image to each host. */
-  private readonly downloads = new Map<string, Promise<unknown>>();
+  private readonly downloads = new Map<string, ReturnType<typeof oneAtATime>>();
 
   constructor(private readonly options: SiteOptions) {}
 
@@ -38,14 +39,9 @@ export class IsoStorage {
     const url = `${this.options.imageFactory}/image/${schematic}/v${version}/nocloud-amd64.iso`;
     const filename = `talos-${version}-${schematic}-nocloud-amd64.iso`.replace(/[^-\w.]/g, '_');
     const key = `${host}/${filename}`;
-    const done = (this.downloads.get(key) ?? Promise.resolve()).then(() =>
-      this.download(api, host, url, filename),
-    );
-    this.downloads.set(
-      key,
-      done.catch(() => undefined),
-    );
-    return done;
+    const inTurn = this.downloads.get(key) ?? oneAtATime();
+    this.downloads.set(key, inTurn);
+    return inTurn(() => this.download(api, host, url, filename));
   }
 
   /** Uploads the machine's nocloud data, replacing any earlier copy, and returns its volume ID. */

@@ -1,5 +1,6 @@
 /** Linked machines in one resource pool of a Proxmox VE cluster. All state is in the VMs. */
 import { isIPv4 } from 'node:net';
+import { oneAtATime } from '../../../platform/plumbing/one-at-a-time';
 import {
   ProviderError,
   type BaseProvider,
@@ -80,7 +81,8 @@ export class ProxmoxProvider implements BaseProvider {
   private readonly egress: SiteEgress;
   /** The service addresses in Quorate's latest answer. */
   private assigned: readonly string[] = [];
-  private changing: Promise<unknown> = Promise.resolve();
+  /** One change at a time, so that each placement and each firewall counts the machines before it. */
+  private readonly inTurn = oneAtATime();
 
   constructor(
     private readonly options: ProxmoxProviderOptions,
@@ -287,13 +289,6 @@ export class ProxmoxProvider implements BaseProvider {
       const message = `${machineRef} was created by another type of provider, or with a different AGENT_SITE`;
       throw new ProviderError('DEPENDENCY', message);
     }
-  }
-
-  /** One change at a time, so that each placement and each firewall counts the machines before it. */
-  private inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const done = this.changing.then(change);
-    this.changing = done.catch(() => undefined);
-    return done;
   }
 
   private describe(uuid: string, { host }: VmPlace, config: VmConfig): InventoryMachine {
