@@ -3,6 +3,7 @@
  * outages, revoked leases and unknown certificates.
  */
 import { Server, ServerCredentials, status, type handleUnaryCall, type ServerUnaryCall } from '@grpc/grpc-js';
+import { promisify } from 'node:util';
 import {
   Action,
   type Capacity,
@@ -15,6 +16,7 @@ import {
   type ReportProgressRequest,
 } from '../../generated/proto/quorate/provider/v1/provider';
 import { serveUnary } from '../../platform/serve-unary';
+import { pause } from '../sdk/wait';
 import { LocalAddresses } from './local-addresses';
 import { LocalAuthority, type ServerPair } from './local-authority';
 import { LocalCertificates } from './local-certificates';
@@ -90,7 +92,7 @@ export class LocalProviderService {
   beforeRenewJoin: () => Promise<void> = () => Promise.resolve();
   port = 0;
   private readonly asked = new Map<string, Asked>();
-  private readonly waiting = new Set<() => void>();
+  private changed = new AbortController();
   private server: Server | undefined;
 
   private constructor(
@@ -123,11 +125,7 @@ export class LocalProviderService {
       this.implementation(),
     );
     this.server = server;
-    this.port = await new Promise<number>((resolve, reject) => {
-      server.bindAsync(`127.0.0.1:${this.port}`, credentials, (error, port) =>
-        error === null ? resolve(port) : reject(error),
-      );
-    });
+    this.port = await promisify(server.bindAsync.bind(server))(`127.0.0.1:${this.port}`, credentials);
   }
 
   goAway(): void {
@@ -196,7 +194,8 @@ export class LocalProviderService {
   }
 
   private wake(): void {
-    this.waiting.forEach((wake) => wake());
+    this.changed.abort();
+    this.changed = new AbortController();
   }
 
   private find(requestId: string): Asked {
@@ -289,15 +288,7 @@ export class LocalProviderService {
   ): Promise<PendingWork[]> {
     const until = Date.now() + waitSeconds * 1000;
     while (this.claimable().length === 0 && Date.now() < until && !call.cancelled) {
-      await new Promise<void>((resolve) => {
-        const wake = (): void => {
-          clearTimeout(timer);
-          this.waiting.delete(wake);
-          resolve();
-        };
-        const timer = setTimeout(wake, Math.min(POLL_MS, until - Date.now()));
-        this.waiting.add(wake);
-      });
+      await pause(Math.min(POLL_MS, until - Date.now()), this.changed.signal);
     }
     return this.claimable()
       .slice(0, Math.max(1, most))

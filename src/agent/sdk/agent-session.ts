@@ -100,19 +100,12 @@ export class AgentSession {
   }
 
   private async renew(standing: Standing): Promise<void> {
-    const { agentName, signal, log, store } = this.options;
+    const { signal, log, store } = this.options;
     throwIfAborted(signal);
     if (this.live !== standing) {
       return;
     }
-    const { keyPem, certificateRequestPem } = await createCertificateRequest(agentName);
-    const answer = await this.call(
-      ProviderServiceService.renewCertificate,
-      { certificateRequestPem },
-      this.limits(),
-    );
-    const { certificatePem, caPem } = answer;
-    const identity = { ...standing.identity, keyPem, certificatePem, caPem };
+    const identity = await this.requestRenewal(standing.identity, this);
     await store.save(identity);
     if (this.live === standing) {
       this.standing = this.connect(identity);
@@ -192,15 +185,9 @@ export class AgentSession {
     if (identityProblem(former, trusted) !== undefined) {
       return undefined;
     }
-    const { keyPem, certificateRequestPem } = await createCertificateRequest(this.options.agentName);
     const connection = new ProviderConnection(this.options.endpoint, trusted, former);
     try {
-      const { certificatePem, caPem } = await connection.call(
-        ProviderServiceService.renewCertificate,
-        { certificateRequestPem },
-        this.limits(),
-      );
-      return { ...former, keyPem, certificatePem, caPem };
+      return await this.requestRenewal(former, connection);
     } catch (error) {
       if (statusOf(error) === status.UNAUTHENTICATED) {
         return undefined;
@@ -209,6 +196,20 @@ export class AgentSession {
     } finally {
       connection.retire();
     }
+  }
+
+  private async requestRenewal(
+    former: AgentIdentity,
+    via: Pick<ProviderConnection, 'call'>,
+  ): Promise<AgentIdentity> {
+    const { keyPem, certificateRequestPem } = await createCertificateRequest(this.options.agentName);
+    const { renewCertificate } = ProviderServiceService;
+    const { certificatePem, caPem } = await via.call(
+      renewCertificate,
+      { certificateRequestPem },
+      this.limits(),
+    );
+    return { ...former, keyPem, certificatePem, caPem };
   }
 
   private async registerOnce(): Promise<AgentIdentity> {

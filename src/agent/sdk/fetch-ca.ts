@@ -2,7 +2,8 @@
  * Fetches the server's CA and trusts it on first use, as SSH does. That server receives the join token. Over http:// only
  * the network prevents impersonation.
  */
-import { mkdir, rename, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { checkUrlPort } from '../../domain/shared/blocked-ports';
 import { certificatesOf } from './agent-identity';
@@ -35,11 +36,11 @@ export async function fetchCa({
   backOff = new BackOff({ firstMs: 500, maxMs: 10_000 }),
 }: CaSource): Promise<void> {
   const blocked = checkUrlPort('AGENT_CA_URL', caUrl);
-  if (blocked !== undefined && !(await exists(caFile))) {
+  if (blocked !== undefined && !existsSync(caFile)) {
     throw new SettingsError(`the agent cannot start:\n  ${blocked}, or set AGENT_CA_FILE instead`);
   }
   let said = '';
-  while (!signal.aborted && !(await exists(caFile))) {
+  while (!signal.aborted && !existsSync(caFile)) {
     try {
       const pem = await read(caUrl, signal);
       await keep(caFile, pem);
@@ -79,9 +80,3 @@ async function keep(file: string, pem: string): Promise<void> {
   await writeFile(next, pem);
   await rename(next, file);
 }
-
-const exists = (file: string): Promise<boolean> =>
-  stat(file).then(
-    () => true,
-    () => false,
-  );

@@ -1,4 +1,5 @@
 import { BlockList, isIP } from 'node:net';
+import type { Reader } from '../../sdk/agent-settings';
 
 export interface KubeVirtOptions {
   readonly kind: 'kubevirt';
@@ -27,11 +28,6 @@ export interface KubeVirtOptions {
 
 type Check = (value: string) => boolean;
 
-interface Variables {
-  optional(key: string, otherwise: string, is: Check, expected: string): string;
-  required(key: string, is: Check, expected: string): string;
-}
-
 const isName: Check = (value) => /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/.test(value);
 const isLabelValue: Check = (value) => /^[a-z0-9]([-\w.]{0,61}[a-z0-9])?$/i.test(value);
 const split = (value: string): string[] => value.split(/[\s,]+/).filter(Boolean);
@@ -55,7 +51,7 @@ const isOutsideGuests: Check = (value) =>
   isIP(value) === 6 || (isIP(value) === 4 && !GUEST_RANGES.check(value));
 
 /** By default guests use the host cluster's DNS only if the agent sees that its Service range is not theirs. */
-function readNameservers(env: Variables): string[] {
+function readNameservers(env: Reader): string[] {
   const hostService = env.optional('KUBERNETES_SERVICE_HOST', '', () => true, '');
   const value = env.optional(
     'KUBEVIRT_NAMESERVERS',
@@ -67,7 +63,7 @@ function readNameservers(env: Variables): string[] {
   return value === HOST_DNS ? [] : split(value);
 }
 
-export function readKubeVirtOptions(env: Variables, imageFactory: string): KubeVirtOptions {
+export function readKubeVirtOptions(env: Reader, imageFactory: string): KubeVirtOptions {
   const list = (key: string, is: Check, items: string): string[] =>
     split(env.optional(key, '', (value) => split(value).every(is), `comma-separated ${items}`));
   const oneOf = (key: string, otherwise: string, ...choices: string[]): string =>

@@ -1,6 +1,6 @@
 /** Downloads Talos boot images from an Image Factory, and caches them next to the disks. */
-import { createWriteStream } from 'node:fs';
-import { access, rename, rm } from 'node:fs/promises';
+import { createWriteStream, existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -33,11 +33,7 @@ export class TalosImages {
   async take(schematicId: string, talosVersion: string): Promise<string> {
     const [schematic, version] = [schematicId, talosVersion].map(encodeURIComponent);
     const file = path.join(this.directory, `talos-${version}-${schematic}.iso`);
-    const isThere = await access(file).then(
-      () => true,
-      () => false,
-    );
-    if (isThere) {
+    if (existsSync(file)) {
       return file;
     }
     // Machines share the download. It continues after a lost lease, because the next attempt needs it.
