@@ -43,7 +43,6 @@ export interface TalosProxyOptions {
   readonly certificate: () => Promise<CertificateWithKey>;
   readonly onFault: (what: string, error: unknown) => void;
   readonly maxConnections?: number;
-  readonly callsPerTenant?: number;
 }
 
 const MAX_CONNECTIONS = 5_000;
@@ -82,7 +81,7 @@ export class TalosProxy {
   constructor(private readonly options: TalosProxyOptions) {
     this.certificate = new ServerCertificate(options);
     this.calls = new OpenCalls({
-      perTenant: options.callsPerTenant ?? CALLS_PER_TENANT,
+      perTenant: CALLS_PER_TENANT,
       confirm: (credential, tokenId) => options.admission.confirm(credential, tokenId),
       refuse: (answer, error) => this.refuse(answer, error),
     });

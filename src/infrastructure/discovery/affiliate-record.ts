@@ -1,8 +1,6 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
-import { createDecipheriv } from 'node:crypto';
+import { openBox } from '../../platform/sealed-box';
 
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
 /** Field numbers of `sidero.discovery.client.Affiliate`. */
 const NODE_ID = 1;
 const HOSTNAME = 3;
@@ -18,19 +16,10 @@ export interface AffiliateRecord {
  */
 export function openAffiliateRecord(data: Uint8Array, secret: string): AffiliateRecord {
   try {
-    return decode(decrypt(data, Buffer.from(secret, 'base64')));
+    return decode(openBox(Buffer.from(secret, 'base64'), data, Buffer.alloc(0)));
   } catch {
     return {};
   }
-}
-
-function decrypt(data: Uint8Array, key: Uint8Array): Uint8Array {
-  const end = data.length - TAG_BYTES;
-  const decipher = createDecipheriv('aes-256-gcm', key, data.subarray(0, NONCE_BYTES), {
-    authTagLength: TAG_BYTES,
-  });
-  decipher.setAuthTag(data.subarray(end));
-  return Buffer.concat([decipher.update(data.subarray(NONCE_BYTES, end)), decipher.final()]);
 }
 
 function decode(plain: Uint8Array): AffiliateRecord {

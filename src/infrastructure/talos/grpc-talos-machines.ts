@@ -43,7 +43,6 @@ import { rollBack } from './roll-back-talos';
 export interface GrpcTalosMachinesOptions {
   readonly identities: ClientIdentities;
   readonly probeTimeoutMs?: number;
-  readonly upgradeTimeoutMs?: number;
 }
 
 const PROBE_TIMEOUT_MS = 5_000;
@@ -64,31 +63,31 @@ export class GrpcTalosMachines extends TalosMachines {
   }
 
   listDisks(target: TalosTarget, mode: ConfigMode): Promise<readonly MachineDisk[]> {
-    return this.command(target, (connection) => listDisks(connection, this.commandDeadline()), mode);
+    return this.command(target, listDisks, mode);
   }
 
   readRunningImage(target: TalosTarget, mode: ConfigMode): Promise<RunningImage> {
-    return this.command(target, (connection) => readRunningImage(connection, this.commandDeadline()), mode);
+    return this.command(target, readRunningImage, mode);
   }
 
   applyConfig(target: TalosTarget, yaml: string, mode: ConfigMode): Promise<ConfigVerdict> {
     return this.command(
       target,
-      (connection) => applyConfig(connection, yaml, mode, this.commandDeadline()),
+      (connection, deadline) => applyConfig(connection, yaml, mode, deadline),
       mode,
     );
   }
 
   stageConfig(target: ConfiguredTarget, yaml: string): Promise<void> {
-    return this.command(target, (connection) => stageConfig(connection, yaml, this.commandDeadline()));
+    return this.command(target, (connection, deadline) => stageConfig(connection, yaml, deadline));
   }
 
   readConfig(target: ConfiguredTarget): Promise<string> {
-    return this.command(target, (connection) => readConfig(connection, this.commandDeadline()));
+    return this.command(target, readConfig);
   }
 
   readLog(target: ConfiguredTarget, source: LogSource): Promise<string> {
-    return this.command(target, (connection) => readLog(connection, source, this.commandDeadline()));
+    return this.command(target, (connection, deadline) => readLog(connection, source, deadline));
   }
 
   async bootstrap(
@@ -118,7 +117,7 @@ export class GrpcTalosMachines extends TalosMachines {
     { image, installer, imageStore, beforeReboot, mode, ...call }: TalosUpgrade,
   ): Promise<void> {
     refuseIllegalUpgrade(call);
-    const deadline = Date.now() + (this.options.upgradeTimeoutMs ?? UPGRADE_TIMEOUT_MS);
+    const deadline = Date.now() + UPGRADE_TIMEOUT_MS;
     const { observed } = call;
     const send = async (connection: TalosConnection): Promise<void> => {
       if (!talosHas('lifecycleService', observed)) {
@@ -141,11 +140,11 @@ export class GrpcTalosMachines extends TalosMachines {
   }
 
   rollBack(target: ConfiguredTarget, call: TalosRollbackCall): Promise<void> {
-    return this.command(target, (connection) => rollBack(connection, call, this.commandDeadline()));
+    return this.command(target, (connection, deadline) => rollBack(connection, call, deadline));
   }
 
   bootstrapManifests(target: ConfiguredTarget): Promise<readonly KubernetesObject[]> {
-    return this.command(target, (connection) => listBootstrapManifests(connection, this.commandDeadline()));
+    return this.command(target, listBootstrapManifests);
   }
 
   async restartKubelet(target: ConfiguredTarget): Promise<void> {
@@ -160,24 +159,22 @@ export class GrpcTalosMachines extends TalosMachines {
   }
 
   restartContainer(target: ConfiguredTarget, container: PodContainer): Promise<void> {
-    return this.command(target, (connection) =>
-      restartContainer(connection, container, this.commandDeadline()),
-    );
+    return this.command(target, (connection, deadline) => restartContainer(connection, container, deadline));
   }
 
   reboot(target: ConfiguredTarget): Promise<void> {
-    return this.command(target, (connection) => reboot(connection, this.commandDeadline()));
+    return this.command(target, reboot);
   }
 
   async shutDown(target: ConfiguredTarget): Promise<void> {
-    await this.command(target, ({ machine }) =>
-      unary(machine, MachineServiceService.shutdown, { force: true }, this.commandDeadline()),
+    await this.command(target, ({ machine }, deadline) =>
+      unary(machine, MachineServiceService.shutdown, { force: true }, deadline),
     );
   }
 
   async forfeitLeadership(target: ConfiguredTarget): Promise<void> {
-    await this.command(target, ({ machine }) =>
-      unary(machine, MachineServiceService.etcdForfeitLeadership, {}, this.commandDeadline()),
+    await this.command(target, ({ machine }, deadline) =>
+      unary(machine, MachineServiceService.etcdForfeitLeadership, {}, deadline),
     );
   }
 
@@ -205,7 +202,7 @@ export class GrpcTalosMachines extends TalosMachines {
     talosVersion: string,
     images: readonly MachineImage[],
   ): Promise<void> {
-    const deadline = Date.now() + (this.options.upgradeTimeoutMs ?? UPGRADE_TIMEOUT_MS);
+    const deadline = Date.now() + UPGRADE_TIMEOUT_MS;
     for (const one of images) {
       await this.withIdentity(target, (connection) =>
         pullImage(connection, talosVersion, one, deadline),
@@ -229,8 +226,7 @@ export class GrpcTalosMachines extends TalosMachines {
       userDisksToWipe: [],
       mode: ResetRequest_WipeMode.ALL,
     };
-    await this.command(target, async (connection) => {
-      const deadline = this.commandDeadline();
+    await this.command(target, async (connection, deadline) => {
       const dedicated = await listDedicatedVolumes(connection, deadline);
       // Wipe dedicated volumes first: once STATE is wiped, an interrupted reset cannot be sent again.
       const labels = [...wipeIfDedicated.filter((label) => dedicated.includes(label)), ...wipeLabels];
@@ -252,13 +248,14 @@ export class GrpcTalosMachines extends TalosMachines {
   /** Makes a call and translates its failure. A machine in maintenance mode is called without a client certificate. */
   private async command<T>(
     target: TalosTarget,
-    call: (connection: TalosConnection) => Promise<T>,
+    call: (connection: TalosConnection, deadline: number) => Promise<T>,
     mode?: ConfigMode,
   ): Promise<T> {
+    const send = (connection: TalosConnection): Promise<T> => call(connection, this.commandDeadline());
     try {
       return await (mode === 'maintenance'
-        ? this.withoutIdentity(target, call)
-        : this.withIdentity(target, call));
+        ? this.withoutIdentity(target, send)
+        : this.withIdentity(target, send));
     } catch (error) {
       throw commandFailure(error);
     }
@@ -282,13 +279,10 @@ export class GrpcTalosMachines extends TalosMachines {
     target: TalosTarget,
     call: (connection: TalosConnection) => Promise<T>,
   ): Promise<T> {
-    const connection = TalosConnection.unauthenticated(target.talosEndpoint);
-    try {
+    return TalosConnection.unauthenticated(target.talosEndpoint).closeAfter(async (connection) => {
       await verifyMachine(connection, target, this.commandDeadline());
-      return await call(connection);
-    } finally {
-      connection.close();
-    }
+      return call(connection);
+    });
   }
 
   private commandDeadline(timeoutMs: number = COMMAND_TIMEOUT_MS): number {

@@ -19,11 +19,8 @@ export class TalosComponentLogs extends ComponentLogs {
     signal: AbortSignal,
   ): Promise<string> {
     const { talos } = await this.credentials.of(plane);
-    const connection = TalosConnection.authenticated(talosEndpoint, talos, signal);
-    try {
-      return await readLog(connection, { component, nodeName }, Date.now() + READ_MS, lines);
-    } finally {
-      connection.close();
-    }
+    return TalosConnection.authenticated(talosEndpoint, talos, signal).closeAfter((connection) =>
+      readLog(connection, { component, nodeName }, Date.now() + READ_MS, lines),
+    );
   }
 }

@@ -114,11 +114,9 @@ export class TalosEtcdMaintenance extends EtcdMaintenance {
       await this.identities.talosAdmin(secrets),
     );
     try {
-      await call(connection);
+      await connection.closeAfter(call);
     } catch (error) {
       throw commandFailure(error);
-    } finally {
-      connection.close();
     }
   }
 }

@@ -150,13 +150,16 @@ export class TalosConnection {
   }
 
   /** A second connection for the rare calls that return whole configs or manifests. gRPC's limit is per connection. */
-  async withLargeResponses<T>(work: (connection: TalosConnection) => Promise<T>): Promise<T> {
+  withLargeResponses<T>(work: (connection: TalosConnection) => Promise<T>): Promise<T> {
     const options = { ...this.route.options, 'grpc.max_receive_message_length': MESSAGE_BYTES };
-    const large = new TalosConnection(this.endpoint, this.credentials, { ...this.route, options });
+    return new TalosConnection(this.endpoint, this.credentials, { ...this.route, options }).closeAfter(work);
+  }
+
+  async closeAfter<T>(work: (connection: TalosConnection) => Promise<T>): Promise<T> {
     try {
-      return await work(large);
+      return await work(this);
     } finally {
-      large.close();
+      this.close();
     }
   }
 

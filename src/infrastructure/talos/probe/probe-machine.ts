@@ -246,8 +246,7 @@ async function maintenanceFacts(
   endpoint: string,
   deadline: number,
 ): Promise<{ readonly facts: MachineFacts; readonly isComplete: boolean }> {
-  const connection = TalosConnection.unauthenticated(endpoint);
-  try {
+  return TalosConnection.unauthenticated(endpoint).closeAfter(async (connection) => {
     const parts = [machineStatus, maintenanceVersion, schematicFacts, systemDisk, hardware].map((ask) =>
       ask(connection, deadline),
     );
@@ -262,9 +261,7 @@ async function maintenanceFacts(
       ) as MachineFacts,
       isComplete: !answers.includes(undefined),
     };
-  } finally {
-    connection.close();
-  }
+  });
 }
 
 function withoutOwnership({ isOurs: _, ...facts }: OutsideView, error: string): MachineFacts {
