@@ -60,11 +60,6 @@ export class EngineChooser implements EtcdEngine {
     return engine.recover(seat, snapshotFile);
   }
 
-  /** Both engines remove the data directory. */
-  wipe(seat: EtcdSeat): Promise<void> {
-    return this.modelled.wipe(seat);
-  }
-
   async close(): Promise<void> {
     await Promise.all([this.real?.close(), this.modelled.close()]);
   }

@@ -72,7 +72,6 @@ export interface EtcdEngine {
   restart(seat: EtcdSeat): Promise<RunningEtcdMember>;
   /** Creates a one-member cluster from a verified snapshot. */
   recover(seat: EtcdSeat, snapshotFile: string): Promise<RunningEtcdMember>;
-  wipe(seat: EtcdSeat): Promise<void>;
   close(): Promise<void>;
 }
 

@@ -46,10 +46,6 @@ export class ModelledCluster {
     this.term = saved.term;
   }
 
-  get runningCount(): number {
-    return this.running.size;
-  }
-
   list(): EtcdMemberInfo[] {
     return this.members.map((member) => ({
       id: BigInt(member.id),
@@ -58,10 +54,6 @@ export class ModelledCluster {
       clientUrls: member.clientUrl === '' ? [] : [member.clientUrl],
       isLearner: member.isLearner,
     }));
-  }
-
-  isMember(id: bigint): boolean {
-    return this.find(id) !== undefined;
   }
 
   isLearner(id: bigint): boolean {

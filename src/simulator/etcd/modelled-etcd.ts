@@ -1,6 +1,6 @@
 /** An in-memory etcd model for each cluster, shared by this process's machines. */
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import {
   clientUrl,
@@ -58,10 +58,6 @@ export class ModelledEtcd implements EtcdEngine {
     copyFileSync(snapshotFile, path.join(this.dir, clusterId, 'journal.jsonl'));
     this.cluster(clusterId).found(memberId, peerUrl(seat));
     return this.run(seat, { clusterId, memberId: memberId.toString() });
-  }
-
-  async wipe(seat: EtcdSeat): Promise<void> {
-    rmSync(seat.dataDir, { recursive: true, force: true });
   }
 
   async close(): Promise<void> {

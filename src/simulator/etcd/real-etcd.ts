@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import {
   EtcdMembershipError,
@@ -90,10 +90,6 @@ export class RealEtcd implements EtcdEngine {
     await fresh.stop('graceful');
     await replaceData(seat.dataDir, snapshotFile);
     return this.restart(seat);
-  }
-
-  async wipe(seat: EtcdSeat): Promise<void> {
-    rmSync(seat.dataDir, { recursive: true, force: true });
   }
 
   async close(): Promise<void> {

@@ -32,10 +32,6 @@ export class Apid {
     private readonly server: Server,
   ) {}
 
-  get isOpen(): boolean {
-    return this.listener !== undefined;
-  }
-
   certificateOf(peer: string): PeerCertificate | undefined {
     return this.certificates.get(peer);
   }

@@ -55,7 +55,7 @@ async function wipe(machine: Machine, labels: readonly string[]): Promise<void> 
   if (labels.includes(etcd?.spec.type === 'partition' ? 'ETCD' : 'EPHEMERAL')) {
     rmSync(world.files.kubernetesDir(record.ref), { recursive: true, force: true });
     const dataDir = `${world.files.etcdDir(record.ref)}/data`;
-    await world.engine.wipe({ name: '', dataDir, clientPort: 0, peerPort: 0 });
+    rmSync(dataDir, { recursive: true, force: true });
   }
   if (!labels.includes('STATE')) {
     return;

@@ -42,21 +42,18 @@ export async function machineStatus(machine: Machine): Promise<ResourceView[]> {
   return [{ id: 'machine', spec: { stage: machine.stage, status }, proto: writer.finish() }];
 }
 
+const discovered = ({ config, world, record }: Machine): Affiliate[] =>
+  config === undefined ? [] : world.discovery.listedBy(record.ref, config);
+
 async function affiliates(machine: Machine): Promise<ResourceView[]> {
-  if (machine.config === undefined) {
-    return [];
-  }
-  return machine.world.discovery.listedBy(machine.record.ref, machine.config).map((affiliate) => ({
+  return discovered(machine).map((affiliate) => ({
     id: affiliate.nodeId,
     spec: describe(affiliate, { nodename: affiliate.nodename }),
   }));
 }
 
 async function members(machine: Machine): Promise<ResourceView[]> {
-  if (machine.config === undefined) {
-    return [];
-  }
-  return machine.world.discovery.listedBy(machine.record.ref, machine.config).map((affiliate) => ({
+  return discovered(machine).map((affiliate) => ({
     id: affiliate.nodename || affiliate.hostname,
     spec: describe(affiliate, {}),
   }));

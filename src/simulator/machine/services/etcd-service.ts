@@ -1,5 +1,5 @@
 /** The etcd service of a control plane: waits for a bootstrap or for a cluster to join, then runs its member. */
-import { createWriteStream, existsSync, mkdirSync } from 'node:fs';
+import { createWriteStream, existsSync, mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { status } from '@grpc/grpc-js';
@@ -106,7 +106,7 @@ export class EtcdService {
     this.member = undefined;
     await member.stop('graceful');
     this.state = 'Finished';
-    await this.world.engine.wipe(this.seat);
+    rmSync(this.seat.dataDir, { recursive: true, force: true });
     this.world.notifier.notify(clusterTopic(this.config));
   }
 
