@@ -93,22 +93,27 @@ export async function printList<T>(
   }
 }
 
-export async function printOne<T>(
-  { terminal, format }: Output,
+export function printOne<T>(
+  output: Output,
   item: T,
   shape: Shape<T>,
   asText?: (item: T) => string | Verbatim,
 ): Promise<void> {
-  switch (format) {
-    case 'table':
-    case 'wide':
-      terminal.out(asText?.(item) ?? tableText(terminal, format, [item], shape));
-      break;
-    case 'name':
-      terminal.out(`${shape.noun}/${shape.name(item)}\n`);
-      break;
-    case 'json':
-    case 'yaml':
-      return printData(terminal, format, item);
+  const asTable = (): string => tableText(output.terminal, output.format, [item], shape);
+  return printText(output, item, `${shape.noun}/${shape.name(item)}`, asText ?? asTable);
+}
+
+/** Prints an item that has a text instead of a table. `-o name` prints the label, such as `cluster/shop`. */
+export function printText<T>(
+  output: Output,
+  item: T,
+  label: string,
+  asText: (item: T) => string | Verbatim,
+): Promise<void> {
+  if (isTable(output.format)) {
+    output.terminal.out(asText(item));
+  } else if (output.format === 'name') {
+    output.terminal.out(`${label}\n`);
   }
+  return printForPrograms(output, item);
 }

@@ -2,7 +2,7 @@
 import { checkOffline } from '../../domain/templates/check-offline';
 import { ApiError } from '../api/read-problem';
 import { warn, type FileFlags } from '../commands/templates/template-views';
-import { printOne } from '../output/print-result';
+import { printText } from '../output/print-result';
 import { plain } from '../output/plain-text';
 import { readTemplate } from './read-template';
 import type { Session } from '../commands/session';
@@ -25,6 +25,5 @@ export async function validateOffline(session: Session, flags: FileFlags): Promi
     'Not checked:',
     ...skipped.map((check) => `  ${check}`),
   ];
-  const shape = { noun: 'cluster', name: (): string => cluster.name, columns: [] };
-  await printOne(session, result, shape, () => `${lines.map(plain).join('\n')}\n`);
+  await printText(session, result, `cluster/${cluster.name}`, () => `${lines.map(plain).join('\n')}\n`);
 }

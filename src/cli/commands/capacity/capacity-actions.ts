@@ -1,6 +1,6 @@
 /** `quorate fleet capacity`, and the part of `quorate provider get` that it shares. */
 import type { FleetCapacity, ProviderCapacity } from '../../api/api-types';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
 import { GIB } from '../../units';
 import type { Session } from '../session';
@@ -72,6 +72,5 @@ function fleetText({ sizes, unreported, providers }: FleetCapacity): string {
 }
 
 export async function capacity(session: Session): Promise<void> {
-  const shape = { noun: 'fleet', name: () => 'capacity', columns: [] };
-  await printOne(session, await session.api.get('/fleet/capacity'), shape, fleetText);
+  await printText(session, await session.api.get('/fleet/capacity'), 'fleet/capacity', fleetText);
 }

@@ -1,7 +1,7 @@
 /** `quorate provider close` and `reopen`. */
 import type { FailureDomainPreview } from '../../api/api-types';
 import { usageError } from '../../cli-error';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
 import type { Session } from '../session';
 import type { DryRunFlags } from '../templates/run-change';
@@ -33,8 +33,7 @@ export async function close(
     query: { dryRun: String(dryRun === true) },
     body: { failureDomain, providers, reason: reason ?? 'dry run' },
   });
-  const shape = { noun: 'failure-domain', name: () => failureDomain, columns: [] };
-  await printOne(session, preview, shape, previewText);
+  await printText(session, preview, `failure-domain/${failureDomain}`, previewText);
   if (dryRun !== true) {
     session.terminal.err(
       `${failureDomain} is closed to new machines of ${providers.join(', ')}. Its machines keep running, and one that is being created may still arrive.\n`,

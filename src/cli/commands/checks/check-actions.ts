@@ -3,7 +3,7 @@ import { isTransient } from '../../api/read-problem';
 import { CliExit, CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { plain } from '../../output/plain-text';
-import { isTable, printOne, type Shape } from '../../output/print-result';
+import { isTable, printText } from '../../output/print-result';
 import { secondsFlag, type Session } from '../session';
 
 export interface CheckFlags {
@@ -16,7 +16,6 @@ type CheckIds = Readonly<Record<'cluster' | 'check', string>>;
 const POLL_MS = 2_000;
 /** The server ends a check at its time limit. The CLI waits this much longer for that result. */
 const GRACE_MS = 60_000;
-const CHECK: Shape<ClusterCheck> = { noun: 'check', name: ({ id }) => id, columns: [] };
 
 export async function check(session: Session, name: string, flags: CheckFlags): Promise<void> {
   const timeoutSeconds = secondsFlag('--timeout', flags.timeout, '30m');
@@ -32,7 +31,7 @@ export async function check(session: Session, name: string, flags: CheckFlags): 
     const deadline = session.terminal.now() + timeoutSeconds * 1000 + GRACE_MS;
     report = await follow(session, ids, report, deadline).finally(() => cleanUp(session, ids));
   }
-  await printOne(session, report, CHECK, reportText);
+  await printText(session, report, `check/${report.id}`, reportText);
   if (report.status !== 'passed') {
     throw new CliExit(EXIT.failed);
   }

@@ -1,5 +1,5 @@
-import type { ClusterUpgrades, Explain } from '../../api/api-types';
-import { printOne } from '../../output/print-result';
+import type { Explain } from '../../api/api-types';
+import { printText } from '../../output/print-result';
 import { clusterMachineShape, clusterShape } from '../../output/shapes';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { showList, showOne, type WatchFlags } from '../../watch/show';
@@ -74,8 +74,7 @@ export async function remove(
 
 export async function upgrades(session: Session, name: string): Promise<void> {
   const found = await session.api.get('clusters/{cluster}/upgrades', { cluster: name });
-  const shape = { noun: 'cluster', name: (u: ClusterUpgrades) => u.cluster, columns: [] };
-  await printOne(session, found, shape, upgradesText);
+  await printText(session, found, `cluster/${found.cluster}`, upgradesText);
   const next = (['talos', 'kubernetes'] as const).flatMap((part) =>
     found[part].targets.filter(({ allowed }) => allowed).map(({ version }) => `--${part} ${version}`),
   );

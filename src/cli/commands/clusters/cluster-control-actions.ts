@@ -1,4 +1,4 @@
-import { printOne } from '../../output/print-result';
+import { printOne, printText } from '../../output/print-result';
 import { clusterShape } from '../../output/shapes';
 import { confirmName, shouldAsk, type Confirmation } from '../../terminal/confirm';
 import { holdText, upgradeRunText } from './cluster-texts';
@@ -129,6 +129,5 @@ export const rollout =
     const run = await (action === undefined
       ? session.api.get('clusters/{cluster}/upgrade', { cluster })
       : session.api.post(`clusters/{cluster}/upgrade:${action}`, { cluster, body: { reason } }));
-    const shape = { noun: 'cluster', name: () => run.cluster, columns: [] };
-    await printOne(session, run, shape, () => upgradeRunText(run, session.now));
+    await printText(session, run, `cluster/${run.cluster}`, () => upgradeRunText(run, session.now));
   };

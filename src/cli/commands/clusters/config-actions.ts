@@ -1,7 +1,7 @@
 /** Whether a cluster's machines have their configs and images, and which settings its patches cannot set. */
 import { describeField, describeImage, displayLabel } from '../../../domain/shared/display-labels';
 import type { MachineConfigs } from '../../api/api-types';
-import { printList, printOne, type ListShape } from '../../output/print-result';
+import { printList, printText, type ListShape } from '../../output/print-result';
 import type { Session } from '../session';
 import { section } from './cluster-texts';
 
@@ -43,6 +43,5 @@ export async function platformSettings(session: Session, cluster: string): Promi
   const { platformSettings: settings } = await session.api.get('clusters/{cluster}/machine-configs', {
     cluster,
   });
-  const shape = { noun: 'cluster', name: () => cluster, columns: [] };
-  await printOne(session, { platformSettings: settings }, shape, settingsText);
+  await printText(session, { platformSettings: settings }, `cluster/${cluster}`, settingsText);
 }

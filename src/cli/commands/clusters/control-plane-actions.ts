@@ -1,5 +1,5 @@
 import type { ControlPlane } from '../../api/api-types';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { versionText } from '../../output/shapes';
 import { healthLines } from '../../output/verdict-text';
@@ -72,6 +72,5 @@ function controlPlaneText(plane: ControlPlane, now: number): string {
 
 export async function show(session: Session, name: string): Promise<void> {
   const plane = await session.api.get('clusters/{cluster}/control-plane', { cluster: name });
-  const shape = { noun: 'control-plane', name: () => name, columns: [] };
-  await printOne(session, plane, shape, (one) => controlPlaneText(one, session.now));
+  await printText(session, plane, `control-plane/${name}`, (one) => controlPlaneText(one, session.now));
 }

@@ -1,4 +1,4 @@
-import { printList, printOne, type ListShape } from '../../output/print-result';
+import { printList, printText, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import { type Session, countFlag } from '../session';
 import type { Fleet, FleetCluster, FleetOperation, FleetAgent, LoggedMachine } from '../../api/api-types';
@@ -52,8 +52,9 @@ function fleetText({ clusters, waits, signals, syncs }: Fleet, now: number): str
 }
 
 export async function status(session: Session): Promise<void> {
-  const shape = { noun: 'fleet', name: () => 'installation', columns: [] };
-  await printOne(session, await session.api.get('/fleet'), shape, (fleet) => fleetText(fleet, session.now));
+  await printText(session, await session.api.get('/fleet'), 'fleet/installation', (fleet) =>
+    fleetText(fleet, session.now),
+  );
 }
 
 const placementCell = ({ placements }: FleetCluster): string =>
@@ -184,5 +185,5 @@ export async function kernelLogs(
 
 export async function kernelLog(session: Session, machine: string): Promise<void> {
   const log = await session.api.get('/fleet/kernel-logs/{machine}', { machine });
-  await printOne(session, log, { noun: 'machine', name: () => machine, columns: [] }, ({ text }) => text);
+  await printText(session, log, `machine/${machine}`, ({ text }) => text);
 }

@@ -6,7 +6,7 @@ import { CliError, usageError } from '../../cli-error';
 import { readConfigFile, writeConfigFile, type Context } from '../../config/config-file';
 import { endpointOf, filled } from '../../config/resolve-target';
 import { EXIT } from '../../exit-codes';
-import { printList, printOne } from '../../output/print-result';
+import { printList, printText } from '../../output/print-result';
 import type { Terminal } from '../../terminal/terminal';
 import { logInByBrowser } from './browser-login';
 import { logInByDevice } from './device-login';
@@ -127,7 +127,6 @@ export async function whoami(session: Session): Promise<void> {
     support,
     source,
   };
-  const shape = { noun: 'tenant', name: () => tenant, columns: [] };
   const text = [
     `endpoint  ${endpoint}`,
     `tenant    ${tenant}`,
@@ -135,7 +134,7 @@ export async function whoami(session: Session): Promise<void> {
     ...(support === null ? [] : [`support   ${supportText(support)}`]),
     `from      ${source}`,
   ];
-  await printOne(session, me, shape, () => `${text.join('\n')}\n`);
+  await printText(session, me, `tenant/${tenant}`, () => `${text.join('\n')}\n`);
 }
 
 /** Prints only the console login link on stdout, so that a script can open it. */
@@ -258,9 +257,8 @@ export const version =
   (client: string) =>
   async (session: Session, flags: { readonly client?: boolean }): Promise<void> => {
     const server = flags.client === true ? undefined : await serverVersion(session);
-    const shape = { noun: 'version', name: () => client, columns: [] };
     const text = `client  ${client}\n${server === undefined ? '' : `server  ${server}\n`}`;
-    await printOne(session, { client, server: server ?? null }, shape, () => text);
+    await printText(session, { client, server: server ?? null }, `version/${client}`, () => text);
   };
 
 async function serverVersion({ terminal, api }: Session): Promise<string | undefined> {

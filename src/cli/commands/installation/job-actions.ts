@@ -1,5 +1,5 @@
 import type { Jobs } from '../../api/api-types';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
 import { renderTable, type Column } from '../../output/render-table';
 import type { Session } from '../session';
@@ -36,8 +36,7 @@ function jobsText({ problem, queues, jobs }: Jobs, now: number): string {
 }
 
 export async function list(session: Session): Promise<void> {
-  const shape = { noun: 'platform', name: () => 'jobs', columns: [] };
-  await printOne(session, await session.api.get('/installation/jobs'), shape, (all) =>
+  await printText(session, await session.api.get('/installation/jobs'), 'platform/jobs', (all) =>
     jobsText(all, session.now),
   );
 }

@@ -1,15 +1,15 @@
-import { printOne, type Shape } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { renderTable } from '../../output/render-table';
 import type { Session } from '../session';
 import type { Freeze, Installation } from '../../api/api-types';
 
-const shape: Shape<Freeze> = {
-  noun: 'platform',
-  name: ({ frozen, databaseLoss, recoveryDrill }) =>
-    frozen || databaseLoss || recoveryDrill ? 'frozen' : 'open',
-  columns: [],
-};
+function print(session: Session, found: Freeze): Promise<void> {
+  const isHeld = found.frozen || found.databaseLoss || found.recoveryDrill;
+  return printText(session, found, `platform/${isHeld ? 'frozen' : 'open'}`, () =>
+    textOf(found, session.now),
+  );
+}
 
 function textOf(
   { frozen, since, reason, by, databaseLoss: loss, recoveryDrill }: Freeze,
@@ -28,20 +28,17 @@ function textOf(
 
 /** Any user may read the platform status, so that tenants can see why changes are frozen. */
 export async function status(session: Session): Promise<void> {
-  await printOne(session, await session.api.get('/freeze'), shape, (freeze) => textOf(freeze, session.now));
+  await print(session, await session.api.get('/freeze'));
 }
 
 export async function freeze(session: Session, { reason }: { readonly reason: string }): Promise<void> {
-  const frozen = await session.api.put('/freeze', { body: { reason } });
-  await printOne(session, frozen, shape, (one) => textOf(one, session.now));
+  await print(session, await session.api.put('/freeze', { body: { reason } }));
 }
 
 export async function unfreeze({ terminal, api }: Session): Promise<void> {
   await api.delete('/freeze');
   terminal.err('Changes are not frozen.\n');
 }
-
-const INSTALLATION: Shape<Installation> = { noun: 'platform', name: () => 'installation', columns: [] };
 
 const BACKUPS: Readonly<Record<Installation['backups']['standing'], string>> = {
   Fresh: 'current',
@@ -71,5 +68,5 @@ function installationText({ settings, key, backups }: Installation, now: number)
 
 export async function show(session: Session): Promise<void> {
   const found = await session.api.get('/installation');
-  await printOne(session, found, INSTALLATION, (one) => installationText(one, session.now));
+  await printText(session, found, 'platform/installation', (one) => installationText(one, session.now));
 }

@@ -1,7 +1,7 @@
 import type { MachineJoin, MachineJoinToken } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { labelsText, parseLabels, parseLabelChanges } from '../../output/labels';
-import { printList, printOne, type ListShape } from '../../output/print-result';
+import { printList, printOne, printText, type ListShape } from '../../output/print-result';
 import { machineShape } from '../../output/shapes';
 import { secondsFlag, type Session } from '../session';
 import { featuresOf } from '../machines/machine-hints';
@@ -86,7 +86,7 @@ export async function remove({ terminal, api }: Session, id: string): Promise<vo
 
 export async function logs(session: Session, id: string): Promise<void> {
   const log = await session.api.get('machines/{machine}/kernel-log', { machine: id });
-  await printOne(session, log, { noun: 'machine', name: () => id, columns: [] }, ({ text }) => text);
+  await printText(session, log, `machine/${id}`, ({ text }) => text);
   if (log.text === '') {
     session.terminal.err('No kernel log. Only machines that connect by SideroLink send one.\n');
   }

@@ -1,6 +1,6 @@
 import type { Maintenance } from '../../api/api-types';
 import { plain } from '../../output/plain-text';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import type { Session } from '../session';
 
 /** Shows a cluster's maintenance, after the action if there is one. */
@@ -10,9 +10,8 @@ export const maintenance =
     const found = await (action === undefined
       ? session.api.get('clusters/{cluster}/maintenance', { cluster })
       : session.api.post(`clusters/{cluster}/maintenance:${action}`, { cluster, body: { reason } }));
-    const shape = { noun: 'cluster', name: (one: Maintenance) => one.cluster, columns: [] };
     const isStarted = action === 'start' || action === 'override';
-    await printOne(session, found, shape, isStarted ? startedText : maintenanceText);
+    await printText(session, found, `cluster/${found.cluster}`, isStarted ? startedText : maintenanceText);
   };
 
 const startedText = ({ cluster }: Maintenance): string =>

@@ -1,10 +1,8 @@
-import type { ClusterMetrics, FleetMetrics } from '../../api/api-types';
-import { type ListShape, printList, printOne, type Shape } from '../../output/print-result';
+import type { FleetMetrics } from '../../api/api-types';
+import { printList, printText, type ListShape } from '../../output/print-result';
 import type { Session } from '../session';
 import { exactPercent, metricsText, milliseconds, percent } from './metrics-text';
 import { healthCell, healthLines } from '../../output/verdict-text';
-
-const CLUSTER: Shape<ClusterMetrics> = { noun: 'cluster', name: (one) => one.cluster, columns: [] };
 
 const FLEET: ListShape<FleetMetrics> = {
   noun: 'cluster',
@@ -31,7 +29,7 @@ export async function cluster(
 ): Promise<void> {
   const { range } = flags;
   const metrics = await session.api.get('clusters/{cluster}/metrics', { cluster: name, query: { range } });
-  await printOne(session, metrics, CLUSTER, (one) =>
+  await printText(session, metrics, `cluster/${metrics.cluster}`, (one) =>
     [...healthLines(one, name, session.now), metricsText(one, range)].join('\n'),
   );
 }

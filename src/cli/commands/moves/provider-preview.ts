@@ -2,7 +2,7 @@
 import { displayLabel } from '../../../domain/shared/display-labels';
 import type { ProviderPreview } from '../../api/api-types';
 import { CliError } from '../../cli-error';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { renderTable } from '../../output/render-table';
 import type { Session } from '../session';
@@ -46,8 +46,7 @@ export async function printPreview(session: Session, name: string, action: Provi
   if (refusal !== null) {
     throw new CliError(refusal.message, refusal.help === null ? {} : { next: refusal.help });
   }
-  const shape = { noun: 'provider', name: () => name, columns: [] };
-  await printOne(session, preview, shape, () => providerPreviewText(preview, session.now));
+  await printText(session, preview, `provider/${name}`, () => providerPreviewText(preview, session.now));
 }
 
 /** Shows the preview before the action is confirmed or sent. The action reports its own refusal. */

@@ -2,7 +2,7 @@ import type { Operation, Options } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { waitForOperation } from '../../operation/wait-for-operation';
 import { headline, stepText } from '../../operation/operation-progress';
-import { printList, printOne } from '../../output/print-result';
+import { printList, printOne, printText } from '../../output/print-result';
 import { bytes } from '../../output/relative-age';
 import { eventShape, operationShape, stuckShape, timelineShape } from '../../output/shapes';
 import { showList, type WatchFlags } from '../../watch/show';
@@ -117,6 +117,5 @@ function optionsText(options: Options): string {
 }
 
 export async function options(session: Session): Promise<void> {
-  const shape = { noun: 'options', name: () => 'installation', columns: [] };
-  await printOne(session, await session.api.get('/options'), shape, optionsText);
+  await printText(session, await session.api.get('/options'), 'options/installation', optionsText);
 }

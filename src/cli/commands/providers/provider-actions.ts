@@ -2,7 +2,7 @@ import { type Session, secondsFlag } from '../session';
 import { type WatchFlags, showList } from '../../watch/show';
 import { noProviders, featuresOf } from '../machines/machine-hints';
 import { providerAgentShape, providerShape, providerStateText } from '../../output/shapes';
-import { printOne, printList, type ListShape } from '../../output/print-result';
+import { printList, printOne, printText, type ListShape } from '../../output/print-result';
 import type { JoinToken, ProviderDetails } from '../../api/api-types';
 import { relativeAge } from '../../output/relative-age';
 import { TYPES_WITH_CHOICE } from '../../../domain/shared/isolation-choice';
@@ -165,8 +165,7 @@ export async function createJoinToken(
 ): Promise<void> {
   const ttlSeconds = secondsFlag('--ttl', flags.ttl);
   const created = await session.api.post('providers/{name}/join-tokens', { name, body: { ttlSeconds } });
-  const shape = { noun: 'provider', name: () => name, columns: [] };
-  await printOne(session, created, shape, ({ token }) => `${token}\n`);
+  await printText(session, created, `provider/${name}`, ({ token }) => `${token}\n`);
   session.terminal.err(
     `Join token for ${name}, valid until ${created.expiresAt}. It will not be shown again.\n`,
   );

@@ -1,7 +1,7 @@
 /** `quorate tenant quota` and `quorate tenant quota-defaults`. */
 import type { Quota, QuotaDefaults } from '../../api/api-types';
 import { usageError } from '../../cli-error';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { renderTable } from '../../output/render-table';
 import { countFlag, namesFlag, type Session } from '../session';
 
@@ -64,8 +64,7 @@ export async function quota(session: Session, flags: QuotaFlags): Promise<void> 
   const found =
     Object.keys(change).length === 0 ? await api.get('quota') : await api.patch('quota', { body: change });
   const { tenant } = await session.api.target();
-  const shape = { noun: 'quota', name: () => tenant, columns: [] };
-  await printOne(session, found, shape, quotaText);
+  await printText(session, found, `quota/${tenant}`, quotaText);
 }
 
 export async function quotaDefaults(session: Session, flags: Omit<QuotaFlags, 'class'>): Promise<void> {
@@ -73,8 +72,7 @@ export async function quotaDefaults(session: Session, flags: Omit<QuotaFlags, 'c
   const change = readChange(flags);
   const found =
     Object.keys(change).length === 0 ? await api.get(DEFAULTS) : await api.patch(DEFAULTS, { body: change });
-  const shape = { noun: 'quota', name: () => 'defaults', columns: [] };
-  await printOne(session, found, shape, (defaults) =>
+  await printText(session, found, 'quota/defaults', (defaults) =>
     renderTable(limitsOf(defaults), [
       { title: 'RESOURCE', cell: ({ name }) => name },
       { title: 'LIMIT', cell: ({ limit }) => limitText(limit) },

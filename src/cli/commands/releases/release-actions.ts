@@ -1,6 +1,6 @@
 import type { KubernetesMinor, TalosRelease, VersionPolicy } from '../../api/api-types';
 import { usageError } from '../../cli-error';
-import { printList, printOne, type ListShape, type Shape } from '../../output/print-result';
+import { printList, printOne, printText, type ListShape, type Shape } from '../../output/print-result';
 import { namesFlag, type Session, countFlag } from '../session';
 import type { Item } from '../../api/routes';
 
@@ -94,12 +94,6 @@ export async function putKubernetes(
 
 type Rules = Readonly<Record<string, unknown>>;
 
-const policyShape: Shape<VersionPolicy> = {
-  noun: 'policy',
-  name: ({ scope, subject }) => (subject === '' ? scope : `${scope}/${subject}`),
-  columns: [],
-};
-
 /** Formats the effective version policy, and marks the rules that are not inherited. */
 const policyText = ({ policy, effective }: VersionPolicy): string =>
   Object.entries(effective)
@@ -155,5 +149,6 @@ export async function policy(
   const body = Object.fromEntries(Object.entries(next).filter(([, value]) => value !== null));
   const shown =
     asked.length === 0 ? found : await session.api.put(route, { ...subject, body, ifMatch: found.version });
-  await printOne(session, shown, policyShape, policyText);
+  const name = shown.subject === '' ? shown.scope : `${shown.scope}/${shown.subject}`;
+  await printText(session, shown, `policy/${name}`, policyText);
 }

@@ -1,12 +1,10 @@
-import { printOne, type Shape } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { renderTable } from '../../output/render-table';
 import type { Session } from '../session';
 import type { Result } from '../../api/routes';
 
 type BreakerList = Result<'get', '/remediation-breakers'>;
-
-const SHAPE: Shape<BreakerList> = { noun: 'platform', name: () => 'breakers', columns: [] };
 
 const tableOf = ({ breakers }: BreakerList, now: number): string =>
   renderTable(breakers, [
@@ -22,7 +20,7 @@ const tableOf = ({ breakers }: BreakerList, now: number): string =>
   ]);
 
 export async function list(session: Session): Promise<void> {
-  await printOne(session, await session.api.get('/remediation-breakers'), SHAPE, (open) =>
+  await printText(session, await session.api.get('/remediation-breakers'), 'platform/breakers', (open) =>
     open.breakers.length === 0
       ? 'No circuit breaker is open.\n'
       : `Automatic remediation is paused for:\n${tableOf(open, session.now)}`,
@@ -34,7 +32,7 @@ export async function release(
   { reason, id }: { readonly reason: string; readonly id?: string },
 ): Promise<void> {
   const released = await session.api.post('/remediation-breakers:release', { body: { reason, id } });
-  await printOne(session, released, SHAPE, ({ breakers }) =>
+  await printText(session, released, 'platform/breakers', ({ breakers }) =>
     breakers.length === 0
       ? 'No open circuit breaker matched. See: quorate platform breakers\n'
       : `Released:\n${tableOf(released, session.now)}`,

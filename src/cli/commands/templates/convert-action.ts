@@ -2,7 +2,7 @@ import type { ConvertedTemplate } from '../../api/api-types';
 import { violationLine } from '../../api/read-problem';
 import { CliError, usageError } from '../../cli-error';
 import { plain, printable } from '../../output/plain-text';
-import { printOne, type Shape } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { requoteYaml } from '../../output/yaml-text';
 import { readTemplate, type TemplateBody } from '../../template/read-template';
 import { namesFlag, type Session } from '../session';
@@ -23,8 +23,7 @@ export async function convert(session: Session, flags: ConvertFlags): Promise<vo
   const converted = await requestConversion(session, body, flags);
   const { template, violations } = converted;
   const text = printable(template) === template ? template : await requoteYaml(template);
-  const shape: Shape<ConvertedTemplate> = { noun: 'template', name: () => body.fileName, columns: [] };
-  await printOne(session, converted, shape, () => text);
+  await printText(session, converted, `template/${body.fileName}`, () => text);
   if (violations.length > 0) {
     throw notConverted(converted);
   }

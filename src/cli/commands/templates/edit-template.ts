@@ -4,8 +4,8 @@ import { type Session, durationFlag } from '../session';
 import type { ChangeFlags } from './run-change';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
-import { warn, PREVIEW } from './template-views';
-import { printOne } from '../../output/print-result';
+import { warn } from './template-views';
+import { printText } from '../../output/print-result';
 import { previewText } from './preview-text';
 import { shouldAsk } from '../../terminal/confirm';
 import { askConsent, needsAnswer } from './ask-consent';
@@ -43,7 +43,7 @@ async function editOnce(
   // The command itself is the consent to the kind that it implies.
   const shown = { ...preview, effects: preview.effects.filter(({ kind }) => kind !== flags.implied) };
   if (flags.dryRun === true) {
-    return printOne(session, preview, PREVIEW, () => previewText(shown, terminal));
+    return printText(session, preview, `cluster/${preview.cluster}`, () => previewText(shown, terminal));
   }
   const isChange = preview.action !== 'none';
   if (isChange) {

@@ -2,7 +2,7 @@
 import type { SyncPreview, Foreseen } from '../../api/api-types';
 import { CliError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
-import { isTable, printOne } from '../../output/print-result';
+import { isTable, printText } from '../../output/print-result';
 import { finishOperation, finishUnchanged, type WaitFlags } from '../operations/finish-operation';
 import { changesText, dryRunText } from './preview-text';
 import { durationFlag, type Session } from '../session';
@@ -25,8 +25,7 @@ export interface ChangeFlags extends DryRunFlags, WaitFlags, ConsentFlags {
 }
 
 export function printForeseen(session: Session, foreseen: Pick<Foreseen, 'consequences'>): Promise<void> {
-  const shape = { noun: 'foreseen', name: () => 'change', columns: [] };
-  return printOne(session, foreseen, shape, () => dryRunText(foreseen, session.terminal));
+  return printText(session, foreseen, 'foreseen/change', () => dryRunText(foreseen, session.terminal));
 }
 
 type ChangeRoute =

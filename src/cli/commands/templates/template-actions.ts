@@ -1,11 +1,11 @@
 import { describeWriter } from '../../../domain/shared/display-labels';
-import type { CheckedTemplate, ClusterMachine, TemplateStatus } from '../../api/api-types';
+import type { ClusterMachine, TemplateStatus } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { refuseHalts } from '../../operation/report-halts';
 import { waitForOperation } from '../../operation/wait-for-operation';
 import { healthCell } from '../../output/verdict-text';
 import { plain } from '../../output/plain-text';
-import { printOne, type Shape } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { readTemplate, type TemplateBody } from '../../template/read-template';
 import { clusterNameOf } from '../../template/referenced-files';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
@@ -15,15 +15,12 @@ import { finishOperation, type WaitFlags } from '../operations/finish-operation'
 import { durationFlag, type Session } from '../session';
 import { termsQuery, warn, type FileFlags, type TermFlags } from './template-views';
 
-const CHECKED: Shape<CheckedTemplate> = { noun: 'cluster', name: (c) => c.cluster, columns: [] };
-const STATUS: Shape<TemplateStatus> = { noun: 'cluster', name: (s) => s.cluster, columns: [] };
-
 export async function validate(session: Session, flags: FileFlags): Promise<void> {
   const body = await readTemplate(session.terminal, flags.file);
   const checked = await session.api.post('templates:validate', { body });
   warn(session.terminal, checked.warnings);
   const text = `${body.fileName} is valid (cluster ${checked.cluster})\n`;
-  await printOne(session, checked, CHECKED, () => text);
+  await printText(session, checked, `cluster/${checked.cluster}`, () => text);
 }
 
 type SyncFlags = ConvertFlags & TermFlags & ChangeFlags & { readonly revert?: boolean };
@@ -93,7 +90,7 @@ export async function status(session: Session, flags: FileFlags & WaitFlags): Pr
     await waitForOperation(session.api, session.terminal, first.operation, { timeoutMs });
   }
   const found = flags.wait === true ? await readStatus(session, body) : first;
-  await printOne(session, found, STATUS, () => statusText(found));
+  await printText(session, found, `cluster/${found.cluster}`, () => statusText(found));
   if (flags.wait === true) {
     // The newest operation can succeed beside a halted change.
     refuseHalts(found.cluster, found.halts, `an earlier change to ${found.cluster} is halted`);

@@ -1,17 +1,11 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { nameFullDisk } from '../../full-disk';
-import type {
-  ExportedTemplate,
-  RenderedTemplate,
-  SyncPreview,
-  Violation,
-  ClusterRevision,
-} from '../../api/api-types';
+import type { SyncPreview, Violation, ClusterRevision } from '../../api/api-types';
 import { violationLine } from '../../api/read-problem';
 import { CliExit, CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
-import { isTable, printList, printOne, type ListShape, type Shape } from '../../output/print-result';
+import { isTable, printList, printText, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
 import { readTemplate } from '../../template/read-template';
 import type { Terminal } from '../../terminal/terminal';
@@ -32,14 +26,11 @@ export interface TermFlags {
 export const termsQuery = ({ allowUnprotected }: TermFlags): Record<string, string> =>
   allowUnprotected === true ? { allowUnprotected: 'true' } : {};
 
-export const PREVIEW: Shape<SyncPreview> = { noun: 'cluster', name: (p) => p.cluster, columns: [] };
-const RENDERED: Shape<RenderedTemplate> = { noun: 'cluster', name: (r) => r.cluster, columns: [] };
-
 /** Builds the text for every format, so that a preview without `effects` fails, and no script reads it as harmless. */
 export function printSyncPreview(session: Session, preview: SyncPreview): Promise<void> {
   const text = previewText(preview, session.terminal);
   warn(session.terminal, preview.warnings);
-  return printOne(session, preview, PREVIEW, () => text);
+  return printText(session, preview, `cluster/${preview.cluster}`, () => text);
 }
 
 export function warn(terminal: Terminal, warnings: readonly Violation[]): void {
@@ -75,7 +66,7 @@ export async function render(session: Session, flags: FileFlags): Promise<void> 
   const documents = await Promise.all(
     rendered.resources.map((resource) => yamlOf(resource, { lineWidth: 0 })),
   );
-  await printOne(session, rendered, RENDERED, () => documents.join('---\n'));
+  await printText(session, rendered, `cluster/${rendered.cluster}`, () => documents.join('---\n'));
 }
 
 export async function exportTemplate(
@@ -111,8 +102,7 @@ export async function exportTemplate(
     printable(exported.template) === exported.template
       ? exported.template
       : await requoteYaml(exported.template);
-  const shape: Shape<ExportedTemplate> = { noun: 'cluster', name: () => name, columns: [] };
-  await printOne(session, exported, shape, () => template);
+  await printText(session, exported, `cluster/${name}`, () => template);
 }
 
 const revisionShape = (now: number): ListShape<ClusterRevision> => ({

@@ -2,7 +2,7 @@ import type { UpgradePlan, Violation } from '../../api/api-types';
 import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { plain } from '../../output/plain-text';
-import { printOne } from '../../output/print-result';
+import { printText } from '../../output/print-result';
 import { finishOperation, finishUnchanged } from '../operations/finish-operation';
 import { durationFlag, type Session } from '../session';
 import { warn } from '../templates/template-views';
@@ -37,13 +37,12 @@ const readPlan = (api: Session['api'], cluster: string, flags: VersionFlags): Pr
 
 async function planUpgrade(session: Session, name: string, flags: VersionFlags): Promise<void> {
   const plan = await readPlan(session.api, name, flags);
-  const shape = { noun: 'cluster', name: (p: UpgradePlan) => p.cluster, columns: [] };
   if (plan.allowed && plan.operations.length === 0) {
     warn(session.terminal, plan.warnings);
   }
   // The text is built for every format, so that a plan without `effects` fails.
   const text = planText(plan);
-  await printOne(session, plan, shape, () => text);
+  await printText(session, plan, `cluster/${plan.cluster}`, () => text);
   if (!plan.allowed) {
     throw new CliError(plan.refusal?.message ?? `the upgrade of ${name} would be refused`, {
       exitCode: EXIT.conflict,
