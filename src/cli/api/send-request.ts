@@ -1,6 +1,7 @@
 /** Uses node:http, because loading `fetch` takes longer than the rest of a command. */
 import type { IncomingMessage } from 'node:http';
 import type { Agent, RequestOptions } from 'node:https';
+import { buffer } from 'node:stream/consumers';
 import { environmentProxy } from '../../platform/network/proxy/http-proxy';
 import type * as agents from '../../platform/network/proxy/tunneling-agents';
 import { noteServerVersion } from './name-versions';
@@ -47,10 +48,4 @@ function agentFor(url: URL): Agent | false {
 
 export const isOk = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode >= 200 && statusCode < 300;
 
-export async function textOf(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
-}
+export const textOf = async (response: IncomingMessage): Promise<string> => String(await buffer(response));

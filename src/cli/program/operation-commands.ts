@@ -2,6 +2,8 @@ import type { Command, Option } from 'commander';
 import type * as actions from '../commands/operations/operation-actions';
 import { group, leaf, option, WATCH } from './declare-leaf';
 
+const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
+
 const LIST = (): Option[] => [
   option('--cluster <name>', 'filter by cluster'),
   option('--limit <rows>', 'maximum number of results, newest first', '50'),
@@ -9,7 +11,6 @@ const LIST = (): Option[] => [
 ];
 
 export function declareTimelineCommand(cluster: Command): void {
-  const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(cluster, {
     usage: 'timeline <name>',
     aliases: ['events'],
@@ -22,7 +23,6 @@ export function declareTimelineCommand(cluster: Command): void {
 }
 
 export function declareOperationCommands(program: Command): void {
-  const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   const operation = group(program, 'operation', 'Long-running operations: list, get, watch');
   leaf(operation, {
     usage: 'list',
@@ -65,7 +65,6 @@ export function declareOperationCommands(program: Command): void {
 }
 
 export function declareOptionsCommand(program: Command): void {
-  const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
   leaf(program, {
     usage: 'options',
     about: 'Show the available sizes, versions and providers',

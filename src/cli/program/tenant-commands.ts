@@ -5,6 +5,8 @@ import { group, leaf, option, required } from './declare-leaf';
 import { METHOD } from './invitation-commands';
 import { SCOPE } from './member-commands';
 
+const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
+
 const loadQuotas = (): typeof quotas => require('../commands/quota/quota-actions') as typeof quotas;
 
 const LIMITS = (): Option[] => [
@@ -23,7 +25,6 @@ const CLASS_LIMITS = (): Option =>
   option('--class <limits>', 'maximum machines of offered classes, such as small=5,large=default');
 
 export function declareTenantCommands(program: Command): void {
-  const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
   const tenant = group(program, 'tenant', 'Tenants: list, create, suspend, delete, set quotas');
   leaf(tenant, {
     usage: 'list',
@@ -129,7 +130,6 @@ export function declareTenantCommands(program: Command): void {
 }
 
 export function declareTokenCommands(program: Command): void {
-  const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
   const token = group(program, 'token', 'API tokens of the tenant');
   leaf(token, {
     usage: 'list',

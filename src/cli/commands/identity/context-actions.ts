@@ -3,7 +3,7 @@ import { ApiError } from '../../api/read-problem';
 import type { Caller } from '../../api/api-types';
 import type { Server } from '../../api/send-request';
 import { CliError, usageError } from '../../cli-error';
-import { readConfigFile, writeConfigFile, type Context } from '../../config/config-file';
+import { readConfigFile, writeConfigFile, type ConfigFile, type Context } from '../../config/config-file';
 import { endpointOf, filled } from '../../config/resolve-target';
 import { EXIT } from '../../exit-codes';
 import { printList, printText } from '../../output/print-result';
@@ -178,14 +178,20 @@ export async function getContexts(session: Session): Promise<void> {
   });
 }
 
-export async function useContext({ terminal }: Session, name: string): Promise<void> {
-  const config = await readConfigFile(terminal);
-  if (!config.contexts.some((context) => context.name === name)) {
+function requireContext({ contexts }: ConfigFile, name: string): Context {
+  const found = contexts.find((context) => context.name === name);
+  if (found === undefined) {
     throw new CliError(`context "${name}" not found`, {
       exitCode: EXIT.notFound,
       next: 'quorate context get-contexts',
     });
   }
+  return found;
+}
+
+export async function useContext({ terminal }: Session, name: string): Promise<void> {
+  const config = await readConfigFile(terminal);
+  requireContext(config, name);
   await writeConfigFile(terminal, { ...config, currentContext: name });
   terminal.err(`Using context ${name}\n`);
 }
@@ -216,13 +222,7 @@ async function release(terminal: Terminal, context: Context, { local }: DeleteFl
 }
 
 export async function deleteContext({ terminal }: Session, name: string, flags: DeleteFlags): Promise<void> {
-  const found = (await readConfigFile(terminal)).contexts.find((context) => context.name === name);
-  if (found === undefined) {
-    throw new CliError(`context "${name}" not found`, {
-      exitCode: EXIT.notFound,
-      next: 'quorate context get-contexts',
-    });
-  }
+  const found = requireContext(await readConfigFile(terminal), name);
   const outcome = await release(terminal, found, flags);
   // Another command may have changed the file while the server was asked.
   const { contexts, currentContext } = await readConfigFile(terminal);

@@ -3,6 +3,7 @@ import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { plain } from '../../output/plain-text';
 import { printText } from '../../output/print-result';
+import { section } from '../clusters/cluster-texts';
 import { finishOperation, finishUnchanged } from '../operations/finish-operation';
 import { durationFlag, type Session } from '../session';
 import { warn } from '../templates/template-views';
@@ -99,8 +100,6 @@ function planText(plan: UpgradePlan): string {
     return `${plain(cluster)}: ${isHalted ? 'nothing to change, and a halted change stays halted' : 'already on these versions'}\n`;
   }
   const order = machines.map(({ name, action }) => `${name}, ${UPGRADE_ACTION_LABELS[action]}`);
-  const section = (title: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   const lines = [
     `${cluster}: ${allowed ? 'allowed' : 'refused'}`,
     ...section('Errors', violations.map(findingLine)),

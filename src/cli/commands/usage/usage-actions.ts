@@ -1,6 +1,7 @@
 import type { Usage } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { type ListShape, printForPrograms, printList } from '../../output/print-result';
+import type { Column } from '../../output/render-table';
 import type { Session } from '../session';
 
 export interface UsageFlags {
@@ -13,43 +14,34 @@ export interface UsageFlags {
   readonly totals?: boolean;
 }
 
+/** The columns of a cluster's hours with one resource, which `used` names. */
+const hourColumns = <T extends Omit<Usage['items'][number], 'tier'>>(used: Column<T>): Column<T>[] => [
+  { title: 'TENANT', cell: (row) => row.tenant },
+  { title: 'CLUSTER', cell: (row) => `${row.cluster}${row.deleted ? ' (deleted)' : ''}` },
+  used,
+  { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
+  { title: 'ID', wide: true, cell: (row) => row.clusterId },
+];
+
 const ROW: ListShape<Usage['items'][number]> = {
   noun: 'cluster',
   name: (row) => row.cluster,
   none: 'No control plane ran in this period.',
-  columns: [
-    { title: 'TENANT', cell: (row) => row.tenant },
-    { title: 'CLUSTER', cell: (row) => `${row.cluster}${row.deleted ? ' (deleted)' : ''}` },
-    { title: 'SIZE', cell: (row) => row.tier },
-    { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
-    { title: 'ID', wide: true, cell: (row) => row.clusterId },
-  ],
+  columns: hourColumns({ title: 'SIZE', cell: (row) => row.tier }),
 };
 
 const WORKER_ROW: ListShape<Usage['workers'][number]> = {
   noun: 'cluster',
   name: (row) => row.cluster,
   none: 'No worker of an offered class ran in this period.',
-  columns: [
-    { title: 'TENANT', cell: (row) => row.tenant },
-    { title: 'CLUSTER', cell: (row) => `${row.cluster}${row.deleted ? ' (deleted)' : ''}` },
-    { title: 'CLASS', cell: (row) => row.machineClass },
-    { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
-    { title: 'ID', wide: true, cell: (row) => row.clusterId },
-  ],
+  columns: hourColumns({ title: 'CLASS', cell: (row) => row.machineClass }),
 };
 
 const ADDRESS_ROW: ListShape<Usage['serviceAddresses'][number]> = {
   noun: 'address',
   name: (row) => row.address,
   none: 'No cluster had a service address in this period.',
-  columns: [
-    { title: 'TENANT', cell: (row) => row.tenant },
-    { title: 'CLUSTER', cell: (row) => `${row.cluster}${row.deleted ? ' (deleted)' : ''}` },
-    { title: 'ADDRESS', cell: (row) => row.address },
-    { title: 'HOURS', cell: (row) => row.hours.toFixed(2) },
-    { title: 'ID', wide: true, cell: (row) => row.clusterId },
-  ],
+  columns: hourColumns({ title: 'ADDRESS', cell: (row) => row.address }),
 };
 
 interface Total {
