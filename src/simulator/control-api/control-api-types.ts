@@ -1,63 +1,68 @@
+import { z } from 'zod';
 import type { Fault } from '../machine/faults';
 import type { BackendChoice } from '../machine/backends/kube-backend';
 
-export interface MachineDisk {
-  /** The device name without /dev/, such as `nvme0n1`. */
-  readonly name: string;
-  /** The disk size in bytes. */
-  readonly size: number;
-  readonly transport?: string;
-  readonly serial?: string;
-  readonly cdrom?: boolean;
-  readonly readonly?: boolean;
-  readonly symlinks?: readonly string[];
-  /** The whole disk's filesystem. A boot medium has `iso9660` and a label such as `TALOS_V1_13_9`. */
-  readonly filesystem?: string;
-  readonly label?: string;
-  readonly partitions?: readonly { readonly label?: string; readonly filesystem?: string }[];
-}
+export const text = z.string().min(1).max(256);
+export const talosVersion = z.string().regex(/^v?1\.\d+\.\d+/);
+const size = z.number().int().positive();
 
-/** PUT /machines/{ref}. Idempotent: the same ref is the same machine. */
-export interface PutMachineBody {
-  readonly requestId?: string;
-  /** The machine's SMBIOS UUID; random if absent. */
-  readonly machineId?: string;
-  readonly site?: string;
-  /** The simulated host in its site; `host-1` if absent. */
-  readonly host?: string;
-  readonly cpus?: number;
-  readonly memoryBytes?: number;
-  readonly diskBytes?: number;
-  /** Makes `vda` a data disk of this size, and `vdb` the disk of `diskBytes`. A provider may list them in this order. */
-  readonly dataDiskBytes?: number;
-  /** The disks default to an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
-  readonly disks?: readonly MachineDisk[];
-  /** The Talos version, with an optional `v` prefix. */
-  readonly talosVersion: string;
-  readonly schematicId?: string;
-  /** The boot image's schematic as YAML, if another Image Factory built it. It replaces `schematicId`. */
-  readonly schematic?: string;
-  /** The boot image's platform; `metal` if absent. */
-  readonly platform?: string;
-  /** The firmware boots only signed images. */
-  readonly secureBoot?: boolean;
-  /** The machine is a clone of a disk image, so Talos is installed and its first config runs no installer. */
-  readonly diskImage?: boolean;
-  readonly network?: ReportedNetwork;
-  /** Only the SideroLink kernel arguments have an effect. A stopped, linked machine takes new ones for its next boot. */
-  readonly kernelArgs?: readonly string[];
-}
+/** A boot medium has the filesystem `iso9660` and a label such as `TALOS_V1_13_9`. */
+const Volume = z.strictObject({ label: text.optional(), filesystem: text.optional() });
+const MachineDisk = Volume.extend({
+  name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected a device name without /dev/, such as nvme0n1'),
+  /** The disk size in bytes. */
+  size: z.number().int().nonnegative(),
+  transport: text.optional(),
+  serial: text.optional(),
+  cdrom: z.boolean().optional(),
+  readonly: z.boolean().optional(),
+  symlinks: z.array(text).readonly().optional(),
+  partitions: z.array(Volume).readonly().optional(),
+});
+export type MachineDisk = Readonly<z.infer<typeof MachineDisk>>;
 
 /** What a machine says about its network. It still listens on the simulator's address. */
-export interface ReportedNetwork {
+const ReportedNetwork = z.strictObject({
   /** With prefix lengths. */
-  readonly addresses?: readonly string[] | undefined;
-  readonly gateway?: string | undefined;
-  readonly resolvers?: readonly string[] | undefined;
-  readonly mtu?: number | undefined;
+  addresses: z.array(text).readonly().optional(),
+  gateway: text.optional(),
+  resolvers: z.array(text).readonly().optional(),
+  mtu: size.optional(),
   /** A name for the NAT that the machine is behind. KubeSpan is down between two different ones. */
-  readonly nat?: string | undefined;
-}
+  nat: text.optional(),
+});
+export type ReportedNetwork = Readonly<z.infer<typeof ReportedNetwork>>;
+
+/** PUT /machines/{ref}. Idempotent: the same ref is the same machine. */
+export const PutMachineBody = z.strictObject({
+  requestId: text.optional(),
+  /** The machine's SMBIOS UUID; random if absent. */
+  machineId: text.optional(),
+  site: text.optional(),
+  /** The simulated host in its site; `host-1` if absent. */
+  host: text.optional(),
+  cpus: size.optional(),
+  memoryBytes: size.optional(),
+  diskBytes: size.optional(),
+  /** Makes `vda` a data disk of this size, and `vdb` the disk of `diskBytes`. A provider may list them in this order. */
+  dataDiskBytes: size.optional(),
+  /** The disks default to an empty CD drive, `vda` of `diskBytes`, and `vdb`. */
+  disks: z.array(MachineDisk).readonly().optional(),
+  talosVersion,
+  schematicId: text.optional(),
+  /** The boot image's schematic as YAML, if another Image Factory built it. It replaces `schematicId`. */
+  schematic: z.string().optional(),
+  /** The boot image's platform; `metal` if absent. */
+  platform: text.optional(),
+  /** The firmware boots only signed images. */
+  secureBoot: z.boolean().optional(),
+  /** The machine is a clone of a disk image, so Talos is installed and its first config runs no installer. */
+  diskImage: z.boolean().optional(),
+  network: ReportedNetwork.optional(),
+  /** Only the SideroLink kernel arguments have an effect. A stopped, linked machine takes new ones for its next boot. */
+  kernelArgs: z.array(z.string()).readonly().optional(),
+});
+export type PutMachineBody = Readonly<z.infer<typeof PutMachineBody>>;
 
 /** POST /machines/{ref}/power with `{action}`. */
 export const POWER_SWITCHES = ['on', 'off', 'cycle'] as const;

@@ -5,53 +5,13 @@ import { readAtMost } from '../../platform/plumbing/read-at-most';
 import { listenOn } from '../../platform/plumbing/sockets';
 import { FAULT_KINDS, RELEASE_FAULTS } from '../machine/faults';
 import { answerFactoryCall } from '../image-factory/answer-factory-call';
-import { POWER_SWITCHES } from './control-api-types';
+import { POWER_SWITCHES, PutMachineBody, talosVersion, text } from './control-api-types';
 import { UnsupportedMachineError, type DataCenter } from './data-center';
 import { DAY_MS } from '../units';
 
 const MAX_BODY = 64 * 1024;
 export const FACTORY_PATH = '/image-factory/';
 
-const text = z.string().min(1).max(256);
-const size = z.number().int().positive();
-const Volume = z.strictObject({ label: text.optional(), filesystem: text.optional() });
-const Disk = Volume.extend({
-  name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected a device name without /dev/, such as nvme0n1'),
-  size: z.number().int().nonnegative(),
-  transport: text.optional(),
-  serial: text.optional(),
-  cdrom: z.boolean().optional(),
-  readonly: z.boolean().optional(),
-  symlinks: z.array(text).optional(),
-  partitions: z.array(Volume).optional(),
-});
-const MachineBody = z.strictObject({
-  requestId: text.optional(),
-  machineId: text.optional(),
-  site: text.optional(),
-  host: text.optional(),
-  cpus: size.optional(),
-  memoryBytes: size.optional(),
-  diskBytes: size.optional(),
-  dataDiskBytes: size.optional(),
-  disks: z.array(Disk).optional(),
-  talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
-  schematicId: text.optional(),
-  schematic: z.string().optional(),
-  platform: text.optional(),
-  secureBoot: z.boolean().optional(),
-  diskImage: z.boolean().optional(),
-  network: z
-    .strictObject({
-      addresses: z.array(text).optional(),
-      gateway: text.optional(),
-      resolvers: z.array(text).optional(),
-      mtu: size.optional(),
-      nat: text.optional(),
-    })
-    .optional(),
-  kernelArgs: z.array(z.string()).optional(),
-});
 const PartitionBody = z.strictObject({ site: z.string().min(1).optional() });
 
 const FaultBody = z.strictObject({
@@ -60,10 +20,7 @@ const FaultBody = z.strictObject({
   delayMs: z.number().int().min(0).max(600_000).optional(),
 });
 const AgeBody = z.strictObject({ machine: text, days: z.number().min(0).max(3_650) });
-const ReleaseFaultBody = z.strictObject({
-  talosVersion: z.string().regex(/^v?1\.\d+\.\d+/),
-  kind: z.enum([...RELEASE_FAULTS, 'none']),
-});
+const ReleaseFaultBody = z.strictObject({ talosVersion, kind: z.enum([...RELEASE_FAULTS, 'none']) });
 const PowerBody = z.strictObject({ action: z.enum(POWER_SWITCHES) });
 const RemovalQuery = z.object({
   onlyIfStopped: z.stringbool().default(false),
@@ -225,7 +182,7 @@ async function routeMachine(
         : { code: 200, body: machine };
     }
     case 'PUT': {
-      const { created, machine } = await dataCenter.put(ref, MachineBody.parse(await body()));
+      const { created, machine } = await dataCenter.put(ref, PutMachineBody.parse(await body()));
       return { code: created ? 201 : 200, body: machine };
     }
     case 'DELETE':

@@ -6,6 +6,8 @@ import { ContainerDriver } from '../../../generated/proto/talos/common/common';
 import {
   MachineServiceService,
   type MachineServiceServer,
+  type ServiceInfo,
+  type Version,
 } from '../../../generated/proto/talos/machine/machine';
 import { applyConfiguration } from '../lifecycle/apply-configuration';
 import { etcdCalls } from './etcd-calls';
@@ -161,12 +163,7 @@ function requireStaying(machine: Machine): void {
   }
 }
 
-function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number]): {
-  id: string;
-  state: string;
-  events: { events: { msg: string; state: string; ts: Date }[] };
-  health: { unknown: boolean; healthy: boolean; lastMessage: string; lastChange: Date | undefined };
-} {
+function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number]): ServiceInfo {
   const health = {
     unknown: report.isUnchecked === true,
     healthy: report.healthy,
@@ -178,12 +175,7 @@ function serviceInfo(report: Awaited<ReturnType<typeof reportServices>>[number])
   return { id: report.id, state: report.state, events: { events }, health };
 }
 
-function versionOf(machine: Machine): {
-  metadata: undefined;
-  version: { tag: string; sha: string; built: string; goVersion: string; os: string; arch: string };
-  platform: { name: string; mode: string };
-  features: { rbac: boolean };
-} {
+function versionOf(machine: Machine): Version {
   return {
     metadata: undefined,
     version: {
