@@ -21,7 +21,6 @@ beforeAll(async () => {
     host: '127.0.0.1',
     port: 0,
     store,
-    clusterName: 'demo',
     kubernetesVersion,
     manifests: Object.values(bootstrapManifests(13, kubernetesVersion)).flat(),
     caCertPem: ca.certPem,

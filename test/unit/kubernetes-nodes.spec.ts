@@ -40,7 +40,6 @@ beforeAll(async () => {
     host: '127.0.0.1',
     port: 0,
     store,
-    clusterName: 'demo',
     kubernetesVersion: '1.36.0',
     manifests: Object.values(bootstrapManifests(13, '1.36.0')).flat(),
     caCertPem: secrets.certs.k8s.crt,

@@ -1,13 +1,8 @@
 /** A simulated kubelet that works through a real API server: Node, Lease, mirror pods, pod status and pod deletion. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { isReady } from '../kubernetes/components/node-health';
 import { listAt, textAt, type KubeObject } from '../kubernetes/kube-object';
-import {
-  CONTROL_PLANE_ROLE,
-  isNodeReady,
-  leaseObject,
-  nodeObject,
-  type SimulatedNode,
-} from '../kubernetes/node-objects';
+import { CONTROL_PLANE_ROLE, leaseObject, nodeObject, type SimulatedNode } from '../kubernetes/node-objects';
 import { mirrorPods } from '../kubernetes/pod-objects';
 import { timestamp } from '../kubernetes/registry';
 import type { ApiClient } from './api-client';
@@ -123,7 +118,7 @@ export class ApiKubelet {
     const wanted = nodeObject(node, Date.now());
     const differs = (field: string): boolean =>
       textAt(stored, `status.nodeInfo.${field}`) !== textAt(wanted, `status.nodeInfo.${field}`);
-    if (!isNodeReady(stored) || ['kubeletVersion', 'osImage'].some(differs)) {
+    if (!isReady(stored) || ['kubeletVersion', 'osImage'].some(differs)) {
       await api.call('PATCH', `${NODES}/${node.name}/status`, { status: wanted['status'] });
     }
   }

@@ -1,7 +1,7 @@
 /** Stands in for RBAC with Quorate's bindings: admins may do everything, and viewers read all but Secrets. */
 import { MASTERS, type KubeUser } from './authenticate';
 import type { ResourceRequest } from './parse-request-path';
-import { StatusError } from './status-error';
+import { detailsOf, StatusError } from './status-error';
 
 const ADMINS = [MASTERS, 'quorate:admins', 'quorate:operators'];
 const VIEWERS = 'quorate:viewers';
@@ -38,9 +38,6 @@ export function authorize(user: KubeUser, verb: Verb, request: ResourceRequest):
   }
   const object = request.name === undefined ? plural : `${plural} "${request.name}"`;
   const what = `cannot ${verb} resource "${plural}" in API group "${group}" ${where(request)}`;
-  throw new StatusError('Forbidden', `${object} is forbidden: User "${user.name}" ${what}`, {
-    ...(request.name === undefined ? {} : { name: request.name }),
-    ...(group === '' ? {} : { group }),
-    kind: plural,
-  });
+  const message = `${object} is forbidden: User "${user.name}" ${what}`;
+  throw new StatusError('Forbidden', message, detailsOf(request.kind, request.name));
 }

@@ -5,7 +5,7 @@ import { NODE_LEASE_NAMESPACE } from './components/node-health';
 import type { ResourceRequest } from './parse-request-path';
 import type { Registry } from './registry';
 import { RESOURCE_KINDS, resourceKind, type ResourceKind } from './resource-kinds';
-import { conflict, StatusError } from './status-error';
+import { conflict, ignoreNotFound, StatusError } from './status-error';
 import { selectorOf } from './watch-objects';
 
 /** System namespaces. Kubernetes refuses to delete all but the node lease namespace. */
@@ -27,12 +27,6 @@ async function removeAll(
   for (const { metadata } of items.filter(selected)) {
     // Ignore a concurrent deletion.
     await registry.remove(kind, metadata.namespace, metadata.name ?? '').catch(ignoreNotFound);
-  }
-}
-
-function ignoreNotFound(error: unknown): void {
-  if (!(error instanceof StatusError) || error.reason !== 'NotFound') {
-    throw error;
   }
 }
 

@@ -4,7 +4,7 @@ import { fieldAt, isJsonObject, textAt, type JsonObject, type KubeObject } from 
 import type { ResourceRequest } from './parse-request-path';
 import type { Registry } from './registry';
 import { resourceKind } from './resource-kinds';
-import { StatusError } from './status-error';
+import { StatusError, SUCCESS } from './status-error';
 
 /** An evicted pod is deleted at once, without a grace period. */
 export async function evictPod(
@@ -27,7 +27,7 @@ export async function evictPod(
   if (!call.url.searchParams.has('dryRun')) {
     await registry.remove(kind, namespace, name);
   }
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' };
+  return SUCCESS;
 }
 
 function selects(budget: KubeObject, pod: KubeObject): boolean {

@@ -7,7 +7,7 @@ import type { ResourceRequest } from './parse-request-path';
 import type { Registry } from './registry';
 import { renderTable, wantsTable } from './render-table';
 import { groupVersionOf, REVIEW_KINDS } from './resource-kinds';
-import { StatusError } from './status-error';
+import { methodNotAllowed, StatusError, SUCCESS } from './status-error';
 import { selectorOf, watchObjects } from './watch-objects';
 import { deletionStatus, patchObject, postObject, putObject } from './write-objects';
 
@@ -28,10 +28,7 @@ function verbOf(call: KubeCall, target: ResourceRequest): Verb {
     case 'DELETE':
       return single ? 'delete' : 'deletecollection';
     default:
-      throw new StatusError(
-        'MethodNotAllowed',
-        'the server does not allow this method on the requested resource',
-      );
+      throw methodNotAllowed();
   }
 }
 
@@ -111,11 +108,6 @@ export async function handleResource(
       break;
     case 'deletecollection':
       await deleteCollection(call, target, registry);
-      sendJson(call.response, 200, {
-        kind: 'Status',
-        apiVersion: 'v1',
-        metadata: {},
-        status: 'Success',
-      });
+      sendJson(call.response, 200, SUCCESS);
   }
 }

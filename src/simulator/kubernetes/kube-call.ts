@@ -1,5 +1,4 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { readAtMost } from '../../platform/plumbing/read-at-most';
 import type { KubeUser } from './authenticate';
@@ -96,9 +95,4 @@ export function sendObject(
     resourceVersion: object.metadata.resourceVersion,
   };
   sendJson(call.response, code, table ? renderTable([object], options) : object);
-}
-
-/** Simulates a slow API server. */
-export function latency(ms: number | undefined): Promise<void> {
-  return ms === undefined || ms <= 0 ? Promise.resolve() : delay(ms);
 }

@@ -7,7 +7,7 @@ import { authenticate } from './authenticate';
 import { discoveryDocument, versionDocument } from './discovery-documents';
 import { handleResource } from './handle-resource';
 import type { KubeObject } from './kube-object';
-import { latency, sendJson, sendText, type KubeCall } from './kube-call';
+import { sendJson, sendText, type KubeCall } from './kube-call';
 import { openApiDocument } from './openapi-documents';
 import { parseRequestPath } from './parse-request-path';
 import { Registry } from './registry';
@@ -23,7 +23,6 @@ export interface KubernetesApiOptions {
   /** 0 picks a free port; see `KubernetesApi.port`. */
   readonly port: number;
   readonly store: EtcdStore;
-  readonly clusterName: string;
   /** The version without the `v` prefix. */
   readonly kubernetesVersion: string;
   readonly caCertPem: string;
@@ -38,7 +37,6 @@ export interface KubernetesApiOptions {
   readonly chainFor?: (own: KeyPairPem) => string | undefined;
   /** A warning header for every response; kubectl and helm print it. */
   readonly warning?: string;
-  readonly latencyMs?: number;
 }
 
 export interface KubernetesApi {
@@ -102,7 +100,6 @@ async function handle(
 ): Promise<void> {
   options.metrics.observe(request, response);
   try {
-    await latency(options.latencyMs);
     const user = authenticate(request);
     if (options.warning !== undefined) {
       response.setHeader('warning', `299 - ${JSON.stringify(options.warning.replace(/[^ -~]+/g, ' '))}`);

@@ -1,4 +1,4 @@
-import { listAt, type JsonObject, type KubeObject } from './kube-object';
+import type { JsonObject, KubeObject } from './kube-object';
 import { NODE_LEASE_NAMESPACE } from './components/node-health';
 import { timestamp } from './registry';
 
@@ -113,9 +113,6 @@ export function nodeObject(node: SimulatedNode, now: number): KubeObject {
     status: nodeStatus(node, timestamp(now)),
   };
 }
-
-export const isNodeReady = (node: KubeObject): boolean =>
-  listAt(node, 'status.conditions').some(({ type, status }) => type === 'Ready' && status === 'True');
 
 export function leaseObject(node: SimulatedNode, now: number): KubeObject {
   const renewTime = new Date(now).toISOString().replace('Z', '000Z');

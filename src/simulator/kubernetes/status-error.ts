@@ -15,8 +15,6 @@ const CODES = {
   Invalid: 422,
   TooManyRequests: 429,
   InternalError: 500,
-  ServiceUnavailable: 503,
-  Timeout: 504,
 } as const;
 export type StatusReason = keyof typeof CODES;
 
@@ -48,6 +46,8 @@ export class StatusError extends Error {
   }
 }
 
+export const SUCCESS = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' } as const;
+
 export interface ResourceName {
   readonly group: string;
   readonly plural: string;
@@ -56,8 +56,8 @@ export interface ResourceName {
 const qualified = (resource: ResourceName): string =>
   resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
 
-const detailsOf = (resource: ResourceName, name: string): JsonObject => ({
-  name,
+export const detailsOf = (resource: ResourceName, name?: string): JsonObject => ({
+  ...(name === undefined ? {} : { name }),
   ...(resource.group === '' ? {} : { group: resource.group }),
   kind: resource.plural,
 });
@@ -81,4 +81,16 @@ export function invalid(kind: string, name: string, field: string, why: string):
   const message = `${kind} "${name}" is invalid: ${field}: ${why}`;
   const causes = [{ reason: 'FieldValueInvalid', message: why, field }];
   return new StatusError('Invalid', message, { name, kind, causes });
+}
+
+export const methodNotAllowed = (): StatusError =>
+  new StatusError('MethodNotAllowed', 'the server does not allow this method on the requested resource');
+
+export const isNotFound = (error: unknown): boolean =>
+  error instanceof StatusError && error.reason === 'NotFound';
+
+export function ignoreNotFound(error: unknown): undefined {
+  if (!isNotFound(error)) {
+    throw error;
+  }
 }

@@ -5,7 +5,7 @@ import type { ResourceRequest } from './parse-request-path';
 import { timestamp, type Registry } from './registry';
 import { resourceKind } from './resource-kinds';
 import { applyConfiguration, keepAccount, type Write } from './server-side-apply';
-import { invalid, StatusError } from './status-error';
+import { detailsOf, invalid, isNotFound, methodNotAllowed, StatusError, SUCCESS } from './status-error';
 import { withJobStatus } from './components/job-outcome';
 
 const SUBDOMAIN = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
@@ -84,10 +84,7 @@ export async function postObject(
   registry: Registry,
 ): Promise<KubeObject> {
   if (target.name !== undefined) {
-    throw new StatusError(
-      'MethodNotAllowed',
-      'the server does not allow this method on the requested resource',
-    );
+    throw methodNotAllowed();
   }
   const object = await readObject(call.request, target.kind);
   return createObject(call, target, keepAccount(undefined, object, writeOf(call, registry)), registry);
@@ -171,7 +168,7 @@ async function serverSideApply(
   try {
     return await change(call, target, registry, (current) => applyConfiguration(current, applied, request));
   } catch (error) {
-    if (!(error instanceof StatusError) || error.reason !== 'NotFound') {
+    if (!isNotFound(error)) {
       throw error;
     }
     return createObject(call, target, applyConfiguration(undefined, applied, request), registry);
@@ -194,7 +191,5 @@ export async function patchObject(
 
 export function deletionStatus(target: ResourceRequest, object: KubeObject): JsonObject {
   const { name, uid } = object.metadata;
-  const { group, plural } = target.kind;
-  const details = { name, ...(group === '' ? {} : { group }), kind: plural, uid };
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
+  return { ...SUCCESS, details: { ...detailsOf(target.kind, name), uid } };
 }

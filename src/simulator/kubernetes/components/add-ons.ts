@@ -2,7 +2,7 @@
 import { listAt, textAt, type KubeObject } from '../kube-object';
 import type { Registry } from '../registry';
 import { resourceKind } from '../resource-kinds';
-import { StatusError } from '../status-error';
+import { ignoreNotFound } from '../status-error';
 
 export interface AddOns {
   /** Undefined without kube-proxy. */
@@ -11,18 +11,10 @@ export interface AddOns {
   readonly hasCoreDns: boolean;
 }
 
-export const isNotFound = (error: unknown): boolean =>
-  error instanceof StatusError && error.reason === 'NotFound';
-
 /** Undefined until the cluster's initial objects exist, of which the `kubernetes` Service is the last. */
 export async function readAddOns(registry: Registry): Promise<AddOns | undefined> {
   const find = (resource: string, namespace: string, name: string): Promise<KubeObject | undefined> =>
-    registry.get(resourceKind(resource), namespace, name).catch((error: unknown) => {
-      if (!isNotFound(error)) {
-        throw error;
-      }
-      return undefined;
-    });
+    registry.get(resourceKind(resource), namespace, name).catch(ignoreNotFound);
   if ((await find('services', 'default', 'kubernetes')) === undefined) {
     return undefined;
   }

@@ -164,7 +164,6 @@ export class SimulatedBackend implements KubeBackend {
       host: '127.0.0.1',
       port: record.ports.kubernetes,
       store: etcd.member.store,
-      clusterName: config.clusterName,
       kubernetesVersion: config.components['kube-apiserver'],
       manifests: Object.values(this.manifests(config)).flat(),
       caCertPem: config.kubernetesCa.crt,

@@ -1,6 +1,7 @@
 import type { NodeConfig } from '../../config/node-config';
+import { isReady } from '../../kubernetes/components/node-health';
 import { fieldAt, listAt, textAt, type KubeObject } from '../../kubernetes/kube-object';
-import { isNodeReady, type SimulatedNode, type Taint } from '../../kubernetes/node-objects';
+import type { SimulatedNode, Taint } from '../../kubernetes/node-objects';
 import type { Machine } from '../machine-environment';
 import type { StaticPodSpec } from '../resources/static-pod-specs';
 import type { NodeState } from './machine-services';
@@ -33,7 +34,7 @@ export function describeNode(
 }
 
 export const nodeStateOf = (node: KubeObject): NodeState => ({
-  ready: isNodeReady(node),
+  ready: isReady(node),
   unschedulable: fieldAt(node, 'spec.unschedulable') === true,
   labels: node.metadata.labels ?? {},
   annotations: node.metadata.annotations ?? {},
