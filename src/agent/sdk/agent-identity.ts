@@ -1,5 +1,5 @@
 import 'reflect-metadata'; // must come before @peculiar/x509, which throws without it
-import { createPrivateKey, webcrypto, X509Certificate } from 'node:crypto';
+import { createPrivateKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 
 x509.cryptoProvider.set(webcrypto);
@@ -32,13 +32,8 @@ export async function createCertificateRequest(agentName: string): Promise<KeyWi
     keys,
     signingAlgorithm: SIGNATURE,
   });
-  const key = createPrivateKey({
-    key: Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey)),
-    format: 'der',
-    type: 'pkcs8',
-  });
   return {
-    keyPem: key.export({ format: 'pem', type: 'pkcs8' }).toString(),
+    keyPem: KeyObject.from(keys.privateKey).export({ format: 'pem', type: 'pkcs8' }).toString(),
     certificateRequestPem: request.toString('pem'),
   };
 }

@@ -2,6 +2,7 @@
  * Merges responses as apid does, on raw protobuf bytes. Each entry gets its target's name, and a failing machine becomes an
  * error entry without ending the call.
  */
+import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { status } from '@grpc/grpc-js';
 import { Metadata } from '../../generated/proto/talos/common/common';
 import { GrpcFailure } from './grpc-wire';
@@ -29,17 +30,8 @@ const GO_NAMES: Readonly<Record<number, string>> = {
   [status.UNAUTHENTICATED]: 'Unauthenticated',
 };
 
-function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  let rest = value;
-  for (; rest > 0x7f; rest = Math.floor(rest / 128)) {
-    bytes.push((rest % 128) | 0x80);
-  }
-  return Buffer.from([...bytes, rest]);
-}
-
 const field1 = (content: Buffer): Buffer =>
-  Buffer.concat([Buffer.from([FIELD_1]), varint(content.length), content]);
+  Buffer.from(new BinaryWriter().uint32(FIELD_1).bytes(content).finish());
 
 const metadataOf = (hostname: string, failure?: GrpcFailure): Buffer =>
   field1(

@@ -1,6 +1,6 @@
 /** A Talos node's certificates: self-signed in maintenance mode, and later from the cluster's CA. */
 import 'reflect-metadata'; // must be imported before @peculiar/x509
-import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
+import { createPrivateKey, KeyObject, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { DAY_MS } from '../units';
 
@@ -28,10 +28,7 @@ export const kubeletCertificate = (hostname: string, leftMs: number): Promise<Ke
   selfSigned(`CN=${hostname}`, [hostname], new Date(Date.now() + leftMs - SELF_SIGNED_MS));
 
 async function selfSigned(subject: string, names: readonly string[], notBefore: Date): Promise<KeyPairPem> {
-  const keys = (await webcrypto.subtle.generateKey(ED25519, true, [
-    'sign',
-    'verify',
-  ])) as webcrypto.CryptoKeyPair;
+  const keys = await newKeys();
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: randomBytes(15).toString('hex'),
     subject,
@@ -43,7 +40,7 @@ async function selfSigned(subject: string, names: readonly string[], notBefore: 
     signingAlgorithm: ED25519,
     extensions: serverExtensions(names),
   });
-  return { certPem: certificate.toString('pem'), keyPem: await exportKey(keys.privateKey) };
+  return { certPem: certificate.toString('pem'), keyPem: exportKey(keys.privateKey) };
 }
 
 export interface Issuer {
@@ -57,10 +54,7 @@ export async function apidCertificate(
   commonName: string,
   names: readonly string[],
 ): Promise<KeyPairPem> {
-  const keys = (await webcrypto.subtle.generateKey(ED25519, true, [
-    'sign',
-    'verify',
-  ])) as webcrypto.CryptoKeyPair;
+  const keys = await newKeys();
   const { key, algorithm } = await importKey(ca.key);
   const issuer = new x509.X509Certificate(ca.crt);
   const certificate = await x509.X509CertificateGenerator.create({
@@ -75,7 +69,7 @@ export async function apidCertificate(
     // The key identifier distinguishes two CAs with the same name during a rotation.
     extensions: [...serverExtensions(names), ...authorityKeyId(issuer)],
   });
-  return { certPem: certificate.toString('pem'), keyPem: await exportKey(keys.privateKey) };
+  return { certPem: certificate.toString('pem'), keyPem: exportKey(keys.privateKey) };
 }
 
 /** Creates the CSR that a worker sends to trustd. */
@@ -83,17 +77,14 @@ export async function apidCertificateRequest(
   commonName: string,
   names: readonly string[],
 ): Promise<{ csrPem: string; keyPem: string }> {
-  const keys = (await webcrypto.subtle.generateKey(ED25519, true, [
-    'sign',
-    'verify',
-  ])) as webcrypto.CryptoKeyPair;
+  const keys = await newKeys();
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
     name: [{ CN: [commonName] }],
     keys: keys as never,
     signingAlgorithm: ED25519,
     extensions: serverExtensions(names),
   });
-  return { csrPem: request.toString('pem'), keyPem: await exportKey(keys.privateKey) };
+  return { csrPem: request.toString('pem'), keyPem: exportKey(keys.privateKey) };
 }
 
 function serverExtensions(names: readonly string[]): x509.Extension[] {
@@ -108,13 +99,11 @@ function serverExtensions(names: readonly string[]): x509.Extension[] {
   ];
 }
 
-async function exportKey(key: webcrypto.CryptoKey): Promise<string> {
-  const der = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', key));
-  return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }).export({
-    format: 'pem',
-    type: 'pkcs8',
-  }) as string;
-}
+const newKeys = async (): Promise<webcrypto.CryptoKeyPair> =>
+  (await webcrypto.subtle.generateKey(ED25519, true, ['sign', 'verify'])) as webcrypto.CryptoKeyPair;
+
+const exportKey = (key: webcrypto.CryptoKey): string =>
+  KeyObject.from(key).export({ format: 'pem', type: 'pkcs8' }).toString();
 
 type Algorithm = { name: string; hash?: string; namedCurve?: string };
 
