@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { sortKeys } from '../../../domain/shared/sort-keys';
 import { parseJson } from '../../../platform/plumbing/parse-json';
 import type { AuditLine } from '../../api/api-types';
 
@@ -22,20 +23,9 @@ function hashOf(previous: string, row: AuditLine): string {
     row.object,
     row.outcome,
     row.requestId,
-    sorted(row.detail),
+    sortKeys(row.detail),
   ]);
   return createHash('sha256').update(Buffer.from(previous, 'hex')).update(canonical).digest('hex');
-}
-
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) {
-    return value.map(sorted);
-  }
-  if (typeof value === 'object' && value !== null) {
-    const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-    return entries.map(([key, inner]) => [key, sorted(inner)]);
-  }
-  return value;
 }
 
 function parse(text: string): Partial<AuditLine & { readonly end: ExportEnd }> | undefined {
