@@ -59,11 +59,11 @@ export function identityProblem(identity: AgentIdentity, caPem: string, now?: Da
 }
 
 /** Renews at 50-70% of the lifetime, so that agents that joined together do not renew together. */
-export function renewalTime(certificatePem: string, now: Date, random: () => number = Math.random): Date {
+export function renewalTime(certificatePem: string, now: Date): Date {
   const certificate = new X509Certificate(certificatePem);
   const from = Date.parse(certificate.validFrom);
   const lifetime = Date.parse(certificate.validTo) - from;
-  const at = from + lifetime * (0.5 + random() * 0.2);
+  const at = from + lifetime * (0.5 + Math.random() * 0.2);
   return new Date(Math.max(at, now.getTime() + SHORTEST_RENEWAL_MS));
 }
 

@@ -9,16 +9,13 @@ export interface BackOffLimits {
 export class BackOff {
   private failures = 0;
 
-  constructor(
-    private readonly limits: BackOffLimits,
-    private readonly random: () => number = Math.random,
-  ) {}
+  constructor(private readonly limits: BackOffLimits) {}
 
   /** A random delay between half and all of the current backoff. */
   nextMs(): number {
     const full = backoffMs(this.failures, this.limits.firstMs, this.limits.maxMs);
     this.failures += 1;
-    return withJitter(full, this.random());
+    return withJitter(full, Math.random());
   }
 
   reset(): void {

@@ -17,13 +17,10 @@ export const timestamp = (at: number): string => new Date(at).toISOString().repl
 const ATTEMPTS = 10;
 
 export class Registry {
-  constructor(
-    private readonly store: EtcdStore,
-    private readonly clock: () => number = Date.now,
-  ) {}
+  constructor(private readonly store: EtcdStore) {}
 
   now(): number {
-    return this.clock();
+    return Date.now();
   }
 
   async get(kind: ResourceKind, namespace: string | undefined, name: string): Promise<KubeObject> {
@@ -45,7 +42,7 @@ export class Registry {
     const metadata = {
       ...object.metadata,
       uid: randomUUID(),
-      creationTimestamp: timestamp(this.clock()),
+      creationTimestamp: timestamp(this.now()),
     };
     const created = { ...object, apiVersion: groupVersionOf(kind), kind: kind.kind, metadata };
     try {
@@ -151,7 +148,7 @@ export class Registry {
         leases.set(only, lease);
       }
     }
-    return objects.map((node) => withLeaseHealth(node, leases.get(node.metadata.name), this.clock()));
+    return objects.map((node) => withLeaseHealth(node, leases.get(node.metadata.name), this.now()));
   }
 }
 
