@@ -13,6 +13,7 @@ export class PgNotifications {
   constructor(
     private readonly url: string,
     private readonly channel: string,
+    private readonly applicationName = channel.replaceAll('_', '-'),
   ) {}
 
   subscribe(payload: string, listener: () => void): () => void {
@@ -32,7 +33,7 @@ export class PgNotifications {
     }
     const client = new Client({
       connectionString: this.url,
-      application_name: this.channel.replaceAll('_', '-'),
+      application_name: this.applicationName,
       ...KEEP_ALIVE,
     });
     this.client = client;
@@ -43,16 +44,14 @@ export class PgNotifications {
         this.retry = setTimeout(() => void this.start(), RETRY_MS);
       }
     };
-    client.on('notification', ({ payload }) =>
-      this.listeners.get(payload ?? '')?.forEach((notify) => notify()),
-    );
+    client.on('notification', ({ payload = '' }) => this.deliver(payload));
     client.on('error', again);
     client.on('end', again);
     await client
       .connect()
       .then(() => client.query(`LISTEN ${this.channel}`))
       // Wake all listeners, because notifications sent while disconnected are lost.
-      .then(() => this.listeners.forEach((listeners) => listeners.forEach((notify) => notify())))
+      .then(() => this.wakeAll())
       .catch(again);
   }
 
@@ -60,5 +59,13 @@ export class PgNotifications {
     this.stopped = true;
     clearTimeout(this.retry);
     await this.client?.end().catch(() => undefined);
+  }
+
+  protected deliver(payload: string): void {
+    this.listeners.get(payload)?.forEach((notify) => notify());
+  }
+
+  protected wakeAll(): void {
+    this.listeners.forEach((listeners) => listeners.forEach((notify) => notify()));
   }
 }
