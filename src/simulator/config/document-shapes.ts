@@ -12,19 +12,19 @@ export interface Kind {
 const link: Shape = 'string';
 const ports = struct({ ports: { list: 'any' }, protocol: 'string' });
 
+/** Talos moved these fields from `machine.network.kubespan` to a document of their own. */
+export const KUBESPAN: Fields = {
+  enabled: 'bool',
+  advertiseKubernetesNetworks: 'bool',
+  allowDownPeerBypass: 'bool',
+  harvestExtraEndpoints: 'bool',
+  mtu: 'int',
+  filters: struct({ endpoints: strings, excludeAdvertisedNetworks: strings }),
+};
+
 const DETAILED: Readonly<Record<string, Omit<Kind, 'named'> & { named?: boolean }>> = {
   HostnameConfig: { since: 12, fields: { hostname: 'string', auto: 'string' } },
-  KubeSpanConfig: {
-    since: 13,
-    fields: {
-      enabled: 'bool',
-      advertiseKubernetesNetworks: 'bool',
-      allowDownPeerBypass: 'bool',
-      harvestExtraEndpoints: 'bool',
-      mtu: 'int',
-      filters: struct({ endpoints: strings, excludeAdvertisedNetworks: strings }),
-    },
-  },
+  KubeSpanConfig: { since: 13, fields: KUBESPAN },
   KubeAggregatorCAConfig: {
     since: 14,
     fields: { issuingCA: struct({ cert: 'string', key: 'string' }), acceptedCAs: strings },

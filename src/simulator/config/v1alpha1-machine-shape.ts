@@ -1,4 +1,5 @@
 /** The schema of `machine` in the v1alpha1 document. */
+import { KUBESPAN } from './document-shapes';
 import { anyMap, since, stringMap, strings, struct, type Shape } from './shape';
 
 export const certificateAndKey = struct({ crt: 'string', key: 'string' });
@@ -61,14 +62,7 @@ const network = struct({
   nameservers: strings,
   searchDomains: since(9, strings),
   extraHostEntries: { list: struct({ ip: 'string', aliases: strings }) },
-  kubespan: struct({
-    enabled: 'bool',
-    advertiseKubernetesNetworks: 'bool',
-    allowDownPeerBypass: 'bool',
-    harvestExtraEndpoints: 'bool',
-    mtu: 'int',
-    filters: struct({ endpoints: strings, excludeAdvertisedNetworks: strings }),
-  }),
+  kubespan: struct(KUBESPAN),
   disableSearchDomain: 'bool',
 });
 

@@ -109,11 +109,6 @@ export interface MachineList {
   readonly machines: readonly MachineView[];
 }
 
-/** PUT /faults. Without `machine`, the fault applies to every machine. */
-export interface PutFaultBody extends Fault {
-  readonly machine?: string;
-}
-
 /** The response of GET /. */
 export interface SimulatorInfo {
   readonly simulated: true;

@@ -14,7 +14,6 @@ import { DomainError } from '../../../domain/shared/errors';
 import { CheckApis, type CheckApi } from '../../../modules/checks/check-api';
 import type { ControlPlane } from '../../../modules/monitoring/control-planes';
 import { splitEndpoint } from '../../../platform/network/machine-dialer';
-import { parseJson } from '../../../platform/plumbing/parse-json';
 import type { ControlPlaneCredentials } from '../../monitoring/control-plane-credentials';
 import { execInPod } from '../exec-in-pod';
 import {
@@ -23,7 +22,7 @@ import {
   type KubernetesResponse,
   type KubernetesTarget,
 } from '../kubernetes-call';
-import { failureMessage, isSuccess } from '../kubernetes-response';
+import { failureMessage, isSuccess, parseResponse } from '../kubernetes-response';
 import { listItems } from '../list-items';
 import { Events, Job, Node, Pods, ReadyEndpoints } from './check-objects';
 
@@ -174,9 +173,5 @@ function parse<T extends z.ZodType>(shape: T, answer: KubernetesResponse): z.out
   if (!isSuccess(answer.status)) {
     throw refusal(answer);
   }
-  const parsed = shape.safeParse(parseJson(answer.body));
-  if (!parsed.success) {
-    throw unavailable('returned an unexpected response', parsed.error);
-  }
-  return parsed.data;
+  return parseResponse(shape, answer.body);
 }

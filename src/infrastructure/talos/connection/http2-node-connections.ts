@@ -28,7 +28,6 @@ const WINDOW_BYTES = 1024 * 1024;
 export interface Http2NodeConnectionsOptions {
   readonly secrets: ClusterSecrets;
   readonly now: () => Date;
-  readonly connectMs?: number;
 }
 
 /** One HTTP/2 connection per machine, shared by all calls. */
@@ -100,7 +99,7 @@ export class Http2NodeConnections extends NodeConnections {
   ): Promise<ClientHttp2Session> {
     const bundle = await this.options.secrets.load(clusterId);
     const identity = await this.identities.talosImpersonator(bundle);
-    return dial(endpoint, identity, closed, this.options.connectMs ?? CONNECT_MS);
+    return dial(endpoint, identity, closed);
   }
 }
 
@@ -111,10 +110,9 @@ async function dial(
   endpoint: string,
   { ca, crt, key }: ClientIdentity,
   closed: readonly string[],
-  connectMs: number,
 ): Promise<ClientHttp2Session> {
   const { host, port } = splitEndpoint(endpoint);
-  const tcp = await dialMachine({ host, port }, connectMs).catch((error: unknown) => {
+  const tcp = await dialMachine({ host, port }, CONNECT_MS).catch((error: unknown) => {
     throw unreachable((error as NodeJS.ErrnoException).code ?? 'no connection');
   });
   const session = connect(`https://${endpoint}`, {
@@ -135,7 +133,7 @@ async function dial(
       session.destroy();
       reject(unreachable(why));
     };
-    const timer = setTimeout(() => fail('timed out'), connectMs);
+    const timer = setTimeout(() => fail('timed out'), CONNECT_MS);
     session.on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? 'connection closed'));
     session.once('connect', (_, socket) => {
       clearTimeout(timer);
