@@ -1,3 +1,7 @@
+import { reasonOf, unlessAborted } from '../../platform/plumbing/unless-aborted';
+
+export { reasonOf, unlessAborted };
+
 /** Timers longer than this overflow in Node and fire at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
@@ -18,24 +22,6 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/** Rejects with the signal's reason on abort. The promise continues, and its result is ignored. */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      reject(reasonOf(signal));
-    };
-    if (signal.aborted) {
-      promise.catch(() => undefined);
-      abort();
-      return;
-    }
-    signal.addEventListener('abort', abort, { once: true });
-    promise.then(resolve, reject).finally(() => {
-      signal.removeEventListener('abort', abort);
-    });
-  });
-}
-
 /** Returns a signal that aborts with any of `signals`, or with the error of `late` on timeout. Call `end` when done. */
 export function limitTime(
   ms: number,
@@ -45,10 +31,6 @@ export function limitTime(
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(late()), ms);
   return { signal: AbortSignal.any([...signals, limit.signal]), end: () => clearTimeout(timer) };
-}
-
-export function reasonOf(signal: AbortSignal): Error {
-  return signal.reason instanceof Error ? signal.reason : new Error('aborted');
 }
 
 export function throwIfAborted(signal: AbortSignal): void {

@@ -1,8 +1,9 @@
 import { Client, credentials, type ChannelCredentials, type Metadata } from '@grpc/grpc-js';
 import { createTls } from '../../platform/network/grpc-tls';
 import { unary, type UnaryMethod } from '../../platform/plumbing/grpc-unary';
+import { unlessAborted } from '../../platform/plumbing/unless-aborted';
 import type { Machine } from '../machine/machine-environment';
-import { pause, unlessAborted } from '../machine/notifier';
+import { pause } from '../machine/notifier';
 
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;

@@ -3,11 +3,12 @@
  * etcd, so it follows the data to new members, backups and other installations.
  */
 import { status } from '@grpc/grpc-js';
+import { unlessAborted } from '../../../platform/plumbing/unless-aborted';
 import type { NodeConfig } from '../../config/node-config';
 import type { RunningEtcdMember } from '../../etcd/etcd-engine';
 import type { BackendChoice } from './kube-backend';
 import { clusterTopic, type MachineEnvironment, type Machine } from '../machine-environment';
-import { pause, unlessAborted } from '../notifier';
+import { pause } from '../notifier';
 import { TalosError } from '../api/talos-error';
 
 const CHOICE_KEY = '/quorate-simulator/kubernetes-backend';

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { backoffMs } from '../../../domain/shared/backoff';
+import { unlessAborted } from '../../../platform/plumbing/unless-aborted';
 import type { NodeConfig } from '../../config/node-config';
 import { startApiBalancer } from '../../control-plane/api-balancer';
 import { ApiClient } from '../../control-plane/api-client';
@@ -14,7 +15,7 @@ import { socketUrl } from '../../etcd/client-socket';
 import type { SimulatedNode } from '../../kubernetes/node-objects';
 import { SupervisedProcess } from '../../../platform/supervised-process';
 import type { Container, ContainerRequest, KubeBackend, Manifests, RunningKubelet } from './kube-backend';
-import { pause, unlessAborted } from '../notifier';
+import { pause } from '../notifier';
 import type { Machine } from '../machine-environment';
 
 const PROBE_MS = 250;

@@ -1,11 +1,12 @@
 /** One static pod under the kubelet: starts its container, restarts it with back-off, and reports its status. */
 import { randomBytes } from 'node:crypto';
 import { backoffMs } from '../../../domain/shared/backoff';
+import { unlessAborted } from '../../../platform/plumbing/unless-aborted';
 import type { JsonObject } from '../../kubernetes/kube-object';
 import { timestamp } from '../../kubernetes/registry';
 import type { StopMode } from '../../../platform/supervised-process';
 import type { Container, KubeBackend } from '../backends/kube-backend';
-import { pause, unlessAborted } from '../notifier';
+import { pause } from '../notifier';
 import type { StaticPodSpec } from '../resources/static-pod-specs';
 
 const LOG_LINES = 200;
