@@ -1,4 +1,4 @@
-/** The migration that converts the rows of releases up to 0.7.0, on the schema before it and under row-level security. */
+/** The migrations that convert the rows of releases up to 0.7.0, on the schema before them and under row-level security. */
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import {
@@ -8,7 +8,9 @@ import {
 import { createOwnedDatabase, type OwnedDatabase } from '../support/owned-database';
 import type { Row } from '../support/released-fixture';
 
-const MIGRATION = '20270108160000_convert_older_rows';
+const ROWS = '20270108160000_convert_older_rows';
+const MESSAGES = '20270108160001_convert_older_messages';
+const MIGRATIONS = [ROWS, MESSAGES, '20270108160002_end_conversion'];
 const AT = '2026-01-01T00:00:00.000Z';
 const LATER = '2026-01-02T00:00:00.000Z';
 const TENANT = randomUUID();
@@ -66,7 +68,7 @@ beforeAll(async () => {
   await applyAsOwner(
     readdirSync(MIGRATIONS_DIR)
       .sort()
-      .filter((name) => name < MIGRATION),
+      .filter((name) => name < ROWS),
   );
 });
 afterAll(() => database.drop());
@@ -93,7 +95,7 @@ async function read(table: Table): Promise<Row[]> {
 
 async function migrated(table: Table, given: Row): Promise<Row> {
   await insert(table, given);
-  await applyAsOwner([MIGRATION]);
+  await applyAsOwner(MIGRATIONS);
   return (await read(table))[0] ?? {};
 }
 
@@ -140,6 +142,25 @@ test.each([
   ['LargerSizeAdvised', `${ADVICE} This is the largest size: reduce the load.`, 'API server heap:'],
 ])('an event %s with the message "%s" gets the topic %s', async (reason, message, topic) => {
   expect(await migrated('events', { reason, message })).toMatchObject({ topic });
+});
+
+describe('the large tables stay available while they are converted:', () => {
+  test('the migration that locks them converts none of their rows', async () => {
+    await insert('events', { reason: 'UpgradePlanned', message: 'planned maintenance' });
+    await insert('fleet_upgrade_clusters', { message: 'restored' });
+    await applyAsOwner([ROWS]);
+    expect(await read('events')).toMatchObject([{ topic: null }]);
+    expect(await read('fleet_upgrade_clusters')).toMatchObject([{ cause: null }]);
+  });
+
+  test('the migration that converts them takes no lock that blocks a writer', async () => {
+    await applyAsOwner([MESSAGES]);
+    const { rows } = await database.sql.query(
+      `SELECT DISTINCT mode FROM pg_locks
+       WHERE pid = pg_backend_pid() AND locktype = 'relation' AND mode <> 'AccessShareLock'`,
+    );
+    expect(rows).toEqual([{ mode: 'RowExclusiveLock' }]);
+  });
 });
 
 describe("a cluster's waits", () => {

@@ -1,45 +1,15 @@
 -- Gives the rows of releases up to 0.7.0 today's shapes, so that no code has to read theirs. Release 0.8.0 writes none of
--- those shapes, and reads the new ones. Lock cost: these tables are locked while each is scanned once or twice.
+-- those shapes, and reads the new ones. Lock cost: these tables are locked while the first six are scanned once or twice.
 ALTER TABLE clusters NO FORCE ROW LEVEL SECURITY;
 ALTER TABLE machines NO FORCE ROW LEVEL SECURITY;
 ALTER TABLE machine_marks NO FORCE ROW LEVEL SECURITY;
 ALTER TABLE remediations NO FORCE ROW LEVEL SECURITY;
 ALTER TABLE operations NO FORCE ROW LEVEL SECURITY;
 ALTER TABLE reconcile_keys NO FORCE ROW LEVEL SECURITY;
-ALTER TABLE fleet_upgrades NO FORCE ROW LEVEL SECURITY;
-ALTER TABLE fleet_upgrade_clusters NO FORCE ROW LEVEL SECURITY;
-ALTER TABLE events NO FORCE ROW LEVEL SECURITY;
-
--- Only its message told why a cluster of a rollout had its state.
-UPDATE fleet_upgrade_clusters SET cause = words.cause
-FROM (VALUES ('Degraded', '^it is Degraded$'),
-             ('NotDue', '^the cluster no longer needs this release$'),
-             ('Restored', '^restored(;|$)'),
-             ('NoRestoreNeeded', '^no restore was needed: '),
-             ('NotRestored', '^not restored')) words (cause, pattern)
-WHERE fleet_upgrade_clusters.cause IS NULL AND message ~ pattern;
-
--- Operators read these messages, which ended with a tenant's user and reason, or with its budgets.
-CREATE FUNCTION without_tenant_names(message text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
-  SELECT regexp_replace(regexp_replace(message, '\y(paused|aborted) by (?:token|user|support):.*', '\1 by the tenant'),
-                        '\yblocked by PodDisruptionBudget .*', 'blocked by a PodDisruptionBudget')
-$$;
-UPDATE fleet_upgrade_clusters SET message = without_tenant_names(message) WHERE message <> without_tenant_names(message);
-UPDATE fleet_upgrades SET message = without_tenant_names(message) WHERE message <> without_tenant_names(message);
-DROP FUNCTION without_tenant_names;
-
--- Only its message told which kind of rollout an event was about, or which resource and size it advised on.
-UPDATE events SET topic = CASE
-    WHEN reason = 'LargerSizeAdvised' THEN split_part(message, ' use was above ', 1) || ':'
-      || coalesce(substring(message FROM 'Scale the control plane to size (.+)\.$'), '')
-    WHEN message LIKE 'recovery %' THEN 'lost-site'
-    WHEN message LIKE 'config rollout %' THEN 'config'
-    ELSE 'drain'
-  END
-WHERE topic IS NULL
-  AND (reason = 'LargerSizeAdvised'
-       OR reason IN ('UpgradePlanned', 'FleetUpgradeSucceeded', 'FleetUpgradeHalted', 'FleetUpgradeStalled')
-          AND message ~ '^(drain |planned maintenance|recovery |config rollout )');
+-- The next migration converts these, which can have millions of rows, without a lock on the tables.
+CREATE POLICY converting ON fleet_upgrades TO CURRENT_USER USING (true);
+CREATE POLICY converting ON fleet_upgrade_clusters TO CURRENT_USER USING (true);
+CREATE POLICY converting ON events TO CURRENT_USER USING (true);
 
 -- A wait without a cause has one text for every reader. The next reconcile, which is due now, describes it again.
 WITH cleared AS (
@@ -98,6 +68,3 @@ ALTER TABLE machine_marks FORCE ROW LEVEL SECURITY;
 ALTER TABLE remediations FORCE ROW LEVEL SECURITY;
 ALTER TABLE operations FORCE ROW LEVEL SECURITY;
 ALTER TABLE reconcile_keys FORCE ROW LEVEL SECURITY;
-ALTER TABLE fleet_upgrades FORCE ROW LEVEL SECURITY;
-ALTER TABLE fleet_upgrade_clusters FORCE ROW LEVEL SECURITY;
-ALTER TABLE events FORCE ROW LEVEL SECURITY;
