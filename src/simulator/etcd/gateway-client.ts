@@ -62,10 +62,16 @@ export class GatewayClient {
 
   /** Yields the messages of a finite server stream. */
   async *messages(path: string, body: Json): AsyncIterable<Json> {
-    for await (const line of createInterface({ input: await this.open(path, body, 0) })) {
-      if (line !== '') {
-        yield JSON.parse(line) as Json;
+    const response = await this.open(path, body, 0);
+    try {
+      for await (const line of createInterface({ input: response })) {
+        if (line !== '') {
+          yield JSON.parse(line) as Json;
+        }
       }
+    } finally {
+      // readline keeps its input open for a reader that has left, and would throw the input's next error at nobody.
+      response.destroy();
     }
   }
 
