@@ -3,8 +3,7 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { timeOf } from '../../platform/http/names';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { operationHeaders } from '../operations/operation-headers';
-import { presentOperation } from '../operations/operations.schemas';
+import { operationResponse } from '../operations/operation-response';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { callerOf } from './machines/admit-to-machine';
 import { backUpCluster, cancelRestore, restoreCluster } from './cluster-backup.schemas';
@@ -44,10 +43,7 @@ export class ClusterBackupController {
     }
     const target = { tenant: tenant.name, cluster: params.cluster };
     const command = new RestoreCluster(invocationOf(call), callerOf(call), principal.tenantId, target, body);
-    const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(await this.commands.execute(command), call);
   }
 
   @Route(cancelRestore)

@@ -2,8 +2,7 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { operationHeaders } from '../operations/operation-headers';
-import { presentOperation } from '../operations/operations.schemas';
+import { operationResponse } from '../operations/operation-response';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { callerOf } from './machines/admit-to-machine';
 import {
@@ -70,10 +69,7 @@ export class ClusterControlController {
     @Checked() call: Call<typeof terminateCluster>,
   ): Promise<HttpResponse<ResponseOf<typeof terminateCluster>>> {
     const command = new TerminateCluster(invocationOf(call), callerOf(call), call.params.cluster, call.body);
-    const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(await this.commands.execute(command), call);
   }
 
   @Route(rotateCa)
@@ -85,9 +81,6 @@ export class ClusterControlController {
       return new HttpResponse(presentDryRun(await this.queries.execute(query)), { status: 200 });
     }
     const command = new RotateCa(invocationOf(call), call.params.cluster, call.body);
-    const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(await this.commands.execute(command), call);
   }
 }

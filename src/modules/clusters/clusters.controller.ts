@@ -5,8 +5,7 @@ import { etagOf, HttpResponse } from '../../platform/http/http-response';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { operationHeaders } from '../operations/operation-headers';
-import { presentOperation } from '../operations/operations.schemas';
+import { operationResponse } from '../operations/operation-response';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { getClusterSettings, presentSettings } from './cluster-settings.schemas';
 import {
@@ -81,9 +80,7 @@ export class ClustersController {
         allowUnprotected: call.query.allowUnprotected === 'true',
       }),
     );
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(operation, call);
   }
 
   @Route(listClusterMachines)

@@ -2,8 +2,7 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { operationHeaders } from '../operations/operation-headers';
-import { presentOperation } from '../operations/operations.schemas';
+import { operationResponse } from '../operations/operation-response';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { callerOf } from '../clusters/machines/admit-to-machine';
 import { DefragmentEtcd } from '../clusters/commands/maintenance.command';
@@ -47,9 +46,6 @@ export class ControlPlaneController {
       return new HttpResponse(presentDryRun(consequences, blocked), { status: 200 });
     }
     const command = new DefragmentEtcd(invocationOf(call), callerOf(call), cluster, call.body.reason);
-    const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(await this.commands.execute(command), call);
   }
 }

@@ -2,14 +2,13 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { operationHeaders } from '../operations/operation-headers';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { SyncTemplate } from './commands/sync-template.command';
 import { createCluster, type ClusterOrder } from './create-cluster.schemas';
 import { unlessRefused } from './preview-sync';
 import { DraftTemplate } from './queries/draft-template.query';
 import { PreviewTemplate } from './queries/preview-template.query';
-import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
+import { presentPreview, syncedResponse, type previewTemplate } from './templates.schemas';
 import { classPath, TEMPLATE_PATHS, type NamedInput } from '../../domain/shared/name-inputs';
 import { previewInRequestTerms, syncInRequestTerms } from './in-request-terms';
 
@@ -47,8 +46,6 @@ export class CreateClusterController {
     const terms = { ...TERMS, previewToken: query.previewToken };
     const command = new SyncTemplate(invocationOf(call), { ...source, basis: null }, terms);
     const synced = await syncInRequestTerms(inputsOf(body), this.commands.execute(command));
-    return new HttpResponse(presentSynced(synced, call), {
-      headers: operationHeaders(tenant, synced.operation),
-    });
+    return syncedResponse(synced, call);
   }
 }

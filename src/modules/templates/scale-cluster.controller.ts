@@ -3,7 +3,6 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { addPool, removePool } from '../../domain/clusters/worker-pools';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
-import { operationHeaders } from '../operations/operation-headers';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { ScaleCluster } from './commands/scale-cluster.command';
 import { unlessRefused } from './preview-sync';
@@ -11,7 +10,7 @@ import { PreviewScale } from './queries/preview-scale.query';
 import { addWorkerPool, removeWorkerPool, scaleCluster } from './scale-cluster.schemas';
 import { withSizes } from './scale-request';
 import type { Revision } from './stored-template';
-import { presentPreview, presentSynced, type previewTemplate } from './templates.schemas';
+import { presentPreview, syncedResponse, type previewTemplate } from './templates.schemas';
 import { classPath, type NamedInput } from '../../domain/shared/name-inputs';
 
 type Scaled = HttpResponse<ResponseOf<typeof scaleCluster> | ResponseOf<typeof previewTemplate>>;
@@ -55,9 +54,6 @@ export class ScaleClusterController {
     }
     const { accept, previewToken } = query;
     const command = new ScaleCluster(invocationOf(call), params.cluster, revise, { accept, previewToken });
-    const synced = await this.commands.execute(command);
-    return new HttpResponse(presentSynced(synced, call), {
-      headers: operationHeaders(call.tenant, synced.operation),
-    });
+    return syncedResponse(await this.commands.execute(command), call);
   }
 }

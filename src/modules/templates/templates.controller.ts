@@ -3,8 +3,8 @@ import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { DeleteCluster } from '../clusters/commands/delete-cluster.command';
-import { operationHeaders } from '../operations/operation-headers';
-import { presentOperation, type OperationView } from '../operations/operations.schemas';
+import { operationResponse } from '../operations/operation-response';
+import type { OperationView } from '../operations/operations.schemas';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { ExportTemplate } from './commands/export-template.command';
 import { SyncTemplate } from './commands/sync-template.command';
@@ -24,7 +24,7 @@ import {
   presentCheck,
   presentPreview,
   presentStatus,
-  presentSynced,
+  syncedResponse,
   previewTemplate,
   renderTemplate,
   syncTemplate,
@@ -88,9 +88,7 @@ export class TemplatesController {
         previewToken,
       }),
     );
-    return new HttpResponse(presentSynced(synced, call), {
-      headers: operationHeaders(call.tenant, synced.operation),
-    });
+    return syncedResponse(synced, call);
   }
 
   @Route(renderTemplate)
@@ -136,8 +134,6 @@ export class TemplatesController {
         allowUnprotected: call.query.allowUnprotected === 'true',
       }),
     );
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(operation, call);
   }
 }

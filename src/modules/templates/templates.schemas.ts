@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { HttpResponse } from '../../platform/http/http-response';
 import { TenantParams } from '../../platform/http/names';
 import { ViolationView } from '../../platform/http/problem';
 import { declareRoute } from '../../platform/http/route';
@@ -6,6 +7,7 @@ import { LastWriter, presentWriter } from '../clusters/cluster-settings.schemas'
 import { DeletionQuery, ClusterView, presentCluster } from '../clusters/clusters.schemas';
 import { Consequences } from '../clusters/dry-run.schemas';
 import type { Viewer } from '../clusters/evaluate-cluster-actions';
+import { operationResponse } from '../operations/operation-response';
 import { OperationView, presentOperation } from '../operations/operations.schemas';
 import { Accept, Effects } from './consent.schemas';
 import { HaltView } from './halt.schemas';
@@ -185,15 +187,13 @@ export const SyncedView = OperationView.extend({
   warnings: z.array(ViolationView),
 }).meta({ id: 'SyncedTemplate' });
 
-export const presentSynced = (
+export function syncedResponse(
   { operation, unchanged, halts, warnings }: SyncedTemplate,
   viewer: Viewer,
-): z.output<typeof SyncedView> => ({
-  ...presentOperation(operation, viewer.principal),
-  unchanged,
-  halts: [...halts],
-  warnings: [...warnings],
-});
+): HttpResponse<z.output<typeof SyncedView>> {
+  const { body, options } = operationResponse(operation, viewer);
+  return new HttpResponse({ ...body, unchanged, halts: [...halts], warnings: [...warnings] }, options);
+}
 
 const Rendered = z
   .strictObject({

@@ -1,12 +1,11 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
-import { HttpResponse } from '../../platform/http/http-response';
+import type { HttpResponse } from '../../platform/http/http-response';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { callerOf } from '../clusters/machines/admit-to-machine';
 import { GetCluster } from '../clusters/queries/clusters.query';
-import { operationHeaders } from '../operations/operation-headers';
-import { presentOperation } from '../operations/operations.schemas';
-import { presentSynced } from '../templates/templates.schemas';
+import { operationResponse } from '../operations/operation-response';
+import { syncedResponse } from '../templates/templates.schemas';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { ApplyPendingRetry } from './apply-pending-retry.query';
 import { PlanUpgrade } from './plan-upgrade.query';
@@ -49,10 +48,7 @@ export class UpgradesController {
   ): Promise<HttpResponse<ResponseOf<typeof startUpgrade>>> {
     const terms = { ...call.body, accept: call.query.accept };
     const command = new StartUpgrade(invocationOf(call), call.params.cluster, call.body, terms);
-    const synced = await this.commands.execute(command);
-    return new HttpResponse(presentSynced(synced, call), {
-      headers: operationHeaders(call.tenant, synced.operation),
-    });
+    return syncedResponse(await this.commands.execute(command), call);
   }
 
   @Route(pauseUpgrade)
@@ -79,10 +75,7 @@ export class UpgradesController {
     @Checked() call: Call<typeof retryUpgrade>,
   ): Promise<HttpResponse<ResponseOf<typeof retryUpgrade>>> {
     const command = new RetryUpgrade(invocationOf(call), callerOf(call), call.params.cluster);
-    const operation = await this.commands.execute(command);
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(await this.commands.execute(command), call);
   }
 
   private async hold(command: SetUpgradeHold): Promise<ResponseOf<typeof pauseUpgrade>> {

@@ -4,8 +4,7 @@ import type { RequestedRepair } from '../../../domain/machines/repair';
 import { HttpResponse } from '../../../platform/http/http-response';
 import type { RequestContext } from '../../../platform/http/request-context';
 import { Checked, Route, type Call, type ResponseOf } from '../../../platform/http/route';
-import { operationHeaders } from '../../operations/operation-headers';
-import { presentOperation } from '../../operations/operations.schemas';
+import { operationResponse } from '../../operations/operation-response';
 import { invocationOf } from '../../../platform/http/invocation-of';
 import { callerOf } from './admit-to-machine';
 import { presentClusterMachine } from '../clusters.schemas';
@@ -103,9 +102,7 @@ export class MachineControlController {
     const operation = await (verb === 'remediate'
       ? this.commands.execute(new ReplaceMachine(...target, reason))
       : this.commands.execute(new RepairMachine(...target, verb, reason, override)));
-    return new HttpResponse(presentOperation(operation, call.principal), {
-      headers: operationHeaders(call.tenant, operation),
-    });
+    return operationResponse(operation, call);
   }
 
   private async foresee(
