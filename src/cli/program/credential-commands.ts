@@ -49,7 +49,6 @@ export function declareCredentialCommands(cluster: Command): void {
 }
 
 export function declareSupportCredentialCommands(support: Command): void {
-  const load = (): typeof actions => require('../commands/clusters/credential-actions') as typeof actions;
   const kinds = [
     ['talosconfig', 'In a session: issue a read-only talosconfig for managed machines'],
     ['kubeconfig', 'In an elevated session: issue a read-only kubeconfig without Secrets'],

@@ -1,6 +1,7 @@
 /** Join tokens that a provider signs itself, in the format of Omni's client. See JoinSigning in provider.proto. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { z } from 'zod';
+import { parseJson } from '../../platform/plumbing/parse-json';
 
 const PREFIX = 'v2:';
 const PROVIDER = 'omni.sidero.dev/infra-provider-id';
@@ -20,7 +21,8 @@ export interface SignedToken {
 
 /** Returns undefined for any other text. */
 export function readSignedToken(token = ''): SignedToken | undefined {
-  const { data } = Token.safeParse(token.startsWith(PREFIX) ? decode(token.slice(PREFIX.length)) : undefined);
+  const json = token.startsWith(PREFIX) ? Buffer.from(token.slice(PREFIX.length), 'base64').toString() : '';
+  const { data } = Token.safeParse(parseJson(json));
   if (data === undefined) {
     return undefined;
   }
@@ -35,12 +37,4 @@ export function readSignedToken(token = ''): SignedToken | undefined {
         Buffer.from(data.signature),
       ),
   };
-}
-
-function decode(base64: string): unknown {
-  try {
-    return JSON.parse(Buffer.from(base64, 'base64').toString());
-  } catch {
-    return undefined;
-  }
 }

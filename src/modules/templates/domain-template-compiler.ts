@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { isManaged } from '../../domain/clusters/cluster-spec';
 import { OPT_OUT_IGNORED, optsOut, withoutOptOut } from '../../domain/konnectivity/conversion';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
-import { DomainError, type Violation, type CheckVerdict } from '../../domain/shared/errors';
+import type { CheckVerdict } from '../../domain/shared/errors';
 import { sortKeys } from '../../domain/shared/sort-keys';
 import { independent } from '../../domain/templates/independent-errors';
 import { keepBackupInterval } from '../../domain/templates/keep-backup-interval';
@@ -25,6 +25,7 @@ import { CreationDefaults } from './creation-defaults';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import {
   TemplateCompiler,
+  templateInvalid,
   type CompiledTemplate,
   type ReviewedCluster,
   type SpecChangeRequest,
@@ -53,7 +54,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
   async compile(tenantId: string, source: TemplateSource): Promise<CompiledTemplate> {
     const compiled = await this.draft(tenantId, source);
     if (compiled.errors.length > 0) {
-      throw invalid(compiled.errors);
+      throw templateInvalid(compiled.errors);
     }
     return compiled;
   }
@@ -73,7 +74,7 @@ export class DomainTemplateCompiler extends TemplateCompiler {
     });
     const spec = valid ?? draft;
     if (spec === undefined) {
-      throw invalid(errors);
+      throw templateInvalid(errors);
     }
     const locate: CompiledTemplate['locate'] = (path) => nearestPlace((at) => places.get(at), path);
     const written = { talosVersion: spec.talosVersion, kubernetesVersion: spec.kubernetesVersion };
@@ -207,8 +208,3 @@ function ignoreOptOut(compiled: CompiledTemplate): CompiledTemplate {
 /** After a failed config rollout the machines still have their earlier fixes, and the next change brings the new ones. */
 const runningRevision = ({ conditions, configRevision, goodConfigRevision }: ReviewedCluster): number =>
   conditions.some(({ reason }) => CONFIG_HALTS.includes(reason)) ? goodConfigRevision : configRevision;
-
-const invalid = (violations: readonly Violation[]): DomainError =>
-  new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {
-    violations,
-  });

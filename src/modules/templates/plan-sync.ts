@@ -38,6 +38,7 @@ import { GatewayPortCheck } from './gateway-port-check';
 import { InstallationChecks, MANAGED_DISABLED } from './installation-checks';
 import {
   TemplateCompiler,
+  templateInvalid,
   type ChangeTerms,
   type CompiledTemplate,
   type TemplateReview,
@@ -389,11 +390,6 @@ function refuse(
     throw toError(violations);
   }
 }
-
-const templateInvalid = (violations: readonly Violation[]): DomainError =>
-  new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {
-    violations,
-  });
 
 const changeRefused = (violations: readonly Violation[]): DomainError =>
   new DomainError('refused', 'CHANGE_REFUSED', 'the change was refused; nothing was changed', { violations });

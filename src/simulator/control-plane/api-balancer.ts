@@ -1,7 +1,7 @@
 /** A TCP forwarder in the role of KubePrism: a component keeps its leader lease while the local API server restarts. */
-import { once } from 'node:events';
-import { connect, createServer, type AddressInfo } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
+import { listenOn } from '../../platform/plumbing/sockets';
 
 export async function startApiBalancer(
   pickPort: () => number | undefined,
@@ -14,6 +14,5 @@ export async function startApiBalancer(
       pipeline(client, connect({ host: '127.0.0.1', port, noDelay: true }), client, () => client.destroy());
     }
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { port: (server.address() as AddressInfo).port, close: () => server.close() };
+  return { port: await listenOn(server, { port: 0, host: '127.0.0.1' }), close: () => server.close() };
 }

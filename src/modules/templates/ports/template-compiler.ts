@@ -6,7 +6,7 @@ import type { RunningVersions } from '../../../domain/versions/running-versions'
 import type { MaintenanceRecord } from '../../../domain/maintenance/maintenance-record';
 import type { VersionPair, ReleaseInForce, VersionSpan } from '../../../domain/versions/version-verdict';
 import type { Condition } from '../../../domain/shared/condition';
-import type { Violation, CheckVerdict } from '../../../domain/shared/errors';
+import { DomainError, type Violation, type CheckVerdict } from '../../../domain/shared/errors';
 import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { TargetNetwork } from '../../../domain/network/configured-networks';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
@@ -48,6 +48,11 @@ export interface CompiledTemplate {
   /** Finds the line and column of a template path such as `ControlPlane.managed`, or of its closest parent. */
   readonly locate: (path: string) => Place | undefined;
 }
+
+export const templateInvalid = (violations: readonly Violation[]): DomainError =>
+  new DomainError('invalid', 'TEMPLATE_INVALID', 'the template was refused; nothing was changed', {
+    violations,
+  });
 
 export interface StoredCluster {
   readonly spec: ClusterSpec;
