@@ -14,6 +14,8 @@ import {
 } from '../platform/health/health-endpoints';
 import { HealthRegistry, type HealthCheck } from '../platform/health/health-registry';
 import { Lifecycle, type Part } from '../platform/lifecycle/lifecycle';
+import type { Target } from '../platform/network/machine-dialer';
+import { listenOn } from '../platform/plumbing/sockets';
 import { createJsonLogger } from '../platform/logging/json-logger';
 import { NestJsonLogger } from '../platform/logging/nest-logger';
 
@@ -98,12 +100,7 @@ function httpPart(app: INestApplicationContext, { config }: ServerParts, sources
   return isHttp(app) ? apiPart(app, { port, host }, sources) : healthPart({ port, host }, sources);
 }
 
-interface Address {
-  readonly port: number;
-  readonly host: string;
-}
-
-function apiPart(app: NestFastifyApplication, { port, host }: Address, sources: HealthSources): Part {
+function apiPart(app: NestFastifyApplication, { port, host }: Target, sources: HealthSources): Part {
   const fastify = app.getHttpAdapter().getInstance();
   // Health routes bypass Nest's router, so they have no prefix, authentication or request log.
   for (const path of HEALTH_PATHS) {
@@ -131,16 +128,14 @@ function apiPart(app: NestFastifyApplication, { port, host }: Address, sources: 
   };
 }
 
-function healthPart({ port, host }: Address, sources: HealthSources): Part {
+function healthPart({ port, host }: Target, sources: HealthSources): Part {
   const server = createHealthServer(sources);
   return {
     name: 'health server',
     stage: 'http',
-    start: () =>
-      new Promise((resolve, reject) => {
-        server.once('error', reject);
-        server.listen(port, host, resolve);
-      }),
+    start: async () => {
+      await listenOn(server, { port, host });
+    },
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());

@@ -1,6 +1,6 @@
 /** Chooses a cluster's discovery service. The choice changes only at creation or with the template. */
 import type { ClusterSpec } from '../clusters/cluster-spec';
-import type { Violation } from '../shared/errors';
+import type { CheckVerdict } from '../shared/errors';
 
 export interface DiscoveryOptions {
   readonly hasEmbedded: boolean;
@@ -8,10 +8,8 @@ export interface DiscoveryOptions {
   readonly isPublic: boolean;
 }
 
-export interface DiscoveryChoice {
+export interface DiscoveryChoice extends CheckVerdict {
   readonly embedded: boolean;
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
 }
 
 type Features = Pick<ClusterSpec, 'features'>;

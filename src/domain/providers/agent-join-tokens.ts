@@ -8,6 +8,7 @@ export interface JoinedAgent {
 export interface ProviderToken {
   readonly id: string;
   readonly createdAt: Date;
+  /** The expiry is null only for join tokens from the installation's settings. */
   readonly expiresAt: Date | null;
   readonly revokedAt: Date | null;
 }

@@ -2,7 +2,7 @@
 import { isManaged } from '../clusters/cluster-spec';
 import { isKnownContract } from '../versions/talos-contract';
 import { checkKernelArgs } from '../schematic/check-kernel-args';
-import type { Violation } from '../shared/errors';
+import type { CheckVerdict, Violation } from '../shared/errors';
 import { withInvisible } from '../yaml/find-invisible';
 import type { Place } from '../yaml/yaml-tree';
 import { checkContents } from './check-contents';
@@ -13,11 +13,9 @@ import { parseTemplate, type TemplateInput } from './parse-template';
 import { refuseSlips } from './refuse-slips';
 import { withReleases } from './with-releases';
 
-export interface OfflineVerdict {
+export interface OfflineVerdict extends CheckVerdict {
   /** Absent if the template cannot be parsed. */
   readonly cluster?: { readonly name: string; readonly managed: boolean };
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
   readonly skipped: readonly string[];
 }
 

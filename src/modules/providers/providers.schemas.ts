@@ -8,7 +8,8 @@ import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { ListedAgent } from './agents/list-agents.query';
 import { PROVIDER_STATES, providerState, takesControlPlanes } from '../../domain/providers/provider-state';
-import type { JoinTokenRow, ProviderRow } from './tenant-provider.repository';
+import type { ProviderToken } from '../../domain/providers/agent-join-tokens';
+import type { ProviderRow } from './tenant-provider.repository';
 
 export const ProviderView = z
   .strictObject({
@@ -234,7 +235,7 @@ export function presentJoinToken({
   createdAt,
   expiresAt,
   revokedAt,
-}: JoinTokenRow): z.output<typeof JoinTokenView> {
+}: ProviderToken): z.output<typeof JoinTokenView> {
   const isExpired = expiresAt !== null && expiresAt <= new Date();
   return {
     id,

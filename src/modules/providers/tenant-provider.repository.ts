@@ -56,14 +56,6 @@ export interface ProviderWork {
   readonly failure: { readonly source: string; readonly message: string; readonly at: Date } | undefined;
 }
 
-export interface JoinTokenRow {
-  readonly id: string;
-  readonly createdAt: Date;
-  /** The expiry is null only for join tokens from the installation's settings. */
-  readonly expiresAt: Date | null;
-  readonly revokedAt: Date | null;
-}
-
 export interface NewProvider {
   readonly name: string;
   readonly alias: string | null;
@@ -187,7 +179,7 @@ export class TenantProviderRepository {
     tx: TenantTx,
     providerId: string,
     token: { readonly hash: Uint8Array<ArrayBuffer>; readonly expiresAt: Date; readonly createdBy: string },
-  ): Promise<JoinTokenRow> {
+  ): Promise<ProviderToken> {
     return clientOf(tx).providerJoinToken.create({
       data: { id: newId(), tenantId: tx.tenantId, providerId, ...token },
     });
@@ -198,7 +190,7 @@ export class TenantProviderRepository {
     tx: TenantTx,
     providerId: string,
     { size, after }: PageRequest,
-  ): Promise<Page<JoinTokenRow>> {
+  ): Promise<Page<ProviderToken>> {
     const rows = await clientOf(tx).providerJoinToken.findMany({
       where: { providerId, ...(after?.[0] !== undefined && { id: { lt: after[0] } }) },
       orderBy: { id: 'desc' },

@@ -2,7 +2,6 @@ import { aliasesOf } from '../../domain/providers/placement';
 import { Injectable } from '@nestjs/common';
 import type { AccessRole } from '../../domain/access/roles';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
-import type { MachineShape } from '../../domain/sizes/size-tiers';
 import type { PolicyPart } from '../../domain/versions/version-policy';
 import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
@@ -11,6 +10,8 @@ import { NEW_PROVIDER_ISOLATION } from '../../domain/shared/isolation-choice';
 import { newId } from '../../platform/ids';
 import type { QuotaDefaults } from '../../domain/quota/check-quota';
 import { createFirstQuota } from '../../database/statements/first-quota';
+import type { NewOfferedClass } from '../machines/offered-classes/offered-class.repository';
+import type { NewProvider } from '../providers/tenant-provider.repository';
 
 export interface TenantSeed {
   readonly name: string;
@@ -31,18 +32,7 @@ export interface TokenSeed {
   readonly hash: Uint8Array<ArrayBuffer>;
 }
 
-export interface ProviderSeed {
-  readonly name: string;
-  readonly alias: string | null;
-  readonly hidden: boolean;
-}
-
-export interface ClassSeed {
-  readonly name: string;
-  readonly shape: MachineShape;
-  readonly defaultQuota: number;
-  readonly sharedNetwork: boolean;
-}
+type ClassSeed = Omit<NewOfferedClass, 'provider'>;
 
 /** Seeds the first rows of an installation, across tenants. */
 @Injectable()
@@ -83,7 +73,7 @@ export class InstallationRepository {
     return stored.revokedAt === null && Buffer.from(hash).equals(stored.hash);
   }
 
-  async ensureProvider(tenantId: string, { name, alias, hidden }: ProviderSeed): Promise<string> {
+  async ensureProvider(tenantId: string, { name, alias, hidden }: NewProvider): Promise<string> {
     const row = await this.prisma.provider.upsert({
       where: { tenantId_name: { tenantId, name } },
       create: { id: newId(), tenantId, name, alias, hidden, isolation: NEW_PROVIDER_ISOLATION },
@@ -96,7 +86,7 @@ export class InstallationRepository {
   /** Whether an operator has deleted this seeded provider: another one has its alias, or its join token has no provider. */
   async wasDeleted(
     tenantId: string,
-    { name, alias }: ProviderSeed,
+    { name, alias }: NewProvider,
     hash: Uint8Array<ArrayBuffer>,
   ): Promise<boolean> {
     const providers = await this.prisma.provider.findMany({ where: { tenantId } });

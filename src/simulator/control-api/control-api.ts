@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { readAtMost } from '../../platform/plumbing/read-at-most';
 import { listenOn } from '../../platform/plumbing/sockets';
 import { FAULT_KINDS, RELEASE_FAULTS } from '../machine/faults';
-import { answerFactoryCall } from '../image-factory/answer-factory-call';
+import { answerFactoryCall, type ControlResponse } from '../image-factory/answer-factory-call';
 import { POWER_SWITCHES, PutMachineBody, talosVersion, text } from './control-api-types';
 import { UnsupportedMachineError, type DataCenter } from './data-center';
 import { DAY_MS } from '../units';
@@ -26,11 +26,6 @@ const RemovalQuery = z.object({
   onlyIfStopped: z.stringbool().default(false),
   keepDiskSeconds: z.coerce.number().int().nonnegative().default(0),
 });
-
-interface ControlResponse {
-  readonly code: number;
-  readonly body?: unknown;
-}
 
 export interface RunningControlApi {
   readonly port: number;

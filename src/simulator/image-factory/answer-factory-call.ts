@@ -1,7 +1,7 @@
 /** The subset of the Image Factory API that Quorate uses. Like the public one, it needs no token. */
 import type { ImageFactory } from './image-factory';
 
-export interface FactoryResponse {
+export interface ControlResponse {
   readonly code: number;
   readonly body?: unknown;
 }
@@ -11,7 +11,7 @@ export async function answerFactoryCall(
   method: string,
   path: string,
   readText: () => Promise<string>,
-): Promise<FactoryResponse> {
+): Promise<ControlResponse> {
   if (method === 'POST' && path === 'schematics') {
     return { code: 201, body: { id: factory.register(await readText()) } };
   }
