@@ -1,9 +1,7 @@
 import { currentReach } from '../../database/cluster-reach';
 import { clusterNotFound } from '../../domain/access/cluster-not-found';
 import type { NamedCluster } from '../../domain/access/principal';
-import { DomainError } from '../../domain/shared/errors';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import type { ClusterMachineRow } from './cluster-rows';
 import type { ClusterRepository } from './cluster.repository';
 
 export function existing<T>(cluster: T | undefined, name: string): T {
@@ -24,11 +22,4 @@ export async function findNamed(
     found.push({ id, name });
   }
   return found;
-}
-
-export function existingMachine(machine: ClusterMachineRow | undefined, name: string): ClusterMachineRow {
-  if (machine === undefined) {
-    throw new DomainError('not-found', 'CLUSTER_MACHINE_NOT_FOUND', `there is no machine ${name}`);
-  }
-  return machine;
 }

@@ -9,6 +9,7 @@ import { cutPage, type Page, type PageRequest } from '../../platform/http/paging
 import { newId } from '../../platform/ids';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { ClassSource, MachineClassRow } from './machine.repository';
+import { existingProvider } from '../providers/existing-provider';
 
 @Injectable()
 export class MachineClassRepository {
@@ -106,8 +107,5 @@ async function requireDataDisks(tx: TenantTx, provider: string): Promise<void> {
 
 async function providerIdOf(tx: TenantTx, provider: string): Promise<string> {
   const found = await clientOf(tx).provider.findFirst({ where: { name: provider }, select: { id: true } });
-  if (found === null) {
-    throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${provider}`);
-  }
-  return found.id;
+  return existingProvider(found?.id, provider);
 }

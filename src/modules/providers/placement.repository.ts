@@ -7,8 +7,8 @@ import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { SiteLoss } from '../../domain/moves/lost-site';
 import { aliasesOf, type ProviderUse } from '../../domain/providers/placement';
 import type { StoredMove } from '../../domain/planner/model/move-view';
-import { DomainError } from '../../domain/shared/errors';
 import { Prisma } from '../../generated/prisma/client';
+import { existingProvider } from './existing-provider';
 
 /** Matches the provider `p`, and the lost providers whose control planes it takes over. */
 const ITSELF_OR_SUCCEEDED = Prisma.sql`ANY (SELECT id FROM providers WHERE id = p.id OR loss ->> 'providerId' = p.id::text)`;
@@ -45,10 +45,7 @@ export class PlacementRepository {
         ) own) AS machines,
         (SELECT count(cluster_name)::int FROM service_addresses WHERE provider_id = p.id AND released_at IS NULL) AS "serviceAddresses"
       FROM providers p JOIN tenants t ON t.id = p.tenant_id AND t.kind = 'platform' WHERE p.name = ${name}`;
-    if (found === undefined) {
-      throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
-    }
-    return found;
+    return existingProvider(found, name);
   }
 
   /** The provider from which a managed control plane gets its machines, and its latest move. Undefined if it has none yet. */

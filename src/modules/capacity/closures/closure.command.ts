@@ -9,20 +9,17 @@ import {
   summarizeReboot,
   warnOfClosing,
 } from '../../../domain/capacity/preview-closing';
-import { DomainError } from '../../../domain/shared/errors';
 import { PlacementRepository } from '../../providers/placement.repository';
 import type { Invocation } from '../../../platform/http/invocation';
 import { CapacityRepository, type PlatformProvider } from '../capacity.repository';
 import { ClosureRepository } from './closure.repository';
 import type { ClosurePreview, ClosureTarget } from './closure.schemas';
+import { existingProvider } from '../../providers/existing-provider';
 
 function findNamed(all: readonly PlatformProvider[], names: readonly string[]): PlatformProvider[] {
   return [...new Set(names)].map((name) => {
     const provider = all.find((one) => one.name === name);
-    if (provider === undefined) {
-      throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
-    }
-    return provider;
+    return existingProvider(provider, name);
   });
 }
 

@@ -7,7 +7,7 @@ import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
-import { existing, existingMachine } from '../existing-cluster';
+import { existing } from '../existing-cluster';
 import { awaitsDrain, refuseUnlessForceable } from '../../../domain/planner/status/refuse-forced-end';
 
 /**
@@ -40,8 +40,7 @@ export class ForceEndHandler implements ICommandHandler<ForceEnd> {
   execute({ invocation, caller, reason, destroy, ...asked }: ForceEnd): Promise<ClusterMachineRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
-      const machine = existingMachine(found, asked.machine);
+      const machine = await this.machines.getByName(tx, cluster.id, asked.machine);
       admitToForcedEnd(caller, cluster, machine);
       const skipsDrain = !destroy && awaitsDrain(cluster, machine);
       const kind = skipsDrain ? 'skip-drain' : 'end';

@@ -12,7 +12,7 @@ import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
-import { existing, existingMachine } from '../existing-cluster';
+import { existing } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
 import { ClusterInspector } from '../ports/cluster-inspector';
 import { refuseMaintenance } from '../../../domain/clusters/refuse-maintenance';
@@ -59,8 +59,7 @@ export class RepairMachineHandler implements ICommandHandler<RepairMachine> {
     const no = override === undefined ? undefined : await this.checkOverride(command);
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
-      const machine = existingMachine(found, asked.machine);
+      const machine = await this.machines.getByName(tx, cluster.id, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'repair' }, machine);
       const running = await this.repository.findUnfinished(tx, cluster.id, 'repair');
       if (

@@ -10,7 +10,7 @@ import type { ClusterMachineRow, ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseLock } from '../evaluate-cluster-actions';
-import { existing, existingMachine } from '../existing-cluster';
+import { existing } from '../existing-cluster';
 import { ClusterInspector } from '../ports/cluster-inspector';
 
 const VERBS = { lock: ['lock', 'unlock'], keep: ['keep', 'unkeep'] } as const;
@@ -45,8 +45,7 @@ export class MarkMachineHandler implements ICommandHandler<MarkMachine> {
     const verb = VERBS[kind][reason === undefined ? 1 : 0];
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
-      const machine = existingMachine(found, asked.machine);
+      const machine = await this.machines.getByName(tx, cluster.id, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb }, machine);
       refuseUnlessPossible(cluster, machine, verb);
       const staying = reason === undefined ? machine : await this.keepInService(tx, cluster, machine);

@@ -8,7 +8,7 @@ import { ClusterOperations } from '../cluster-operations';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
-import { existing, existingMachine } from '../existing-cluster';
+import { existing } from '../existing-cluster';
 import { OperatorNotices } from '../operator-notices';
 import { findCompeting, refuseUnlessReplaceable } from '../../../domain/planner/status/refuse-replacement';
 import { refuse } from '../evaluate-cluster-actions';
@@ -44,8 +44,7 @@ export class ReplaceMachineHandler implements ICommandHandler<ReplaceMachine> {
   execute({ invocation, caller, reason, ...asked }: ReplaceMachine): Promise<OperationRow> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, asked.cluster), asked.cluster);
-      const found = await this.machines.findByName(tx, cluster.id, asked.machine);
-      const machine = existingMachine(found, asked.machine);
+      const machine = await this.machines.getByName(tx, cluster.id, asked.machine);
       admitToMachine(caller, { resource: 'cluster-machine', verb: 'remediate' }, machine);
       const unfinished = await this.repository.listUnfinished(tx, cluster.id, 'remediate');
       const replacements = await this.machines.readReplacements(tx, cluster.id, unfinished);

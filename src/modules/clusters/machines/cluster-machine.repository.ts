@@ -13,6 +13,7 @@ import { readNullable } from '../../../database/statements/json-columns';
 import { Turnover } from '../../../domain/clusters/turnover';
 import type { FormerSource } from '../../../domain/clusters/refuse-immutable-change';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
+import { DomainError } from '../../../domain/shared/errors';
 
 const REPLACEMENTS_SHOWN = 20;
 
@@ -47,8 +48,12 @@ export class ClusterMachineRepository {
     return findMachine(tx, { id });
   }
 
-  findByName(tx: TenantTx, clusterId: string, name: string): Promise<ClusterMachineRow | undefined> {
-    return findMachine(tx, { clusterId, name });
+  async getByName(tx: TenantTx, clusterId: string, name: string): Promise<ClusterMachineRow> {
+    const machine = await findMachine(tx, { clusterId, name });
+    if (machine === undefined) {
+      throw new DomainError('not-found', 'CLUSTER_MACHINE_NOT_FOUND', `there is no machine ${name}`);
+    }
+    return machine;
   }
 
   /** Sets a machine's lock, exclusion from replacement or replacement request. Null removes it. */

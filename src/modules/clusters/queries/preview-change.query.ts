@@ -29,7 +29,7 @@ import {
 import { ClusterRepository } from '../cluster.repository';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { refuse, refuseRepair } from '../evaluate-cluster-actions';
-import { existing, existingMachine } from '../existing-cluster';
+import { existing } from '../existing-cluster';
 import { ClusterInspector } from '../ports/cluster-inspector';
 import { ClusterVolumes } from '../ports/cluster-volumes';
 import { refuseMaintenance } from '../../../domain/clusters/refuse-maintenance';
@@ -105,7 +105,7 @@ export class PreviewMachineActionHandler implements IQueryHandler<PreviewMachine
   async execute({ tenantId, caller, verb, ...asked }: PreviewMachineAction): Promise<CheckedPreview> {
     const { cluster, machine, items } = await this.work.run(tenantId, async (tx) => {
       const row = existing(await this.clusters.find(tx, asked.cluster), asked.cluster);
-      const found = existingMachine(await this.machines.findByName(tx, row.id, asked.machine), asked.machine);
+      const found = await this.machines.getByName(tx, row.id, asked.machine);
       if (verb === 'force-end') {
         admitToForcedEnd(caller, row, found);
         refuseUnlessForceable(row, found, asked.isOverride);

@@ -5,7 +5,7 @@ import { previewProtection } from '../../../domain/preview/preview-protection';
 import type { ClusterMachineRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseLock } from '../evaluate-cluster-actions';
-import { existing, existingMachine } from '../existing-cluster';
+import { existing } from '../existing-cluster';
 import { admitToMachine, type Caller } from '../machines/admit-to-machine';
 import { ClusterMachineRepository } from '../machines/cluster-machine.repository';
 import { ClusterInspector } from '../ports/cluster-inspector';
@@ -41,7 +41,7 @@ export class PreviewProtectionHandler implements IQueryHandler<PreviewProtection
   async execute({ tenantId, caller, verb, ...asked }: PreviewProtection): Promise<ProtectionPreview> {
     const machine = await this.work.run(tenantId, async (tx) => {
       const { id } = existing(await this.clusters.find(tx, asked.cluster), asked.cluster);
-      return existingMachine(await this.machines.findByName(tx, id, asked.machine), asked.machine);
+      return this.machines.getByName(tx, id, asked.machine);
     });
     admitToMachine(caller, { resource: 'cluster-machine', verb }, machine);
     refuse(verb === 'lock' ? refuseLock(machine) : undefined);

@@ -9,6 +9,7 @@ import { clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 import { MachineClassRepository } from '../machine-class.repository';
 import type { TenantTx } from '../../../database/tenant-unit-of-work';
 import { lockQuota } from '../../../database/quota-lock';
+import { existingProvider } from '../../providers/existing-provider';
 
 export interface NewOfferedClass {
   readonly name: string;
@@ -76,10 +77,7 @@ export class OfferedClassRepository {
   async provider(tx: TenantTx, name: string): Promise<OfferedProvider> {
     const [found] = await clientOf(tx).$queryRaw<OfferedProvider[]>`
       SELECT p.name, ${ISOLATION} AS isolation FROM providers p WHERE p.name = ${name}`;
-    if (found === undefined) {
-      throw new DomainError('not-found', 'PROVIDER_NOT_FOUND', `there is no provider ${name}`);
-    }
-    return found;
+    return existingProvider(found, name);
   }
 
   /** The class inherits no tenant's limit from a deleted class of its name. Throws MACHINE_CLASS_NAME_TAKEN. */
