@@ -4,7 +4,7 @@
  */
 import { BUILT_IN_TIERS } from '../sizes/size-tiers';
 import type { ClusterSpec, MachineSetSpec, MachineSpec } from '../clusters/cluster-spec';
-import type { Violation } from '../shared/errors';
+import type { CheckVerdict } from '../shared/errors';
 import { Report } from '../yaml/report';
 import { admitYaml } from '../yaml/read-yaml';
 import { entryOf, type Place, type YamlNode } from '../yaml/yaml-tree';
@@ -36,13 +36,11 @@ export interface TemplateInput {
   readonly sizes?: TemplateContext['sizes'] | undefined;
 }
 
-export interface ParsedTemplate {
+export interface ParsedTemplate extends CheckVerdict {
   /** The parsed spec; absent if there are violations. */
   readonly spec?: ClusterSpec;
   /** What could be read despite the violations, for further checks. It must never be stored. */
   readonly draft?: ClusterSpec;
-  readonly violations: readonly Violation[];
-  readonly warnings: readonly Violation[];
   /** Source positions by path, excluding those inside patches. */
   readonly places: ReadonlyMap<string, Place>;
   /** Where a path such as `Cluster.talos.version` was written. */

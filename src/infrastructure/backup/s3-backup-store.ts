@@ -4,13 +4,10 @@ import { Readable } from 'node:stream';
 import { DomainError } from '../../domain/shared/errors';
 import { drillMode } from '../../platform/drill-mode';
 import type { Agents } from '../../platform/network/proxy/tunneling-agents';
+import type { BucketPlace } from '../../modules/backups/backup-buckets';
 import { BackupStore } from '../../reconcile/ports/backup-store';
 
-export interface S3Place {
-  readonly endpoint: string;
-  readonly region: string;
-  readonly bucket: string;
-  readonly accessKeyId: string;
+export interface S3Place extends BucketPlace {
   readonly secretAccessKey: string;
 }
 

@@ -279,10 +279,7 @@ export const ConfigSchema = z.object({
   ALLOW_PRERELEASES: flag
     .default(false)
     .describe('Allows prereleases, unless a version policy says otherwise.'),
-  IMAGE_FACTORY_URL: z
-    .string()
-    .optional()
-    .transform((v) => (v === '' ? undefined : v))
+  IMAGE_FACTORY_URL: text
     .refine(
       (v) => v === undefined || isSafeUrl(v),
       'must be https://, or http:// on loopback, without credentials',
