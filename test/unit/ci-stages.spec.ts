@@ -142,6 +142,8 @@ describe('a change', () => {
     ['src/infrastructure/prisma/provision/abandon-machines.ts', 'long'],
     ['src/infrastructure/prisma/provision/advance-move.ts', 'world'],
     ['src/modules/sites/lost-site.command.ts', 'long'],
+    ['src/platform/plumbing/grpc-unary.ts', 'long'],
+    ['src/platform/plumbing/sockets.ts', 'network'],
     ['src/domain/fleet-upgrades/rollout-rules.ts', 'long'],
     ['src/domain/clusters/turnover.ts', 'long'],
     ['package-lock.json', 'long'],
