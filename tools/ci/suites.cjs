@@ -189,13 +189,31 @@ const SUITES = [
     load: 'light',
   },
   {
-    // The fault simulation's regression scenarios, its mutants and the seeds 1 to 20.
+    // The fault simulation's regression scenarios, and the seeds 1 to 20.
     name: 'simulation',
     stage: 'scenarios',
     tier: 'default',
     files: ['test/world/'],
     projects: ['scenarios'],
     covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
+  },
+  {
+    // Whether the simulation's invariants detect deliberately broken rules.
+    name: 'mutants',
+    stage: 'scenarios',
+    tier: 'push',
+    files: ['test/world/mutants'],
+    projects: ['scenarios'],
+    covers: ['test/world/'],
+  },
+  {
+    // Clusters that nobody touches for up to 400 days.
+    name: 'idle-months',
+    stage: 'scenarios',
+    tier: 'push',
+    files: ['test/world/lifetimes/'],
+    projects: ['scenarios'],
+    covers: [...RECONCILING, 'src/domain/maintenance/', 'test/world/lifetimes/'],
   },
   {
     name: 'fleet-outage',
