@@ -17,6 +17,7 @@ beforeAll(async () => {
   operator = await api.token('acme', 'operator');
 });
 afterAll(() => api.close());
+afterEach(() => jest.restoreAllMocks());
 
 const post = (path: string, body: object): Promise<Answered> =>
   api.send('POST', `tenants/acme/${path}`, { token: operator, body });
@@ -95,7 +96,7 @@ test('the summary counts good, broken and missing backups for each full day of a
   const backups = api.app.get(BackupRepository);
   const summarize = backups.summarize.bind(backups);
   jest
-    .spyOn(backups, 'summarize')
+    .spyOn(BackupRepository.prototype, 'summarize')
     .mockImplementationOnce((tx, cluster) => summarize(tx, cluster, new Date(now)));
   const { rows } = await api.sql.query<{ id: string }>(
     `UPDATE clusters SET bootstrapped_at = timestamptz '${now}' - interval '4 days' WHERE name = 'calendar' RETURNING id`,

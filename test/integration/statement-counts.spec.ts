@@ -84,8 +84,8 @@ describe('statements of a reconcile pass', () => {
     { what: 'to read the cluster', most: 1, work: () => store.load(lease.id) },
     { what: 'to write what was seen', most: 1, work: () => store.writeFacts(lease, []) },
     {
-      what: 'to write its status',
-      most: 1,
+      what: 'to write its status, and to find that its usage is up to date',
+      most: 2,
       work: () => store.writeStatus(lease, { ...status, machines: { put: [], remove: [] }, events }),
     },
     {

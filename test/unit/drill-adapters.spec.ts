@@ -84,7 +84,7 @@ describe("the server's source", () => {
     /^import (?!type)[^;]* from '(node:child_process|bullmq|ioredis|undici|ws|openid-client|@aws-sdk\/.+|@kubernetes\/.+)'/m,
     /^import [^;]*\b(writeFile|appendFile|createWriteStream|open|rename|rm|unlink)(Sync)?\b[^;]* from 'node:fs(\/promises)?'/m,
     /\bimport\('(undici|@aws-sdk\/.+)'\)/,
-    /(?<![.\w])(fetch|fetchThrough)\(|\bnew (Channel|WebSocket|\w+Client)\(/,
+    /(?<![.\w])(fetch|fetchThrough|acceptsConnections)\(|\bnew (Channel|WebSocket|\w+Client)\(/,
   ];
   /** The files that can reach outside and do not ask `drillMode`, by the reason why they need not. */
   const EXEMPT: Readonly<Record<string, readonly string[]>> = {
@@ -100,6 +100,7 @@ describe("the server's source", () => {
     'is a transport for adapters that ask': [
       'platform/network/proxy/fetch-through.ts',
       'platform/network/proxy/http-proxy.ts',
+      'platform/plumbing/sockets.ts',
     ],
     'signs users in, which a drill needs and the original does not notice': [
       'infrastructure/oidc/explain-failure.ts',

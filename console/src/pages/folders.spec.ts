@@ -6,7 +6,9 @@ const foldersIn = (path: string): string[] =>
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name);
 
+const MODULES = '../../../src/modules';
+
 test('each folder of pages has the name of a server module', () => {
-  const modules = foldersIn('../../../src/modules');
+  const modules = foldersIn(MODULES).flatMap((name) => [name, ...foldersIn(`${MODULES}/${name}`)]);
   expect(foldersIn('.').filter((name) => !modules.includes(name))).toEqual([]);
 });
