@@ -280,7 +280,9 @@ export class WorkerModule implements OnModuleInit {
 
   private registerJobs(): void {
     const { jobs, releases } = this;
-    jobs.guard(async (name) => !NOT_ON_STANDBY.includes(name) || !(await this.others.haveActiveWorker()));
+    const isOnStandby = async (): Promise<boolean> =>
+      this.standby.isWaiting || this.others.haveActiveWorker();
+    jobs.guard(async (name) => !NOT_ON_STANDBY.includes(name) || !(await isOnStandby()));
     jobs.register('sweep', async () => {
       const keys = await dueKeys(this.pool);
       this.metrics.hinted('sweep', keys.length);

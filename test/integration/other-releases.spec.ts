@@ -156,3 +156,14 @@ test('a worker whose checks fail stays on standby', async () => {
   const worker = await startWorker(() => Promise.reject(new Error('no database')));
   expect([worker.calls, await ownSessions()]).toEqual([[], [WORKER_SESSIONS.standby]]);
 });
+
+test('a worker waits, and so skips the jobs of the active release, until it has confirmed that the other is gone', async () => {
+  const waits: boolean[] = [];
+  const haveActiveWorker = async (): Promise<boolean> => waits.push(standby.isWaiting) === 1;
+  const nothing = (): Promise<void> => Promise.resolve();
+  const standby = new WorkerStandby({ haveActiveWorker }, { rename: nothing }, silent, 5);
+  closers.unshift(() => standby.stop());
+  await standby.start({ start: nothing, pause: nothing });
+  await eventually('it has checked again', () => waits.length >= 7);
+  expect(waits.slice(0, 7)).toEqual([false, true, true, true, true, true, false]);
+});

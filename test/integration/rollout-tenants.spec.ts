@@ -182,6 +182,10 @@ describe('a canary that is done', () => {
   const later = (): Promise<void> => runner.poll(new Date(now.getTime() + 3_600_000));
 
   test.each([
+    [
+      'is from before another release found it degraded',
+      `UPDATE clusters SET state = 'Degraded' WHERE name = 'bad'`,
+    ],
     ['is missing', `UPDATE clusters SET change_report = NULL WHERE name = 'bad'`],
     [
       'is about another platform config',

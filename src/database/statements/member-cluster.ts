@@ -77,7 +77,9 @@ export function memberCluster(row: MemberClusterRow): MemberCluster {
 function currentReport(row: MemberClusterRow): ChangeReport | undefined {
   const report = readNullable(row, 'changeReport', ChangeReport);
   const isCurrent =
-    report?.generation === row.generation && (report.platformConfigId ?? null) === row.platformConfigId;
+    report?.generation === row.generation &&
+    report.state === row.clusterState &&
+    (report.platformConfigId ?? null) === row.platformConfigId;
   return isCurrent && !row.isStale ? report : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { memberOf, reportOf, type GivenCluster } from '../../../test/support/a-report';
 import type { HeldPeriod } from '../planner/model/verdict';
+import { awaitsAgents } from '../planner/status/report/report-config';
 import type { Condition } from '../shared/condition';
 import { evaluateConfigMember, isConfigParked, whyConfigWaits } from './evaluate-config-member';
 
@@ -218,3 +219,12 @@ test.each([
     expect(isParked(cluster)).toBe(expected);
   },
 );
+
+test.each([
+  ['lost an agent after its config', lacking('KonnectivityReady', 'AgentsDisconnected', 1), true],
+  ['lost an agent before its config', lacking('KonnectivityReady', 'AgentsDisconnected', 21), false],
+  ['is past the limit for its agents', lacking('KonnectivityReady', 'AgentsDisconnected', 10), false],
+  ['waits in the queue for its upgrade', lacking('TalosUpToDate', 'Upgrading', 1), false],
+])('a cluster that %s needs full reconciles only while the limit runs', (_, cluster, expected) => {
+  expect(awaitsAgents(cluster.conditions, memberOf(cluster, NOW).report)).toBe(expected);
+});

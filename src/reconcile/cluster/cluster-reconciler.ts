@@ -5,6 +5,7 @@ import type { ClusterStep } from '../../domain/planner/model/cluster-step';
 import { isTrue } from '../../domain/planner/status/condition-queries';
 import { failingCondition } from '../../domain/planner/status/failing-condition';
 import { lookAhead } from '../../domain/planner/status/look-ahead';
+import { awaitsAgents } from '../../domain/planner/status/report/report-config';
 import { planCluster } from '../../domain/planner/plan-cluster';
 import { hasUntriedPatches } from '../../domain/planner/observe/changes/open-trials';
 import type { MachineWatches } from '../ports/machine-watches';
@@ -106,8 +107,7 @@ export class ClusterReconciler implements Reconciler<ObservedCluster, ClusterSte
 
   async watch({ rows }: ObservedCluster): Promise<ObjectWatch | undefined> {
     const { watches } = this;
-    // The probes of an idle cluster would miss the time limit of konnectivity's agents after a config.
-    if (watches === undefined || rows.cluster.changeReport?.config.progress === 'applying') {
+    if (watches === undefined || awaitsAgents(rows.cluster.conditions, rows.cluster.changeReport)) {
       return undefined;
     }
     const living = rows.machines.filter((machine) => !machine.gone);

@@ -53,7 +53,7 @@ export interface ClusterRow extends StoredCluster {
   readonly konnectivityDefault: boolean;
   /** A conversion is under way, so its new machines and its workers have konnectivity whatever the template says. */
   readonly isConverting?: boolean | undefined;
-  /** The revision of its config fixes; undefined if it has none. */
+  /** The revision of its config fixes. */
   readonly configRevision: number;
   readonly platformConfigId: string | undefined;
   /** The platform config that the status is about. */

@@ -1,8 +1,10 @@
 /** Runs a staged rollout beside a run's other incidents, and judges it by the simulated machines. */
+import type { ClusterSpec } from '../../../src/domain/clusters/cluster-spec';
 import type { Rollout } from '../../../src/domain/fleet-upgrades/rollout';
 import { operatorPatch } from '../../../src/domain/platform-config/operator-patch';
 import { lasting, type IncidentTarget } from '../incident-target';
 import { INCIDENTS, type Incident } from '../incidents';
+import { runsKubernetes, runsTalos } from '../outcomes/running-changes';
 import { badPatch, badRelease, type Breakage } from '../universe/breakages';
 import { StagedRollout, type Member } from './staged-rollout';
 
@@ -80,7 +82,8 @@ export function rollOut(simulation: IncidentTarget, given: RolloutCase): void {
 function checkDone({ world }: IncidentTarget, run: StagedRollout, name: string, given: RolloutCase): void {
   const { rollout } = run;
   const clusterId = world.clusterNamed(name)?.['id'];
-  const talosVersion = 'versions' in rollout ? rollout.versions.talosVersion : undefined;
+  const spec = world.clusterNamed(name)?.['spec'] as ClusterSpec;
+  const demand = given.kind === 'patch' ? runsKubernetes(spec) : runsTalos(spec);
   const staying = world.database
     .table('machineRequest')
     .find({ where: { clusterId, deprovisionRequestedAt: null } });
@@ -88,9 +91,7 @@ function checkDone({ world }: IncidentTarget, run: StagedRollout, name: string, 
     (m) => m.exists && m.config?.role === 'control-plane' && staying.some(({ id }) => id === m.requestId),
   );
   const lacking = members.find((m) =>
-    rollout.kind === 'config'
-      ? !m.config?.text.includes(MARK)
-      : m.talosVersion !== (talosVersion ?? m.talosVersion),
+    rollout.kind === 'config' ? !m.config?.text.includes(MARK) : !demand.isMetBy(m),
   );
   if (given.breakage !== undefined) {
     world.break(`haltsInFirstStage: ${name} is done with a bad ${given.kind}`);

@@ -43,9 +43,10 @@ export const Change = z.object({
 export type Change = Stored<typeof Change>;
 
 export const ChangeReport = z.object({
-  /** The report is outdated once the cluster has another generation or platform config. */
+  /** The report is outdated once the cluster has another generation, platform config or state. */
   generation: z.number(),
   platformConfigId: z.string().optional(),
+  state: z.string(),
   /** The upgrade to both of the spec's versions. */
   talos: Change,
   /** The same upgrade, without a Talos upgrade that has been given up. */

@@ -30,6 +30,11 @@ export class WorkerStandby {
     private readonly pollMs = 1_000,
   ) {}
 
+  /** Whether another release has reconciled too recently for this worker to have taken over. */
+  get isWaiting(): boolean {
+    return !this.isActive && this.missingConfirmations > 0;
+  }
+
   /** Resolves also on standby, because a rolling upgrade stops an old replica only after a new one is ready. */
   async start(work: Reconciling): Promise<void> {
     await this.check(work);

@@ -16,6 +16,7 @@ export function reportChange(status: ReportedStatus): ChangeReport {
   return {
     generation: snapshot.cluster.generation,
     ...(platformConfigId !== undefined && { platformConfigId }),
+    state,
     talos: reportUpgrade(status, 'talosVersion'),
     kubernetes: reportUpgrade(status, 'kubernetesVersion'),
     config: reportConfig(status),

@@ -2,7 +2,7 @@
 import type { Condition } from '../../../shared/condition';
 import { MINUTE_MS } from '../../../shared/units';
 import { CONFIG_HALTS } from '../../config/config-conditions';
-import type { Change, Fault } from '../../model/change-report';
+import type { Change, ChangeReport, Fault } from '../../model/change-report';
 import { findCause } from '../../observe/changes/blame';
 import { isOutOfSpace } from '../../observe/etcd/observe-etcd-space';
 import { hasKills } from '../../observe/health/observe-controllers';
@@ -88,6 +88,11 @@ function reportAgents(status: ReportedStatus): Progress | undefined {
     ? { progress: 'failed', message, fault }
     : { progress: 'applying', message };
 }
+
+/** Whether `AGENT_LIMIT_MS` is running. The probes of an idle cluster would miss its end, so the cluster is not idle. */
+export const awaitsAgents = (conditions: readonly Condition[], report: ChangeReport | undefined): boolean =>
+  report?.config.progress === 'applying' &&
+  conditions.some(({ type, status }) => type === 'KonnectivityReady' && status === 'False');
 
 /** While no machine answers, `ConfigUpToDate` is unknown, and the config is not done. */
 function reportProgress(status: ReportedStatus, pending: readonly Condition[]): Progress {
