@@ -19,16 +19,12 @@ export interface LeaseSpec {
   readonly leaseDurationSeconds?: number | undefined;
 }
 
+const ResourceName = z.string().regex(/^[\w.-]+$/);
+
 /** The section `leaderElection` of a scheduler's config file. */
 export const ElectionConfig = z.object({
-  resourceName: z
-    .string()
-    .regex(/^[\w.-]+$/)
-    .optional(),
-  resourceNamespace: z
-    .string()
-    .regex(/^[\w.-]+$/)
-    .optional(),
+  resourceName: ResourceName.optional(),
+  resourceNamespace: ResourceName.optional(),
 });
 export type ElectionConfig = Stored<typeof ElectionConfig>;
 

@@ -22,7 +22,7 @@ import {
   seesSuspension,
   type Viewer,
 } from './evaluate-cluster-actions';
-import { presentVerdict, VerdictFilter, VerdictView } from './verdict.schemas';
+import { presentVerdict, StateFilter, VerdictFilter, VerdictView } from './verdict.schemas';
 import { withReadableSpec } from './with-readable-spec';
 import type { RunningVersions } from '../../domain/versions/running-versions';
 import { visibleMachine, visibleOverview } from './visible-rows';
@@ -296,12 +296,7 @@ export const listClusters = declareRoute({
     ...PageQuery,
     order: z.enum(CLUSTER_ORDERS).default('name').describe('Prefix with - to reverse the order.'),
     search: z.string().max(253).optional().describe('Case-insensitive substring of the name.'),
-    state: z
-      .string()
-      .max(200)
-      .transform((text) => text.split(','))
-      .optional()
-      .describe('Comma-separated: clusters in any of these states.'),
+    state: StateFilter,
     verdict: VerdictFilter,
     ...VersionFilters,
   }),

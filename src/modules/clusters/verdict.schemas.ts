@@ -54,10 +54,15 @@ export function presentVerdict(
   };
 }
 
-export const VerdictFilter = z
+const CommaSeparated = z
   .string()
   .max(200)
-  .transform((text) => text.split(','))
-  .pipe(z.array(z.enum(VERDICT_STATUSES)))
+  .transform((text) => text.split(','));
+
+export const StateFilter = CommaSeparated.optional().describe(
+  'Comma-separated: clusters in any of these states.',
+);
+
+export const VerdictFilter = CommaSeparated.pipe(z.array(z.enum(VERDICT_STATUSES)))
   .optional()
   .describe('Comma-separated: clusters with any of these verdicts.');

@@ -1,16 +1,11 @@
 import { z } from 'zod';
-import { Name } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { DryRun, DryRunView } from '../clusters/dry-run.schemas';
 import type { FleetUpgradeRequest } from './fleet-upgrade.repository';
-import { FleetUpgradeModel, ROLLOUT_TERMS } from './fleet-upgrades.schemas';
+import { FleetUpgradeModel, ROLLOUT_TERMS, Tenants } from './fleet-upgrades.schemas';
 
 const ConversionBody = z.strictObject({
-  tenants: z
-    .array(Name)
-    .max(1000)
-    .default([])
-    .describe('Only clusters of these tenants. Empty means all tenants.'),
+  tenants: Tenants,
   ...ROLLOUT_TERMS,
   overridesWindow: z.boolean().default(false).describe('Ignores maintenance windows.'),
 });

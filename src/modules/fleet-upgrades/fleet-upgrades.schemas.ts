@@ -40,15 +40,17 @@ export const ROLLOUT_TERMS = {
   reason: Reason.describe('Recorded in the platform audit log.'),
 };
 
+export const Tenants = z
+  .array(Name)
+  .max(1000)
+  .default([])
+  .describe('Only clusters of these tenants. Empty means all tenants.');
+
 const StartBody = z
   .strictObject({
     talosVersion: Version.optional().describe('Omit to keep the current version.'),
     kubernetesVersion: Version.optional().describe('Omit to keep the current version.'),
-    tenants: z
-      .array(Name)
-      .max(1000)
-      .default([])
-      .describe('Only clusters of these tenants. Empty means all tenants.'),
+    tenants: Tenants,
     patchOnly: z
       .boolean()
       .default(true)

@@ -13,7 +13,7 @@ import {
   type FleetFigures,
   type FleetOperation,
 } from './fleet.repository';
-import { presentVerdict, VerdictFilter, VerdictView } from '../clusters/verdict.schemas';
+import { presentVerdict, StateFilter, VerdictFilter, VerdictView } from '../clusters/verdict.schemas';
 import { conditionForOperators } from '../../domain/operator-view/conditions';
 import { stuckForOperators } from '../../domain/operator-view/explanation';
 import { outcomeForOperators } from '../../domain/operator-view/operations';
@@ -194,12 +194,7 @@ export const listFleetClusters = declareRoute({
       .default('waitsSince')
       .describe('waitsSince: longest waiting first. Prefix with - to reverse the order.'),
     search: z.string().max(253).optional().describe('Substring of TENANT/CLUSTER.'),
-    state: z
-      .string()
-      .max(200)
-      .transform((text) => text.split(','))
-      .optional()
-      .describe('Comma-separated: clusters in any of these states.'),
+    state: StateFilter,
     verdict: VerdictFilter,
     waitsFor: z.string().max(100).optional(),
     signal: Signal.optional(),
