@@ -12,7 +12,6 @@ const TITLES: Readonly<Record<Advice['actor'], string>> = {
   platform: 'The platform must resolve this halt',
   tenant: 'The tenant must resolve this halt',
   nobody: 'The rollout is halted',
-  unknown: 'The rollout is halted',
 };
 
 const FOR_TENANT = {
