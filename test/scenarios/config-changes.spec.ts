@@ -109,7 +109,7 @@ async function replacesOnRequest(id: string): Promise<void> {
   await setPause({ by: 'token:ann', at: new Date().toISOString(), reason: 'audit' });
   await mark('keep');
   await mark('replace');
-  await world.operate(id, 'remediate');
+  await world.operate(id, 'remediate', machine.id);
   await eventually('it is said who paused it', async () =>
     (await world.explain(id)).includes('paused by token:ann'),
   );
@@ -121,7 +121,7 @@ async function replacesOnRequest(id: string): Promise<void> {
 
   await world.sql.query('DELETE FROM machine_marks WHERE cluster_id = $1', [id]);
   await mark('replace');
-  await world.operate(id, 'remediate');
+  await world.operate(id, 'remediate', machine.id);
   await eventually(
     'it is replaced',
     async () => ((await asked()) as { state: string }).state === 'Succeeded',

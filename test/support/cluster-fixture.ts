@@ -491,11 +491,11 @@ export class ClusterFixture {
     return (await this.sql.query<{ state: string }>(text, [clusterId, kind])).rows[0]?.state;
   }
 
-  async operate(clusterId: string, kind: string): Promise<void> {
+  async operate(clusterId: string, kind: string, machineId?: string): Promise<void> {
     await this.sql.query(
-      `INSERT INTO operations (id, tenant_id, cluster_id, kind, requested_by)
-       SELECT $1, tenant_id, id, $3, 'test' FROM clusters WHERE id = $2`,
-      [newId(), clusterId, kind],
+      `INSERT INTO operations (id, tenant_id, cluster_id, kind, requested_by, machine_id)
+       SELECT $1, tenant_id, id, $3, 'test', $4 FROM clusters WHERE id = $2`,
+      [newId(), clusterId, kind, machineId ?? null],
     );
     await this.hint(clusterId);
   }
