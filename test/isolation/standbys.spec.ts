@@ -41,6 +41,7 @@ const AT_CLAIM = {
     'kubernetes_audit_losses',
     'usage_periods',
     'worker_usage_periods',
+    'deleted_cluster_labels',
     'service_addresses',
   ],
 };
