@@ -33,6 +33,7 @@ import { TokenSecrets } from '../modules/clusters/ports/token-secrets';
 import { ClusterVolumes } from '../modules/clusters/ports/cluster-volumes';
 import { KubeconfigIssuer } from '../modules/clusters/ports/kubeconfig-issuer';
 import { IdentityProviders } from '../modules/access/identity-providers';
+import { WorkloadIssuers } from '../modules/access/workload-issuers';
 import { PlatformBackups, QueueReader, SecretKeyUse } from '../modules/installation/installation-state';
 import { BootImages } from '../modules/join-tokens/boot-images';
 import { AuditTokens } from '../modules/logs/audit-tokens';
@@ -55,7 +56,7 @@ import {
   makePlatformArchive,
   makeTenantBuckets,
 } from './backup-parts';
-import { identityProvidersOf } from './identity-providers';
+import { identityProvidersOf, workloadIssuersOf } from './identity-providers';
 import { imageFactoryOptions } from './image-factory-options';
 import { UNCHECKED_CREDENTIALS } from './compared-credentials';
 import { reconcileSettings } from './reconcile-settings';
@@ -84,6 +85,7 @@ const providers: Provider[] = [
   provide(DerivedKeys, [Config], ({ values }) => new DerivedKeys(values.SECRETS_KEY)),
   provide(PageTokens, [DerivedKeys], (keys) => new PageTokens(keys)),
   provide(IdentityProviders, [Config], ({ values }) => identityProvidersOf(values)),
+  provide(WorkloadIssuers, [Config], ({ values }) => workloadIssuersOf(values)),
   provide(TenantBuckets, [Config, SystemPrisma, SecretRepository], ({ values }, prisma, secrets) =>
     makeTenantBuckets(values, prisma, secrets),
   ),

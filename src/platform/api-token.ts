@@ -14,6 +14,10 @@ export function newApiToken(kind: keyof typeof PREFIXES = 'token'): string {
   return PREFIXES[kind] + randomBytes(32).toString('base64url');
 }
 
+/** The token that belongs to a secret of at least 128 bits. */
+export const deriveApiToken = (secret: string): string =>
+  PREFIXES.token + createHash('sha256').update(secret).digest('base64url');
+
 export const isSupportToken = (token: string): boolean => token.startsWith(PREFIXES.support);
 
 export function hashToken(token: string): Uint8Array<ArrayBuffer> {

@@ -31,7 +31,9 @@ beforeAll(async () => {
   admin = await api.token('acme', 'admin');
   const person = (name: string, claims: Record<string, unknown>) =>
     personOf(
-      OidcIssuers.parse(OIDC_ISSUERS).find((one) => one.name === name)!,
+      OidcIssuers.parse(OIDC_ISSUERS)
+        .filter((one) => one.kind !== 'workload')
+        .find((one) => one.name === name)!,
       claims,
     );
   Object.assign(api.app.get(IdentityProviders), {

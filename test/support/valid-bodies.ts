@@ -22,6 +22,7 @@ const FIXED_BODIES: Readonly<Record<string, Body>> = {
   acceptInvitation: { code },
   createCluster: { name },
   createInvitation: { name, role: 'viewer', method: 'token' },
+  createJobLogin: { token: name, tenant: 'acme', key: name.repeat(3) },
   createProvider: { name },
   setProviderIsolation: { isolation: 'strict' },
   createRoleBinding: { issuer: 'corp', group: name, role: 'viewer' },

@@ -103,8 +103,10 @@ describe("the server's source", () => {
       'platform/plumbing/sockets.ts',
     ],
     'signs users in, which a drill needs and the original does not notice': [
+      'infrastructure/oidc/discoveries.ts',
       'infrastructure/oidc/explain-failure.ts',
       'infrastructure/oidc/oidc-identity-providers.ts',
+      'infrastructure/oidc/oidc-workload-issuers.ts',
     ],
     'uses only a connection from connectQueues or connectSharedRates, which ask': [
       'infrastructure/bullmq/bullmq-collection-queue.ts',

@@ -147,8 +147,9 @@ export class ApiClient {
   }
 
   /** Resolved on first use, so that invalid usage is reported before a missing login. */
-  private configured(): Promise<Target> {
-    return (this.resolved ??= this.resolve());
+  private async configured(): Promise<Target> {
+    const target = await (this.resolved ??= this.resolve());
+    return (target.renewAt ?? Infinity) > this.clock.now() ? target : (this.resolved = this.resolve());
   }
 
   /** The server, token and tenant. The tenant defaults to the token's own. */
@@ -262,7 +263,7 @@ export class ApiClient {
     const { token } = await this.configured();
     const headers = await headersOf(method, token, input);
     const terms = {
-      kind: kindOf(method, token),
+      kind: input.isRepeatable ? 'keyed-write' : kindOf(method, token),
       forMs: input.retryForMs ?? input.timeoutMs,
       signal: input.signal,
     };

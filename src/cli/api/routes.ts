@@ -48,6 +48,8 @@ export interface CallOptions {
   readonly cluster?: string;
   /** The request sends a template from a file. Any other request that changes a template counts as a command. */
   readonly writer?: 'file';
+  /** The body has a key, with which the server gives a repeated request the first one's result. */
+  readonly isRepeatable?: true;
   readonly timeoutMs?: number;
   /** How long to retry the answers of a busy proxy. It defaults to `timeoutMs`, if that is set. */
   readonly retryForMs?: number | undefined;

@@ -29,6 +29,12 @@ export function configPath({ env }: Pick<Terminal, 'env'>): string {
   return path.join(base, 'quorate', 'config.yaml');
 }
 
+export function cachePath({ env }: Pick<Terminal, 'env'>, ...names: readonly string[]): string {
+  const xdg = env['XDG_CACHE_HOME'];
+  const base = xdg === undefined || xdg === '' ? path.join(env['HOME'] ?? homedir(), '.cache') : xdg;
+  return path.join(base, 'quorate', ...names);
+}
+
 function contextOf(value: unknown): Context | undefined {
   const { name, endpoint, tenant, token, renewable, ca } = (value ?? {}) as Record<string, unknown>;
   return typeof name === 'string' && typeof endpoint === 'string' && typeof token === 'string'

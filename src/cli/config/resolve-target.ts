@@ -4,6 +4,7 @@ import { CliError, usageError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from '../terminal/terminal';
 import { readConfigFile, type ConfigFile, type Context } from './config-file';
+import type * as jobLogins from './job-login';
 import { quickstartPath, readQuickstart, type Quickstart } from './quickstart';
 
 export interface TargetFlags {
@@ -24,6 +25,8 @@ export interface Target extends Server {
   readonly source: string;
   /** The context that supplied the token, if any. */
   readonly context?: string;
+  /** When a job must replace its login, in Unix milliseconds. */
+  readonly renewAt?: number;
 }
 
 const LOG_IN = 'quorate login <url> --token-stdin';
@@ -118,6 +121,25 @@ function fromQuickstart(
   return { endpoint: endpointOf(quickstart.url), tenant, token, source: quickstart.file };
 }
 
+/** A job's settings are explicit: any tenant can grant its subject a role, so none may be guessed. */
+async function fromJob(
+  terminal: Terminal,
+  { contexts }: ConfigFile,
+  { idToken, named, tenant }: { idToken: string; named: string | undefined; tenant: string | undefined },
+): Promise<Target> {
+  if (named === undefined || tenant === undefined) {
+    const missing = named === undefined ? 'QUORATE_ENDPOINT' : 'QUORATE_TENANT';
+    throw usageError(`QUORATE_ID_TOKEN is set, but ${missing} is not`, `set ${missing} in the job`);
+  }
+  const endpoint = endpointOf(named);
+  const server = { endpoint, ...savedCaOf(contexts, endpoint) };
+  // A job of the platform acts in other tenants with its own login.
+  const loginTenant = terminal.env['QUORATE_TENANT'] === 'platform' ? 'platform' : tenant;
+  const { logInJob } = require('./job-login') as typeof jobLogins;
+  const login = await logInJob(terminal, server, loginTenant, idToken.trim());
+  return { ...server, ...login, tenant, source: 'QUORATE_ID_TOKEN' };
+}
+
 export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Promise<Target> {
   const { env } = terminal;
   // An explicit --context overrides the whole environment.
@@ -127,6 +149,10 @@ export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Pro
   const context = chosenContext(file, flags.context ?? filled(env['QUORATE_CONTEXT']));
   const named = flags.endpoint ?? read('QUORATE_ENDPOINT') ?? context?.endpoint;
   const tenantWanted = flags.tenant ?? read('QUORATE_TENANT');
+  const idToken = read('QUORATE_TOKEN') === undefined ? read('QUORATE_ID_TOKEN') : undefined;
+  if (idToken !== undefined) {
+    return fromJob(terminal, file, { idToken, named, tenant: tenantWanted });
+  }
   if (named === undefined) {
     return fromQuickstart(terminal, tenantWanted, flags);
   }

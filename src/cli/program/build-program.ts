@@ -41,6 +41,8 @@ Exit codes:
 
 Environment:
   QUORATE_ENDPOINT, QUORATE_TOKEN, QUORATE_TENANT, QUORATE_CONTEXT, NO_COLOR
+  QUORATE_ID_TOKEN  a CI job's ID token in place of QUORATE_TOKEN, or "github"
+                    to get one from GitHub Actions
   QUORATE_DATA_DIR  data directory of quorate start (default ./.data); used
                     when no server is configured
 `;

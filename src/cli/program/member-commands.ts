@@ -18,12 +18,13 @@ export function declareMemberCommands(program: Command): void {
   }).alias('ls');
   leaf(member, {
     usage: 'add <issuer:group>',
-    summary: 'Grant a role to a group or to one person',
-    about: 'Grant a role to a group, or to one person as ISSUER:user:ADDRESS',
+    summary: 'Grant a role to a group, one person or a CI job',
+    about: 'Grant a role to a group, to one person as ISSUER:user:ADDRESS, or to a CI job as ISSUER:SUBJECT',
     examples: [
       'quorate member add corp:developers --role operator',
       'quorate member add corp:user:bob@example.com --role viewer',
       'quorate member add corp:shop-team --role operator --cluster shop,blog',
+      'quorate member add github:repo:acme/shop:pull_request --role viewer',
     ],
     options: [
       required('--role <role>', 'viewer, operator or admin'),

@@ -8,14 +8,13 @@ import {
   type Person,
   type Unconfirmed,
 } from '../../modules/access/identity-providers';
-import type { OidcIssuer } from '../../platform/config/oidc-issuers';
+import type { OidcIssuer, OidcPeopleIssuer } from '../../platform/config/oidc-issuers';
 import { fetchThrough } from '../../platform/network/proxy/fetch-through';
 import type { HttpProxy } from '../../platform/network/proxy/http-proxy';
+import { Discoveries, discoveryOptions } from './discoveries';
 import { explainFailure, refusalIn, type IssuerRequest } from './explain-failure';
 import { personOf } from './person-of';
 
-const TIMEOUT_S = 10;
-const KEEP_MS = 3_600_000;
 const DEVICE_GRANT = 'urn:ietf:params:oauth:grant-type:device_code';
 /** The default poll interval of RFC 8628. */
 const DEVICE_INTERVAL_S = 5;
@@ -24,22 +23,19 @@ const UNCONFIRMED: ReadonlyMap<string, Unconfirmed> = new Map([
   ['slow_down', 'slow-down'],
 ]);
 
-interface Discovered {
-  readonly at: number;
-  readonly configuration: Promise<oidc.Configuration>;
-}
-
 export class OidcIdentityProviders extends IdentityProviders {
   readonly issuers: readonly Issuer[];
-  private readonly discovered = new Map<string, Discovered>();
+  private readonly configured: readonly OidcPeopleIssuer[];
+  private readonly discoveries = new Discoveries<oidc.Configuration>();
 
   constructor(
-    private readonly configured: readonly OidcIssuer[],
+    all: readonly OidcIssuer[],
     private readonly redirectUri: string,
     private readonly proxy?: HttpProxy,
   ) {
     super();
-    this.issuers = configured.map(({ name, realm, groupsClaim }) => ({
+    this.configured = all.filter((issuer) => issuer.kind !== 'workload');
+    this.issuers = this.configured.map(({ name, realm, groupsClaim }) => ({
       name,
       realm,
       groupsAreAddresses: groupsClaim === 'email',
@@ -174,7 +170,7 @@ export class OidcIdentityProviders extends IdentityProviders {
     return personOf(issuer, { ...info, ...claims, email, email_verified });
   }
 
-  private find(name: string): OidcIssuer {
+  private find(name: string): OidcPeopleIssuer {
     const found = this.configured.find((one) => one.name === name);
     if (found === undefined) {
       throw new DomainError('not-found', 'ISSUER_NOT_FOUND', `there is no issuer ${name}`);
@@ -182,32 +178,22 @@ export class OidcIdentityProviders extends IdentityProviders {
     return found;
   }
 
-  /** Caches issuer metadata for an hour, but not after a failure. Signing keys are refreshed automatically. */
+  /** Signing keys are refreshed automatically. */
   private async discover(name: string): Promise<oidc.Configuration> {
-    const known = this.discovered.get(name);
-    const fresh = known !== undefined && Date.now() - known.at < KEEP_MS ? known : this.readMetadata(name);
-    this.discovered.set(name, fresh);
     try {
-      return await fresh.configuration;
+      return await this.discoveries.get(name, () => this.readMetadata(name));
     } catch (error) {
-      this.discovered.delete(name);
       throw this.explain(error, name, 'discovery');
     }
   }
 
-  private readMetadata(name: string): Discovered {
+  private readMetadata(name: string): Promise<oidc.Configuration> {
     const { url, clientId, clientSecret, clientAuthentication } = this.find(name);
-    const isPlain = url.startsWith('http:'); // the configuration allows HTTP only on loopback
     const method = clientAuthentication ?? (new URL(url).host === 'accounts.google.com' ? 'post' : 'basic');
     const withSecret = method === 'post' ? oidc.ClientSecretPost : oidc.ClientSecretBasic;
     const authentication = clientSecret === undefined ? oidc.None() : withSecret(clientSecret);
-    const configuration = oidc.discovery(new URL(url), clientId, undefined, authentication, {
-      timeout: TIMEOUT_S,
-      [oidc.customFetch]: fetchStandardized(this.proxy),
-      // oxlint-disable-next-line typescript/no-deprecated -- marked so that it stands out, as it should
-      ...(isPlain && { execute: [oidc.allowInsecureRequests] }),
-    });
-    return { at: Date.now(), configuration };
+    const options = discoveryOptions(url, fetchStandardized(this.proxy));
+    return oidc.discovery(new URL(url), clientId, undefined, authentication, options);
   }
 }
 

@@ -1,7 +1,7 @@
 import { isAddress } from '../../domain/access/person';
 import { DomainError } from '../../domain/shared/errors';
 import type { Person } from '../../modules/access/identity-providers';
-import type { OidcIssuer } from '../../platform/config/oidc-issuers';
+import type { OidcPeopleIssuer } from '../../platform/config/oidc-issuers';
 
 /** `xms_edov` is Entra ID's optional claim that the owner of the address's domain is verified. It can be a string. */
 function verificationOf({ email_verified: standard, xms_edov: entra }: Record<string, unknown>): unknown {
@@ -9,7 +9,7 @@ function verificationOf({ email_verified: standard, xms_edov: entra }: Record<st
 }
 
 export function personOf(
-  { name: issuer, groupsClaim, trustEmail }: OidcIssuer,
+  { name: issuer, groupsClaim, trustEmail }: OidcPeopleIssuer,
   claims: Record<string, unknown>,
 ): Person {
   const { sub } = claims;

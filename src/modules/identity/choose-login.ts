@@ -14,8 +14,8 @@ export interface LoginScope {
 /** Chooses the login's tenant and roles among the user's own. Errors reveal only tenants in which the user has a role. */
 export function chooseLogin(
   roles: readonly OfferedRole[],
-  person: Person,
   scope: LoginScope,
+  refuse: () => DomainError,
 ): { readonly tenantId: string; readonly bindingIds: readonly string[] } {
   const names = [...new Set(roles.map(({ tenantName }) => tenantName))];
   const wanted = scope.tenant ?? (names.length === 1 ? names[0] : undefined);
@@ -26,7 +26,7 @@ export function chooseLogin(
   const restsOn = chooseGrant(there, scope.cluster)?.restsOn ?? [];
   const [first] = restsOn;
   if (first === undefined) {
-    throw refuseDeleted(there, scope) ?? refuseLogin(person, scope);
+    throw refuseDeleted(there, scope) ?? refuse();
   }
   return { tenantId: first.tenantId, bindingIds: restsOn.map(({ id }) => id) };
 }

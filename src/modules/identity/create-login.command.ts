@@ -6,7 +6,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { TenantRepository } from '../access/tenant.repository';
 import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
 import { loggingFailure } from './log-failed-login';
@@ -17,11 +17,22 @@ import type { Granted } from './sign-in';
 /** The login lifetime. Logging in again refreshes the user's group memberships. */
 const LOGIN_MS = 12 * 3_600_000;
 
-/** Exchanges a login code for a user token. */
+export type LoginGrant = Omit<Granted, 'expiresAt'>;
+
+/** The terms of a job's login, which its earlier request may already have created. */
+export interface JobLogin {
+  readonly token: string;
+  readonly expiresAt: Date;
+  /** The claims that identify the job's run. */
+  readonly run: Readonly<Record<string, string>>;
+}
+
+/** Creates the token of a user's or a job's login. */
 export class CreateLogin extends Command<{ readonly row: TokenRow; readonly token: string }> {
   constructor(
-    readonly granted: Granted,
+    readonly granted: LoginGrant,
     readonly requestId: string,
+    readonly job?: JobLogin,
   ) {
     super();
   }
@@ -42,13 +53,17 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     return loggingFailure(() => this.create(command));
   }
 
-  private async create({ granted, requestId }: CreateLogin): Promise<{ row: TokenRow; token: string }> {
+  private async create({ granted, requestId, job }: CreateLogin): Promise<{ row: TokenRow; token: string }> {
     const { id, subject } = granted;
     const bindingIds = [...granted.bindingIds];
-    const token = newApiToken();
-    const expiresAt = new Date(Date.now() + LOGIN_MS);
+    const token = job?.token ?? newApiToken();
+    const expiresAt = job?.expiresAt ?? new Date(Date.now() + LOGIN_MS);
     const row = await this.work.run(granted.tenantId, async (tx) => {
       await lockAccess(tx);
+      const earlier = job && (await this.earlierLogin(tx, token));
+      if (earlier !== undefined) {
+        return earlier;
+      }
       const suspended = suspensionOf(await this.tenants.own(tx));
       if (suspended !== undefined) {
         throw suspended;
@@ -79,10 +94,20 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         ...(typeof granted.address === 'string' && { address: granted.address }),
         groups: bindings.map(({ issuer, group }) => `${issuer}:${group}`),
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
+        ...(job && { job: job.run }),
       };
       await this.audit.allowed(tx, { actor: `user:${subject}`, requestId }, 'login', object, detail);
       return created;
     });
     return { row, token };
+  }
+
+  /** A login that has ended does not come back. Throws JOB_TOKEN_USED. */
+  private async earlierLogin(tx: TenantTx, token: string): Promise<TokenRow | undefined> {
+    const row = await this.tokens.findByHash(tx, hashToken(token));
+    if (row !== undefined && (row.revokedAt !== null || Number(row.expiresAt) <= Date.now())) {
+      throw new DomainError('unauthenticated', 'JOB_TOKEN_USED', "the job's login has ended");
+    }
+    return row;
   }
 }

@@ -8,12 +8,14 @@ import { parsePart } from '../../platform/http/parse-part';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { answerRemoval, type RemovalAnswer } from '../tenancy/access-entry.schemas';
-import { CreateLogin } from './create-login.command';
+import { CreateLogin, type JobLogin, type LoginGrant } from './create-login.command';
 import { EndLogin } from './end-login.command';
 import { IdentityProviders } from '../access/identity-providers';
+import { WorkloadIssuers } from '../access/workload-issuers';
 import {
   beginDeviceLogin,
   beginLogin,
+  createJobLogin,
   createRoleBinding,
   deleteRoleBinding,
   endLogin,
@@ -29,7 +31,8 @@ import {
 import type { Member } from './member';
 import { CreateRoleBinding, DeleteRoleBinding, UpdateRoleBinding } from './role-bindings.command';
 import { GetRoleBinding, ListRoleBindings } from './role-bindings.query';
-import { SignIn, type Granted } from './sign-in';
+import { SignIn } from './sign-in';
+import { WorkloadSignIn } from './workload-sign-in';
 
 const to = (url: URL): HttpResponse<undefined> =>
   new HttpResponse(undefined, { status: 302, headers: { location: url.href } });
@@ -41,11 +44,16 @@ export class IdentityController {
     private readonly queries: QueryBus,
     private readonly signIn: SignIn,
     private readonly providers: IdentityProviders,
+    private readonly workloads: WorkloadIssuers,
+    private readonly workloadSignIn: WorkloadSignIn,
   ) {}
 
   @Route(listIssuers)
   issuers(): ResponseOf<typeof listIssuers> {
-    return { items: this.providers.issuers.map(({ name, realm }) => ({ name, realm })) };
+    return {
+      items: this.providers.issuers.map(({ name, realm }) => ({ name, realm })),
+      workloads: this.workloads.issuers.map(({ name, realm }) => ({ name, realm })),
+    };
   }
 
   @Route(beginLogin)
@@ -65,6 +73,13 @@ export class IdentityController {
     const body = parsePart('body', redeemLogin.body, request.body ?? {}) as z.output<typeof redeemLogin.body>;
     const granted = await this.signIn.redeem(body.code, body.verifier);
     return this.logIn(granted, request.id);
+  }
+
+  @Route(createJobLogin)
+  async logInJob(@Req() request: FastifyRequest): Promise<ResponseOf<typeof createJobLogin>> {
+    const body = parsePart('body', createJobLogin.body, request.body ?? {});
+    const { grant, login } = await this.workloadSignIn.exchange(body as z.output<typeof createJobLogin.body>);
+    return this.logIn(grant, request.id, login);
   }
 
   @Route(endLogin)
@@ -128,8 +143,12 @@ export class IdentityController {
     return presentBinding(member, this.providers.issuers);
   }
 
-  private async logIn(granted: Granted, requestId: string): Promise<ResponseOf<typeof redeemLogin>> {
-    const { row, token } = await this.commands.execute(new CreateLogin(granted, requestId));
+  private async logIn(
+    granted: LoginGrant,
+    requestId: string,
+    job?: JobLogin,
+  ): Promise<ResponseOf<typeof redeemLogin>> {
+    const { row, token } = await this.commands.execute(new CreateLogin(granted, requestId, job));
     const clusters = row.clusters?.map(({ name }) => name) ?? null;
     const expiresAt = row.expiresAt?.toISOString() ?? '';
     return { token, subject: granted.subject, role: row.role, clusters, expiresAt };

@@ -9,6 +9,7 @@ import { EndLoginHandler } from './end-login.command';
 import { IdentityController } from './identity.controller';
 import { LoginRoles } from './login-roles';
 import { LoginRepository } from './login.repository';
+import { MemberIssuers } from './member-issuers';
 import { People } from './people';
 import { RoleBindingRepository } from './role-binding.repository';
 import {
@@ -19,6 +20,8 @@ import {
 import { GetRoleBindingHandler, ListRoleBindingsHandler } from './role-bindings.query';
 import { SignIn } from './sign-in';
 import { SignInRepository } from './sign-in.repository';
+import { SpentJobTokenRepository } from './spent-job-token.repository';
+import { WorkloadSignIn } from './workload-sign-in';
 
 @Module({
   imports: [ClustersModule, TenancyModule],
@@ -31,6 +34,9 @@ import { SignInRepository } from './sign-in.repository';
     provide(PublicUrl, [Config], ({ values }) => new PublicUrl(values.PUBLIC_URL)),
     People,
     SignIn,
+    SpentJobTokenRepository,
+    WorkloadSignIn,
+    MemberIssuers,
     CreateLoginHandler,
     EndLoginHandler,
     ListRoleBindingsHandler,

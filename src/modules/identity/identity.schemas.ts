@@ -36,6 +36,8 @@ const Login = z
   })
   .meta({ id: 'Login' });
 
+const IssuerList = z.array(z.strictObject({ name: z.string(), realm: z.enum(['platform', 'tenants']) }));
+
 export const listIssuers = declareRoute({
   id: 'listIssuers',
   method: 'GET',
@@ -45,7 +47,8 @@ export const listIssuers = declareRoute({
   access: 'public',
   response: z
     .strictObject({
-      items: z.array(z.strictObject({ name: z.string(), realm: z.enum(['platform', 'tenants']) })),
+      items: IssuerList.describe('The identity providers at which people log in.'),
+      workloads: IssuerList.describe('The issuers whose jobs exchange a token for a login.'),
     })
     .meta({ id: 'Issuers' }),
 });
@@ -130,6 +133,30 @@ export const redeemLogin = declareRoute({
   summary: 'Exchanges a login code for a token; the code works once, within a minute',
   access: 'public',
   body: z.strictObject({ code: LoginCode, verifier: z.string().min(43).max(128) }),
+  status: 201,
+  secret: true,
+  response: Login,
+});
+
+export const createJobLogin = declareRoute({
+  id: 'createJobLogin',
+  method: 'POST',
+  path: 'auth/job-login',
+  tag: 'Identity',
+  summary: "Exchanges a CI job's ID token for a login of at most an hour",
+  description:
+    'Each token gives one login. The tenant must have a member for its issuer and its exact subject.',
+  access: 'public',
+  body: z.strictObject({
+    token: z.string().min(1).max(16_000).describe('The ID token from a workload issuer.'),
+    tenant: PathName,
+    key: z
+      .string()
+      .min(43)
+      .max(128)
+      .optional()
+      .describe('A random secret of the job. A request that is repeated with it returns the same login.'),
+  }),
   status: 201,
   secret: true,
   response: Login,
@@ -223,7 +250,7 @@ export const createRoleBinding = declareRoute({
       .min(1)
       .max(200)
       .regex(/^\P{Cc}*$/u, 'must be one line')
-      .describe('A group of the identity provider, or `user:ADDRESS` for one person.'),
+      .describe("A group of the identity provider, `user:ADDRESS` for one person, or a job's exact subject."),
     role: z.enum(TOKEN_ROLES),
     clusters: z
       .array(PathName)

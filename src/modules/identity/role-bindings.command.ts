@@ -4,7 +4,7 @@ import { OtherReleases } from '../../database/other-releases';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { isSameGrant } from '../../domain/access/change-role';
 import { isAddress } from '../../domain/access/person';
-import { admitGrantee, granteeOf, isRoleOf, personIn } from '../../domain/access/personal-role';
+import { admitGrantee, granteeOf, isRoleOf } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterRepository } from '../clusters/cluster.repository';
@@ -17,9 +17,9 @@ import { auditedRole, RoleChanges, type RoleChange } from '../tenancy/role-chang
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
-import { IdentityProviders, type Issuer } from '../access/identity-providers';
 import { LoginRoles } from './login-roles';
 import { memberOf, type Member } from './member';
+import { MemberIssuers, type AdmittedMember } from './member-issuers';
 import { refuseDuringUpgrade } from './refuse-during-upgrade';
 import { RoleBindingRepository } from './role-binding.repository';
 
@@ -47,27 +47,16 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     private readonly work: TenantUnitOfWork,
     private readonly bindings: RoleBindingRepository,
     private readonly clusters: ClusterRepository,
-    private readonly providers: IdentityProviders,
+    private readonly issuers: MemberIssuers,
     private readonly otherReleases: OtherReleases,
     private readonly audit: AuditLog,
   ) {}
 
   async execute({ invocation, inPlatform, request }: CreateRoleBinding): Promise<Member> {
     const { issuer, group, role } = request;
-    const realm = inPlatform ? 'platform' : 'tenants';
-    const offered = this.providers.issuers.filter((one) => one.realm === realm);
-    const found = offered.find(({ name }) => name === issuer);
-    if (found === undefined) {
-      const known = offered.map(({ name }) => name).join(', ') || 'none';
-      throw new DomainError(
-        'not-found',
-        'ISSUER_NOT_FOUND',
-        `there is no issuer ${issuer}; available: ${known}`,
-      );
-    }
+    const { issuer: found, person } = this.issuers.admit(inPlatform ? 'platform' : 'tenants', request);
     const maker = inPlatform ? 'platform' : 'tenant';
     admitTokenRole({ maker, role, forClusters: request.clusters !== undefined });
-    const person = personIn(group);
     const grantee = granteeOf({ group, personal: person !== undefined }, found);
     if (person !== undefined) {
       await refuseDuringUpgrade(this.otherReleases);
@@ -102,7 +91,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
   /** Throws ROLE_BINDING_EXISTS, with the command that has the effect that the request asks for. */
   private async refuseSecondRole(
     tx: TenantTx,
-    issuer: Issuer,
+    issuer: AdmittedMember['issuer'],
     request: RoleBindingRequest,
     grantee: string | undefined,
   ): Promise<void> {

@@ -9,11 +9,12 @@ import {
 } from '../../domain/access/person';
 import { personalGroup, type SignedInPerson } from '../../domain/access/personal-role';
 import type { NamedCluster } from '../../domain/access/principal';
-import type { Prisma } from '../../generated/prisma/client';
+import { Prisma } from '../../generated/prisma/client';
 import { newId } from '../../platform/ids';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
 import type { Person, Realm } from '../access/identity-providers';
+import type { Job } from '../access/workload-issuers';
 import { BINDING_IN_FORCE, type BindingInForce } from './role-binding.repository';
 
 export interface OfferedRole extends BindingInForce {
@@ -22,6 +23,10 @@ export interface OfferedRole extends BindingInForce {
   /** The clusters that it was granted on, including deleted ones. */
   readonly granted: readonly NamedCluster[] | null;
 }
+
+const SELECT_OFFERED = Prisma.sql`
+  SELECT ${BINDING_IN_FORCE}, b.clusters AS granted, t.id AS "tenantId", t.name AS "tenantName"
+  FROM role_bindings b JOIN tenants t ON t.id = b.tenant_id`;
 
 /** What a login needs before a tenant is chosen. */
 @Injectable()
@@ -35,8 +40,7 @@ export class SignInRepository {
     const kind = realm === 'platform' ? 'platform' : 'tenant';
     try {
       return await this.prisma.$queryRaw<OfferedRole[]>`
-        SELECT ${BINDING_IN_FORCE}, b.clusters AS granted, t.id AS "tenantId", t.name AS "tenantName"
-        FROM role_bindings b JOIN tenants t ON t.id = b.tenant_id
+        ${SELECT_OFFERED}
         LEFT JOIN people p ON p.issuer = ${issuer} AND p.sub = ${sub}
         WHERE b.issuer = ${issuer} AND t.kind = ${kind} AND (
           b.subject = p.issuer || ':' || p.name OR b.subject IS NULL AND (
@@ -44,6 +48,17 @@ export class SignInRepository {
             OR lower(b."group" COLLATE "C") = ANY (${[...names, ...names.map(personalGroup)]})
             OR lower(b."group" COLLATE "C") = 'user:' || lower(p.name COLLATE "C")))
         ORDER BY t.name, b."group"`;
+    } catch (error) {
+      throw refusalOf(error);
+    }
+  }
+
+  /** Finds the role binding of a job's exact subject in one tenant. */
+  async offeredToJob({ issuer, subject }: Job, tenant: string): Promise<readonly OfferedRole[]> {
+    try {
+      return await this.prisma.$queryRaw<OfferedRole[]>`
+        ${SELECT_OFFERED}
+        WHERE b.issuer = ${issuer} AND b."group" = ${subject} AND t.name = ${tenant} AND t.deleted_at IS NULL`;
     } catch (error) {
       throw refusalOf(error);
     }

@@ -219,7 +219,7 @@ export class SignIn {
     const subject = subjectOf(issuer.name, name);
     const offered = bindingsOf(await this.directory.offered(person, issuer.realm), { ...person, subject });
     return {
-      ...chooseLogin(offered, person, input),
+      ...chooseLogin(offered, input, () => refuseLogin(person, input)),
       ...user,
       id: input.id,
       cluster: input.cluster,

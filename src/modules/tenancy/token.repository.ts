@@ -71,6 +71,11 @@ export class TokenRepository {
     );
   }
 
+  async findByHash(tx: TenantTx, hash: Uint8Array<ArrayBuffer>): Promise<TokenRow | undefined> {
+    const row = await clientOf(tx).apiToken.findUnique({ where: { hash } });
+    return (row as unknown as TokenRow | null) ?? undefined;
+  }
+
   /** A revoked token keeps its name. */
   async find(tx: TenantTx, name: string): Promise<TokenRow | undefined> {
     const row = await clientOf(tx).apiToken.findFirst({ where: { name } });

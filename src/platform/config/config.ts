@@ -290,7 +290,7 @@ export const ConfigSchema = z.object({
   ...RELEASE_SETTINGS,
   ...PROXY_SETTINGS,
   OIDC_ISSUERS: OidcIssuers.describe(
-    'JSON list of [identity providers](../how-to/login.md). If empty, only tokens work.',
+    'JSON list of [identity providers](../how-to/login.md) and [workload issuers](../how-to/ci.md). If empty, only tokens work.',
   ),
   METRICS_TOKEN: text.describe(
     'Bearer token for `/metrics`. If empty, `api` processes serve no metrics and others need no token.',

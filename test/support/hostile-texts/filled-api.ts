@@ -2,6 +2,8 @@
 import { findAccessRow } from '../../../src/domain/access/access-matrix';
 import { CheckApis, type CheckApi } from '../../../src/modules/checks/check-api';
 import { IdentityProviders } from '../../../src/modules/access/identity-providers';
+import { WorkloadIssuers } from '../../../src/modules/access/workload-issuers';
+import { hashToken } from '../../../src/platform/api-token';
 import { newId } from '../../../src/platform/ids';
 import { ClusterSecrets } from '../../../src/reconcile/ports/cluster-secrets';
 import { WebhookReceiver } from '../../fakes/webhook-receiver';
@@ -133,6 +135,13 @@ export class FilledApi {
       delete: async () => undefined,
     };
     Object.assign(this.api.app.get(IdentityProviders), issuer);
+    this.api.app.get(WorkloadIssuers).verify = async (token) => ({
+      issuer: 'corp',
+      subject: NAME,
+      tokenId: Buffer.from(hashToken(token)).toString('hex'),
+      tokenExpiresAt: new Date(),
+      run: {},
+    });
     this.api.app.get(CheckApis).open = async () => kubernetes as CheckApi;
   }
 

@@ -9,7 +9,8 @@ import { useIssuers } from './use-issuers';
 const PATH = '/api/v1/tenants/{tenant}/role-bindings';
 
 export function AddGroup({ tenant }: { tenant: string }) {
-  const issuers = useIssuers(tenant) ?? [];
+  const workloads = useIssuers(tenant, 'workloads') ?? [];
+  const issuers = [...(useIssuers(tenant) ?? []), ...workloads];
   return (
     <ConfirmButton
       look="plain"
@@ -36,7 +37,11 @@ export function AddGroup({ tenant }: { tenant: string }) {
           <TextInput
             data-autofocus
             required
-            label="Group name in the identity provider"
+            label={
+              workloads.includes(values.issuer)
+                ? 'Exact subject of the CI job’s token'
+                : 'Group name in the identity provider'
+            }
             {...field('group')}
           />
           <GrantFields tenant={tenant} field={field} values={values} />

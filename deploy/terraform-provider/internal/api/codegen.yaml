@@ -10,6 +10,7 @@ compatibility:
 output-options:
   include-operation-ids:
     - whoAmI
+    - createJobLogin
     - getOptions
     - previewTemplate
     - syncTemplate

@@ -17,14 +17,16 @@ const (
 	requestTimeout = 2 * time.Minute
 )
 
+var httpClient = &http.Client{
+	Timeout: requestTimeout,
+	// Following a redirect would turn a POST into a GET.
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
+
 // Connect returns a client whose calls return an error unless they succeed. A refusal is a *Problem.
 func Connect(endpoint, token string) (*ClientWithResponses, error) {
-	client := &http.Client{
-		Timeout: requestTimeout,
-		// Following a redirect would turn a POST into a GET.
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
-	return NewClientWithResponses(endpoint, WithHTTPClient(transport{client, token}))
+	fixed := func(context.Context) (string, error) { return token, nil }
+	return NewClientWithResponses(endpoint, WithHTTPClient(transport{fixed}))
 }
 
 // NewIdempotencyKey makes a request that creates something safe to retry.
@@ -46,12 +48,15 @@ var errNotTheAPI = errors.New("check that the endpoint is the URL of a Quorate i
 
 // transport authenticates requests, and retries them after network errors, a busy proxy's answers and retryable problems.
 type transport struct {
-	client *http.Client
-	token  string
+	token func(context.Context) (string, error)
 }
 
 func (t transport) Do(request *http.Request) (*http.Response, error) {
-	request.Header.Set("Authorization", "Bearer "+t.token)
+	token, err := t.token(request.Context())
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+token)
 	request.Header.Set("User-Agent", "terraform-provider-quorate")
 	request.Header.Set("X-Quorate-Writer", "terraform")
 	var waitedForProxy time.Duration
@@ -82,7 +87,7 @@ func (t transport) Do(request *http.Request) (*http.Response, error) {
 }
 
 func (t transport) send(request *http.Request) (*http.Response, error) {
-	response, err := t.client.Do(request)
+	response, err := httpClient.Do(request)
 	if err != nil {
 		return nil, err
 	}

@@ -49,6 +49,7 @@ func (*quorate) Schema(_ context.Context, _ provider.SchemaRequest, resp *provid
 	resp.Schema.Attributes = map[string]schema.Attribute{
 		"endpoint": schema.StringAttribute{Optional: true, Description: "The installation's URL. Default: QUORATE_ENDPOINT."},
 		"token":    schema.StringAttribute{Optional: true, Sensitive: true, Description: "An API token. Default: QUORATE_TOKEN."},
+		"id_token": schema.StringAttribute{Optional: true, Sensitive: true, Description: "In place of token: a CI job's ID token, or `github` to get one from GitHub Actions. Default: QUORATE_ID_TOKEN."},
 		"tenant":   schema.StringAttribute{Optional: true, Description: "Default: QUORATE_TENANT, or else the token's tenant."},
 	}
 }
@@ -62,24 +63,34 @@ func (p *quorate) Configure(ctx context.Context, req provider.ConfigureRequest, 
 	var config struct {
 		Endpoint *string `tfsdk:"endpoint"`
 		Token    *string `tfsdk:"token"`
+		IDToken  *string `tfsdk:"id_token"`
 		Tenant   *string `tfsdk:"tenant"`
 	}
 	if failed(&resp.Diagnostics, req.Config.Get(ctx, &config)) {
 		return
 	}
 	endpoint, token := setting(config.Endpoint, "QUORATE_ENDPOINT"), setting(config.Token, "QUORATE_TOKEN")
+	idToken, tenant := setting(config.IDToken, "QUORATE_ID_TOKEN"), setting(config.Tenant, "QUORATE_TENANT")
+	// A token wins, unless it comes from the environment and the provider block has an ID token.
+	isJob := idToken != "" && (token == "" || (config.Token == nil && config.IDToken != nil))
 	if parsed, err := url.Parse(endpoint); err != nil || parsed.Host == "" || (parsed.Scheme != "https" && parsed.Scheme != "http") {
 		resp.Diagnostics.AddError("Missing or invalid endpoint",
 			"Set endpoint in the provider block, or QUORATE_ENDPOINT, to a URL such as https://quorate.example.com.")
 	}
-	if token == "" {
+	if token == "" && !isJob {
 		resp.Diagnostics.AddError("Missing API token",
-			"Set QUORATE_TOKEN, or token in the provider block. To create a token: quorate token create NAME --role operator")
+			"Set QUORATE_TOKEN, or token in the provider block. To create a token: quorate token create NAME --role operator. A CI job can set QUORATE_ID_TOKEN instead.")
+	}
+	if isJob && tenant == "" {
+		resp.Diagnostics.AddError("Missing tenant", "A job that logs in with an ID token must set QUORATE_TENANT, or tenant in the provider block.")
 	}
 	if resp.Diagnostics.HasError() {
 		return
 	}
 	client, err := api.Connect(endpoint, token)
+	if isJob {
+		client, err = api.ConnectJob(endpoint, loginTenant(tenant), idToken)
+	}
 	if reported(&resp.Diagnostics, "Cannot connect to Quorate", err) {
 		return
 	}
@@ -88,10 +99,18 @@ func (p *quorate) Configure(ctx context.Context, req provider.ConfigureRequest, 
 		return
 	}
 	s := &p.session
-	s.api, s.caller, s.tenant = client, caller.JSON200.Name, setting(config.Tenant, "QUORATE_TENANT")
+	s.api, s.caller, s.tenant = client, caller.JSON200.Name, tenant
 	if s.tenant == "" {
 		s.tenant = caller.JSON200.Tenant
 	}
+}
+
+// loginTenant lets a job of the platform act in other tenants with its own login.
+func loginTenant(tenant string) string {
+	if os.Getenv("QUORATE_TENANT") == "platform" {
+		return "platform"
+	}
+	return tenant
 }
 
 // setting trims the value, because a token that is read from a file usually ends with a newline.

@@ -5,12 +5,11 @@
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import path from 'node:path';
 import { userOfEntry } from '../../../domain/shared/kubeconfig-user';
 import { isTransient } from '../../api/read-problem';
 import type { Target } from '../../config/resolve-target';
-import { writePrivateFile } from '../../config/config-file';
+import { cachePath, writePrivateFile } from '../../config/config-file';
 import type { Terminal } from '../../terminal/terminal';
 import type { Session } from '../session';
 import { CliError } from '../../cli-error';
@@ -68,13 +67,11 @@ export async function kubernetes(session: Session, wanted: Wanted): Promise<void
 }
 
 /** The certificate cache file is named by API token and user, so that neither ever gets another's certificate. */
-function fileFor({ env }: Terminal, { endpoint, tenant, token }: Target, { cluster, user }: Wanted): string {
-  const xdg = env['XDG_CACHE_HOME'];
-  const base = xdg === undefined || xdg === '' ? path.join(env['HOME'] ?? homedir(), '.cache') : xdg;
+function fileFor(terminal: Terminal, { endpoint, tenant, token }: Target, { cluster, user }: Wanted): string {
   const name = createHash('sha256')
     .update(JSON.stringify([endpoint, tenant, token, cluster, ...(user === undefined ? [] : [user])]))
     .digest('hex');
-  return path.join(base, 'quorate', 'kubernetes', `${name}.json`);
+  return cachePath(terminal, 'kubernetes', `${name}.json`);
 }
 
 function read(file: string): Credential | undefined {

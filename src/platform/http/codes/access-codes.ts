@@ -136,6 +136,26 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The identity provider omitted your groups',
     help: 'Ask its administrator to send only the groups that are assigned to this application.',
   },
+  JOB_NOT_ALLOWED: {
+    status: 403,
+    title: 'The job has no role here',
+    help: 'Ask an admin of the tenant to run: quorate member add ISSUER:SUBJECT --role ROLE. The subject must match exactly.',
+  },
+  JOB_TOKEN_INVALID: {
+    status: 401,
+    title: "The job's token is not accepted",
+    help: 'The job needs a current token with the audience of a workload issuer in OIDC_ISSUERS.',
+  },
+  JOB_TOKEN_USED: {
+    status: 401,
+    title: "The job's token was already exchanged for a login",
+    help: 'A token gives one login in one tenant. Run the commands of a job with the same XDG_CACHE_HOME, or give the job another token.',
+  },
+  SUBJECT_NOT_EXACT: {
+    status: 422,
+    title: 'A job is named by its exact subject',
+    help: 'Add one member for each subject, such as github:repo:acme/shop:ref:refs/heads/main. A refused job shows its own.',
+  },
   LOGIN_FAILED: { status: 401, title: 'The login failed', help: 'Log in again: each code works only once.' },
   LOGIN_NOT_ALLOWED: {
     status: 403,

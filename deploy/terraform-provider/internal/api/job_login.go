@@ -1,0 +1,88 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+)
+
+// A job that can get another token replaces its login this long before the end.
+const renewBefore = 10 * time.Minute
+
+// jobLogin logs a CI job in with its ID token. All of the job's commands share the login.
+type jobLogin struct {
+	anonymous *ClientWithResponses
+	tenant    string
+	tokens    jobTokens
+	folder    jobFolder
+	lock      sync.Mutex
+	// When this process last logged in. A runner whose clock is far ahead must not do so for every request.
+	loggedInAt time.Time
+}
+
+// ConnectJob is like Connect, for a job whose setting is an ID token or the word "github".
+func ConnectJob(endpoint, tenant, setting string) (*ClientWithResponses, error) {
+	endpoint, err := normalEndpoint(endpoint)
+	if err != nil {
+		return nil, err
+	}
+	job := &jobLogin{tenant: tenant}
+	if job.tokens, err = jobTokensOf(setting, endpoint); err != nil {
+		return nil, err
+	}
+	if job.folder, err = openJobFolder(endpoint, tenant, job.tokens.secret); err != nil {
+		return nil, cannotSave(err)
+	}
+	if job.anonymous, err = Connect(endpoint, ""); err != nil {
+		return nil, err
+	}
+	return NewClientWithResponses(endpoint, WithHTTPClient(transport{job.token}))
+}
+
+// normalEndpoint spells the address as the CLI does, because it names the job's folder and is the token's audience.
+func normalEndpoint(endpoint string) (string, error) {
+	address, err := url.Parse(endpoint)
+	if err != nil {
+		return "", err
+	}
+	defaultPort := map[string]string{"http": ":80", "https": ":443"}[address.Scheme]
+	address.Host = strings.TrimSuffix(strings.ToLower(address.Host), defaultPort)
+	return strings.TrimRight(address.String(), "/"), nil
+}
+
+func (j *jobLogin) token(ctx context.Context) (string, error) {
+	j.lock.Lock()
+	defer j.lock.Unlock()
+	saved := j.folder.readLogin()
+	left := time.Until(saved.ExpiresAt)
+	switch {
+	case left > renewBefore, left > 0 && !j.tokens.isRenewable, saved.Token != "" && time.Since(j.loggedInAt) < renewBefore:
+		return saved.Token, nil
+	case saved.Token != "" && !j.tokens.isRenewable:
+		return "", fmt.Errorf("The job's login ended at %s. A login lasts an hour, and an ID token gives only one. Split the job, or give it a second token.", saved.ExpiresAt.Format(time.RFC3339))
+	}
+	key, err := j.folder.keyAfter(saved)
+	if err != nil {
+		return "", cannotSave(err)
+	}
+	idToken, err := j.tokens.fetch(ctx)
+	if err != nil {
+		return "", err
+	}
+	created, err := j.anonymous.CreateJobLoginWithResponse(ctx, nil, CreateJobLoginJSONRequestBody{Token: idToken, Tenant: j.tenant, Key: &key})
+	if err != nil {
+		return "", err
+	}
+	if err := j.folder.saveLogin(savedLogin{created.JSON201.Token, created.JSON201.ExpiresAt}); err != nil {
+		return "", cannotSave(err)
+	}
+	j.loggedInAt = time.Now()
+	return created.JSON201.Token, nil
+}
+
+func cannotSave(err error) error {
+	return fmt.Errorf("The job's login cannot be saved. Set XDG_CACHE_HOME to a folder that all commands of the job can write to.\n\n%w", err)
+}
