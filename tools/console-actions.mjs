@@ -91,6 +91,7 @@ const COMMANDS = {
   putSize: 'size set',
   setStandbyPool: 'platform standby set',
   postponeMaintenance: 'cluster window postpone',
+  releaseMaintenance: 'cluster window release',
   startMaintenance: 'cluster window start',
   putKubernetesRelease: 'release add-kubernetes',
   restoreSize: 'size restore',

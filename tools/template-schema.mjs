@@ -79,6 +79,10 @@ const described = {
     ['version'],
   ),
   features: fromTable(fields.FEATURE_FIELDS, features),
+  upgradeOrder: {
+    enum: ['early', 'normal', 'late'],
+    description: "The platform's upgrades reach a tenant's clusters in this order; normal by default.",
+  },
   maintenanceWindow: fromTable(
     fields.WINDOW_FIELDS,
     {

@@ -186,7 +186,7 @@ describe('the routes that change a cluster', () => {
     "is the platform's, with rules of its own": `startFleetUpgrade resumeFleetUpgrade drainProvider moveControlPlane
       startConversion overrideMaintenanceWindow startMaintenance releaseRemediationBreakers`,
     'holds or continues work that has its consent': `pauseCluster resumeCluster pauseUpgrade resumeUpgrade abortUpgrade
-      retryUpgrade postponeMaintenance pauseFleetUpgrade abortFleetUpgrade freezePlatform unfreezePlatform keepMachine
+      retryUpgrade postponeMaintenance releaseMaintenance pauseFleetUpgrade abortFleetUpgrade freezePlatform unfreezePlatform keepMachine
       unkeepMachine lockMachine unlockMachine protectCluster unprotectCluster withdrawProviderLoss cancelRestore`,
     'changes neither the template nor data': `rebootMachine powerCycleMachine restartKubelet defragmentEtcd backUpCluster
       prepareExport exportBackup createBackupDownload putBackupBucket deleteBackupBucket createKubeconfig createTalosconfig

@@ -646,3 +646,109 @@ describe('the warning about the end of support', () => {
     expect(await warningsOf('enrolled')).toEqual([text, `${text} (1)`]);
   });
 });
+
+describe('the upgrade order', () => {
+  let count = 0;
+  let dev: string;
+  let staging: string;
+  let prod: string;
+  const versions = (): Promise<string[]> => Promise.all([dev, staging, prod].map(versionOf));
+  const startUpgrade = (query = '', more = {}): Promise<Answered> =>
+    api.send('POST', `fleet/upgrades${query}`, {
+      token: staff,
+      body: { kubernetesVersion: '1.35.2', reason: 'fix', stages: [], ...more },
+    });
+
+  async function create(version: string): Promise<void> {
+    count += 1;
+    dev = `dev-${count}`;
+    staging = `staging-${count}`;
+    prod = `prod-${count}`;
+    for (const [name, order] of [
+      [dev, 'early'],
+      [staging, 'normal'],
+      [prod, 'late'],
+    ] as const) {
+      await sync(name, 'v1.35.1', `upgradeOrder: ${order}`);
+      await sync(name, version, `upgradeOrder: ${order}`);
+    }
+    await settle();
+  }
+
+  test('is shown in a preview and an export, and a wrong one is refused at its line', async () => {
+    const body = { template: template('placed', 'v1.35', 'upgradeOrder: late') };
+    expect(JSON.stringify((await call('POST', 'templates:preview', body)).body)).toContain(
+      'waits at most 20 days',
+    );
+    await sync('placed', 'v1.35', 'upgradeOrder: late');
+    expect((await call('GET', 'clusters/placed/template')).body.template).toContain('upgradeOrder: late');
+    expect((await sync('placed', 'v1.35', 'upgradeOrder: last')).errors).toMatchObject([
+      { code: 'UPGRADE_ORDER_UNKNOWN', line: 5 },
+    ]);
+  });
+
+  test('takes a patch to dev, staging and prod, each after a soak, and names the earlier cluster only to its readers', async () => {
+    await create('v1.35');
+    await tick();
+    await tick(25);
+    expect(await versions()).toEqual(['1.35.12', '1.35.1', '1.35.1']);
+    await settle();
+    await tick(26);
+    expect((await maintenanceOf(staging)).holds).toMatchObject([
+      { cause: 'soaking', cluster: dev, message: expect.stringContaining(dev) },
+    ]);
+    const { token: limited } = (
+      await api.send('POST', 'tenants/acme/tokens', {
+        token: await api.token('acme', 'admin'),
+        body: { name: 'limited', role: 'viewer', clusters: [staging] },
+      })
+    ).body;
+    const { body } = await api.send('GET', `tenants/acme/clusters/${staging}/explain`, { token: limited });
+    expect(body.maintenance.holds).toMatchObject([{ cause: 'soaking', cluster: null }]);
+    expect(JSON.stringify(body)).not.toContain(dev);
+    await tick(28);
+    expect(await versions()).toEqual(['1.35.12', '1.35.12', '1.35.1']);
+    await settle();
+    await tick(29);
+    await tick(31);
+    expect(await versions()).toEqual(['1.35.12', '1.35.12', '1.35.12']);
+  });
+
+  test("skips the clusters that a failure holds in an operator's upgrade and in the next, until they are released", async () => {
+    await create('v1.35.1');
+    expect((await startUpgrade('?dryRun=true')).body.clusters).toMatchObject([
+      { name: `acme/${dev}`, upgradeOrder: 'early' },
+      { name: `acme/${staging}`, waitsFor: `acme/${dev}` },
+      { name: `acme/${prod}`, waitsFor: `acme/${staging}` },
+    ]);
+    const { id } = (await startUpgrade()).body;
+    await tick();
+    await settle('ComponentTimedOut');
+    await tick();
+    await tick();
+    expect((await maintenanceOf(prod)).holds).toMatchObject([{ cause: 'failed', cluster: dev, until: null }]);
+    expect(await eventsOf(prod, 'UpgradeHeld')).toEqual([
+      'the upgrade to Kubernetes 1.35.2 is held, because it failed or was taken back on an earlier cluster (1)',
+    ]);
+    await api.send('POST', `fleet/upgrades/${id}:resume`, { token: staff, body: {} });
+    await tick();
+    expect((await api.send('GET', `fleet/upgrades/${id}`, { token: staff })).body.state).toBe('Succeeded');
+    await startUpgrade();
+    await tick();
+    expect(await versions()).toEqual(['1.35.2', '1.35.1', '1.35.1']);
+    expect(await eventsOf(prod, 'UpgradeSkipped')).toEqual([expect.stringMatching(/held it.*\(2\)$/)]);
+
+    await call('POST', `clusters/${staging}/maintenance:release`);
+    await startUpgrade();
+    await tick();
+    expect(await versions()).toEqual(['1.35.2', '1.35.2', '1.35.1']);
+    const release = await api.send('POST', `tenants/acme/clusters/${prod}/maintenance:release`, {
+      token: staff,
+      body: {},
+    });
+    expect(release.status).toBe(200);
+    await tick();
+    expect((await maintenanceOf(prod)).holds).toMatchObject([{ cause: 'unfinished', cluster: staging }]);
+    expect(await eventsOf(prod, 'UpgradeReleased')).toEqual([expect.stringMatching(/^a platform operator/)]);
+  });
+});

@@ -35,6 +35,13 @@ export function declareSettingCommands(cluster: Command): void {
     run: () => load().backups,
   });
   leaf(set, {
+    usage: 'upgrade-order <cluster> <order>',
+    about: "Make the cluster early, normal or late in the platform's upgrades",
+    examples: ['quorate cluster set upgrade-order shop late'],
+    options: SETTING(),
+    run: () => load().upgradeOrder,
+  });
+  leaf(set, {
     usage: 'audit-log <cluster> <policy>',
     about: 'Set the Kubernetes audit policy to changes, metadata, bodies or off',
     examples: [
@@ -106,5 +113,11 @@ export function declareWindowCommands(cluster: Command): void {
     about: 'Postpone the planned automatic upgrade by a week, once',
     examples: ['quorate cluster window postpone shop'],
     run: () => loadMaintenance().maintenance('postpone'),
+  });
+  leaf(window, {
+    usage: 'release <cluster>',
+    about: 'Let planned upgrades go on although they have failed on an earlier cluster',
+    examples: ['quorate cluster window release shop'],
+    run: () => loadMaintenance().maintenance('release'),
   });
 }

@@ -1,5 +1,6 @@
 /** Reads the clusters of a rollout. It selects stored records and judges nothing, because the planner's report does. */
 import type { MaintenanceWindow } from '../../domain/clusters/maintenance-window';
+import { orderOf, type UpgradeOrder } from '../../domain/clusters/upgrade-order';
 import type { MemberCluster } from '../../domain/fleet-upgrades/fleet-member';
 import { MaintenanceRecord } from '../../domain/maintenance/maintenance-record';
 import { holdForOperators } from '../../domain/operator-view/holds';
@@ -20,11 +21,12 @@ export interface MemberClusterRow
   extends
     Pick<Cluster, Records | 'generation' | 'platformConfigId' | 'deleteRequestedAt' | 'restore' | 'recovery'>,
     Pick<FleetUpgradeCluster, 'begunAt' | 'begunGeneration' | 'noticeUntil'>,
-    Pick<MemberCluster, 'talosVersion' | 'kubernetesVersion' | 'providers' | 'isExposed'> {
+    Pick<MemberCluster, 'talosVersion' | 'kubernetesVersion' | 'providers' | 'isExposed' | 'hasLifetime'> {
   readonly clusterState: string;
   /** No recent probe confirms the cluster's status. */
   readonly isStale: boolean;
   readonly window: MaintenanceWindow | null;
+  readonly upgradeOrder: UpgradeOrder | null;
   readonly restoreCancelledAt: Date | null;
 }
 
@@ -44,13 +46,18 @@ export const MEMBER_CLUSTER = Prisma.sql`
   verdict_is_stale(c.id) AS "isStale", c.verdict, c.delete_requested_at AS "deleteRequestedAt", c.pause,
   c.upgrade_hold AS "upgradeHold", c.recovery, c.restore, c.maintenance, c.move, c.backup, ${IS_EXPOSED} AS "isExposed",
   c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion",
+  c.spec ->> 'upgradeOrder' AS "upgradeOrder", c.expires_at IS NOT NULL AS "hasLifetime",
   c.spec -> 'maintenanceWindow' AS "window", m.begun_at AS "begunAt", m.begun_generation AS "begunGeneration",
   m.notice_until AS "noticeUntil", CASE WHEN m.state IN ('Waiting', 'Upgrading') THEN ${PROVIDERS} ELSE '{}' END AS providers,
   CASE WHEN c.verdict ->> 'status' <> 'available' THEN (${RESTORE_CANCELLED_AT}) END AS "restoreCancelledAt"`;
 
 export function memberCluster(row: MemberClusterRow): MemberCluster {
-  const { talosVersion, kubernetesVersion, providers, isExposed, generation } = row;
-  const { talosReturns = [], postponedUntil } = readNullable(row, 'maintenance', MaintenanceRecord) ?? {};
+  const { talosVersion, kubernetesVersion, providers, isExposed, hasLifetime, generation } = row;
+  const {
+    talosReturns = [],
+    postponedUntil,
+    releasedAt,
+  } = readNullable(row, 'maintenance', MaintenanceRecord) ?? {};
   const { newest, lastRestore } = readNullable(row, 'backup', BackupStatus) ?? {};
   return {
     talosVersion,
@@ -61,6 +68,9 @@ export function memberCluster(row: MemberClusterRow): MemberCluster {
     held: describePause(row),
     verdict: readNullable(row, 'verdict', StoredVerdict) ?? NOT_PROBED,
     timing: { window: row.window ?? undefined, postponedUntil, noticeUntil: row.noticeUntil?.toISOString() },
+    order: orderOf(row),
+    hasLifetime,
+    releasedAt,
     begunAt: row.begunAt ?? undefined,
     hasChanged: generation > (row.begunGeneration ?? generation),
     talosReturns,

@@ -124,6 +124,12 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster', verb: 'plan-upgrade', reach: clusterReaders },
   { resource: 'cluster', verb: 'start-upgrade', reach: clusterOperators },
   { resource: 'cluster', verb: 'postpone-upgrade', reach: clusterOperators },
+  {
+    resource: 'cluster',
+    verb: 'release-upgrade',
+    reach: clusterOperators,
+    managed: { ...clusterOperators, ...managedAdmins },
+  },
   { resource: 'cluster', verb: 'pause-upgrade', reach: handlers },
   { resource: 'cluster', verb: 'resume-upgrade', reach: handlers },
   { resource: 'cluster', verb: 'abort-upgrade', reach: handlers },

@@ -135,6 +135,8 @@ export interface ClusterSpec {
   /** The versions of which the template names only the minor version. The platform keeps them patched. */
   readonly follows?: readonly ('talosVersion' | 'kubernetesVersion')[];
   readonly maintenanceWindow?: MaintenanceWindow;
+  /** Absent for `normal`. */
+  readonly upgradeOrder?: 'early' | 'late';
   readonly features: ClusterFeatures;
   /**
    * The template names an interval that the spec could also have by default: 1h, or 0 on the tenant's machines (see

@@ -41,7 +41,7 @@ function findSet({ controlPlane, workers }: ClusterSpec, name: string): MachineS
 
 function clusterResource(spec: ClusterSpec): RenderedResource {
   const { name, labels, annotations, talosVersion, kubernetesVersion, features } = spec;
-  const { systemExtensions, kernelArgs, follows, maintenanceWindow } = spec;
+  const { systemExtensions, kernelArgs, follows, maintenanceWindow, upgradeOrder } = spec;
   return {
     kind: 'Cluster',
     name,
@@ -51,6 +51,7 @@ function clusterResource(spec: ClusterSpec): RenderedResource {
       kubernetesVersion,
       follows,
       maintenanceWindow,
+      upgradeOrder,
       labels,
       annotations,
       features,

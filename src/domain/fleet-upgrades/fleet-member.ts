@@ -1,4 +1,5 @@
 /** A cluster in a fleet upgrade. The planner judges its health and its changes, and states them in its report. */
+import type { UpgradeOrder } from '../clusters/upgrade-order';
 import type { UpgradeTiming } from '../maintenance/upgrade-start';
 import type { ChangeReport, Fault } from '../planner/model/change-report';
 import type { StoredMove } from '../planner/model/move-view';
@@ -6,6 +7,7 @@ import type { StoredVerdict } from '../planner/model/verdict';
 import { blameOf } from '../planner/observe/changes/blame';
 import type { TalosReturn } from '../versions/talos-return';
 import type { AskedVersions } from '../versions/version-verdict';
+import type { OrderWait } from './order-wait';
 
 export const MEMBER_STATES = ['Waiting', 'Upgrading', 'Done', 'Failed', 'Skipped'] as const;
 export type MemberState = (typeof MEMBER_STATES)[number];
@@ -29,6 +31,7 @@ export const MEMBER_CAUSES = [
   'InternalError',
   'Unproven',
   'Withdrawn',
+  'Held',
 ] as const;
 export type MemberCause = (typeof MEMBER_CAUSES)[number];
 
@@ -50,6 +53,8 @@ export interface FleetMember {
   readonly progressedAt?: Date;
   /** It failed on machines that its tenant controls, or for a cause that its tenant set. */
   readonly isTenantFailure?: boolean | undefined;
+  /** It counts only while the cluster is waiting. */
+  readonly orderWait?: OrderWait | undefined;
   /** The cluster's current state; absent if it was deleted. */
   readonly cluster?: MemberCluster;
 }
@@ -63,6 +68,11 @@ export interface MemberCluster extends Required<AskedVersions> {
   readonly held: string | undefined;
   readonly verdict: Pick<StoredVerdict, 'status' | 'heldPeriods' | 'configWait'>;
   readonly timing: UpgradeTiming;
+  readonly order: UpgradeOrder;
+  /** It expires, so it holds no later cluster. */
+  readonly hasLifetime: boolean;
+  /** The failures of earlier clusters up to this time no longer hold it. */
+  readonly releasedAt: string | undefined;
   /** The cluster no longer follows the minor version, or another release is due. */
   readonly isNotDue?: boolean;
   /** When the fleet upgrade gave the cluster its versions or platform config. Undefined if it got them in another way. */
@@ -107,12 +117,16 @@ export interface MemberChange {
   readonly isTenantFailure?: boolean | undefined;
   /** Set if a cluster of a lost site has been restored. */
   readonly lostWrites?: LostWrites | undefined;
+  /** Undefined leaves it as it is. */
+  readonly orderWait?: OrderWait | undefined;
 }
 
 export type Outcome = Omit<MemberChange, 'clusterId'>;
 
+export const tenantOf = ({ name }: Pick<FleetMember, 'name'>): string => name.slice(0, name.indexOf('/'));
+
 export const countTenants = (members: readonly Pick<FleetMember, 'name'>[]): number =>
-  new Set(members.map(({ name }) => name.split('/')[0])).size;
+  new Set(members.map(tenantOf)).size;
 
 /** A cluster whose changed components have not led has only shown that they start, so it is no canary. */
 export const done = ({ hasLed }: ChangeReport): Outcome =>

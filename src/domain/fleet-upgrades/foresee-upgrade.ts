@@ -2,14 +2,12 @@
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { refuseUnavailableChange } from '../templates/refuse-unavailable-change';
 import { checkClusterVersionChange, type ClusterVersionChange } from '../versions/check-version-change';
-import { compareVersions } from '../versions/parse-version';
-import { VERSION_PARTS } from '../versions/resolve-versions';
 import type { AskedVersions, VersionContext } from '../versions/version-verdict';
 import { hasVersions } from './evaluate-version-member';
 import { isBehind } from './plan-fleet-upgrade';
 import type { VersionsRollout } from './rollout';
 import { skipForRefusal, type Skip } from './skipped-members';
-import { describeChange, isMinorUpgrade, type ClusterVersions } from './version-changes';
+import { describeChange, isMinorUpgrade } from './version-changes';
 
 export interface UpgradedCluster extends Pick<
   ClusterVersionChange,
@@ -21,10 +19,6 @@ export interface UpgradedCluster extends Pick<
 }
 
 const NO_PATH = 'a version is more than one minor version behind its target, or ahead of it';
-
-/** Whether one of the cluster's versions is older than its target. */
-export const lacksVersions = (asked: AskedVersions, has: ClusterVersions): boolean =>
-  VERSION_PARTS.some((part) => compareVersions(has[part], asked[part] ?? has[part]) < 0);
 
 /** Undefined if these rules allow the upgrade. */
 export function whyUpgradeSkips(

@@ -4,7 +4,9 @@
  */
 import { counted } from '../shared/counted';
 import { formatTime } from '../shared/format-time';
+import { sortKeys } from '../shared/sort-keys';
 import { compareVersions } from '../versions/parse-version';
+import { applyOrder, holdOf, skipHeld } from './apply-order';
 import { mayBlameConfig } from './evaluate-config-member';
 import {
   countTenants,
@@ -15,6 +17,7 @@ import {
   type MemberState,
   type Outcome,
 } from './fleet-member';
+import type { Participant } from './hold-in-order';
 import { hasStalled, isTenantsChange } from './park-member';
 import type { Rollout } from './rollout';
 import { rulesOf, type RolloutRules } from './rollout-rules';
@@ -59,6 +62,8 @@ export interface FleetUpgradeView extends FleetUpgradeTerms {
   readonly isFrozen?: boolean;
   /** The clusters, in rollout order. */
   readonly members: readonly FleetMember[];
+  /** The parts that earlier clusters of the same tenants have in other rollouts of the same change. */
+  readonly others?: readonly Participant[];
 }
 
 export interface FleetUpgradePlan {
@@ -80,35 +85,18 @@ interface Evaluation extends Outcome {
   readonly isUnconfirmed?: boolean;
 }
 
+type Evaluated = FleetMember & Evaluation;
+
 /** Failures on tenants' own machines point to the release once this many tenants have them. */
 const FAILED_TENANTS = 2;
 
 export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgradePlan {
   const rules = rulesOf(run.rollout);
-  const members = run.members.map((member): FleetMember & Evaluation => {
-    const outcome = evaluateMember(run, rules, member, now);
-    return {
-      ...member,
-      ...outcome,
-      cause: outcome.cause,
-      ...(outcome.state !== member.state && { endedAt: now }),
-      ...((outcome.state !== member.state || outcome.message !== member.message) && { progressedAt: now }),
-    };
-  });
-  const changes = members
-    .filter(({ state, cause, message }, index) => {
-      const before = run.members[index];
-      return state !== before?.state || cause !== before.cause || message !== before.message;
-    })
-    .map(({ clusterId, state, cause, message, isTenantFailure, lostWrites }) => ({
-      clusterId,
-      state,
-      cause,
-      message,
-      isTenantFailure,
-      lostWrites,
-    }));
-  const of = (state: MemberState): typeof members => members.filter((m) => m.state === state);
+  const members = evaluateMembers(run, rules, now);
+  const changes = members.flatMap((member, index) =>
+    hasChanged(member, run.members[index]) ? [toChange(member)] : [],
+  );
+  const of = (state: MemberState): readonly Evaluated[] => members.filter((m) => m.state === state);
   const waiting = of('Waiting');
   const upgrading = of('Upgrading');
   const failed = of('Failed');
@@ -151,7 +139,12 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
   // A lost site's clusters are all restored at once.
   const stage = run.rollout.kind === 'lost-site' ? '' : `stage ${number} of ${count}: `;
   const notes = [
-    ...(parked === 0 ? [] : [counted(parked, 'cluster is parked', 'clusters are parked')]),
+    ...countAs(parked, 'cluster is parked', 'clusters are parked'),
+    ...countAs(
+      waiting.filter(holdOf).length,
+      'cluster waits for an earlier one',
+      'clusters wait for earlier ones',
+    ),
     ...(until === undefined ? [] : [`the next stage starts at ${formatTime(until)}`]),
     ...unconfirmed.slice(0, 1).map(({ name }) => `the status of ${name} is not current`),
     ...(stalled === undefined ? [] : [describeStall(stalled, now)]),
@@ -161,11 +154,68 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     isStalled: stalled !== undefined,
     message: [`${stage}${progress}`, ...notes].join('; '),
     begin: waiting
+      .filter((member) => holdOf(member) === undefined)
       .filter(({ mayBegin, mayBeginEarly }) => mayBegin === true || (isLastStage && mayBeginEarly === true))
-      .sort((a, b) => Number(b.cluster?.state === 'Ready') - Number(a.cluster?.state === 'Ready'))
+      .sort((a, b) => turnOf(a) - turnOf(b))
       .slice(0, run.isFrozen === true ? 0 : room)
       .map(({ clusterId }) => clusterId),
   };
+}
+
+const countAs = (count: number, one: string, many: string): string[] =>
+  count === 0 ? [] : [counted(count, one, many)];
+
+/** Ready clusters go first, and late ones last among them. An early one gets no precedence over other tenants. */
+const turnOf = ({ cluster }: FleetMember): number =>
+  (cluster?.state === 'Ready' ? 0 : 2) + (cluster?.order === 'late' ? 1 : 0);
+
+function evaluateMembers(run: FleetUpgradeView, rules: RolloutRules, now: Date): readonly Evaluated[] {
+  const evaluated = run.members.map((member): Evaluated => {
+    const outcome = evaluateMember(run, rules, member, now);
+    return {
+      ...member,
+      ...outcome,
+      cause: outcome.cause,
+      ...(outcome.state !== member.state && { endedAt: now }),
+    };
+  });
+  const failed = evaluated.filter(({ state }) => state === 'Failed');
+  const isRunning =
+    run.state === 'Running' && run.isFrozen !== true && countFailures(run, failed) < run.stopAfter;
+  const ordered = applyOrder(run.rollout, evaluated, run.others ?? [], {
+    soakMs: run.soakMs,
+    isRunning,
+    now,
+  });
+  // An automatic rollout stays open, so that a held cluster gets the change once it is released.
+  const members = isRunning && run.rollout.kind === 'versions' ? skipHeld(ordered) : ordered;
+  return members.map((member, index) => {
+    const before = run.members[index];
+    return member.state === before?.state && member.message === before.message
+      ? member
+      : { ...member, progressedAt: now };
+  });
+}
+
+const waitText = (member: FleetMember | undefined): string =>
+  JSON.stringify(sortKeys(member?.orderWait ?? {}));
+
+const hasChanged = (member: FleetMember, before: FleetMember | undefined): boolean =>
+  member.state !== before?.state ||
+  member.cause !== before.cause ||
+  member.message !== before.message ||
+  waitText(member) !== waitText(before);
+
+function toChange({
+  clusterId,
+  state,
+  cause,
+  message,
+  isTenantFailure,
+  lostWrites,
+  orderWait,
+}: Evaluated): MemberChange {
+  return { clusterId, state, cause, message, isTenantFailure, lostWrites, orderWait };
 }
 
 /** Kills of konnectivity at this many tenants, and in most clusters that got a config, point to its memory limit. */

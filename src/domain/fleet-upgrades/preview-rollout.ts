@@ -1,14 +1,17 @@
 /** The preview of an operator's rollout. */
+import type { UpgradeOrder } from '../clusters/upgrade-order';
 import { counted } from '../shared/counted';
 import { firstFew } from '../shared/first-few';
+import type { Arranged, OrderedCluster } from './preview-order';
 import { splitIntoStages } from './rollout-stages';
 import { withoutSkipped, type ChosenCluster, type Skip } from './skipped-members';
 import { isMinorUpgrade, type ClusterVersions } from './version-changes';
 import type { Consequence } from '../shared/consequence';
 import type { AskedVersions } from '../versions/version-verdict';
 
-export interface PreviewedCluster extends ClusterVersions {
+export interface PreviewedCluster extends ClusterVersions, Arranged {
   readonly name: string;
+  readonly upgradeOrder: UpgradeOrder;
   /** Null if the cluster is skipped. */
   readonly stage: number | null;
   readonly minor: boolean;
@@ -21,7 +24,7 @@ export const describeStages = (stages: readonly string[], members: readonly Chos
     destructive: false,
   }));
 
-type Named = ChosenCluster & ClusterVersions;
+type Named = OrderedCluster & Arranged & ClusterVersions;
 
 export function listClusters(
   asked: AskedVersions,
@@ -29,11 +32,12 @@ export function listClusters(
   clusters: readonly Named[],
 ): PreviewedCluster[] {
   const row = (
-    { name, talosVersion, kubernetesVersion, skip }: Named,
+    { name, talosVersion, kubernetesVersion, skip, upgradeOrder, waitsFor }: Named,
     stage: number | null,
   ): PreviewedCluster => {
     const has = { talosVersion, kubernetesVersion };
-    return { name, ...has, stage, minor: isMinorUpgrade(asked, has), ...(skip && { skip }) };
+    const minor = isMinorUpgrade(asked, has);
+    return { name, ...has, stage, minor, upgradeOrder, ...(waitsFor && { waitsFor }), ...(skip && { skip }) };
   };
   return [
     ...splitIntoStages(stages, withoutSkipped(clusters)).flatMap((some, index) =>

@@ -91,6 +91,7 @@ const isTransient = ({ kind }: DomainError): boolean => TRANSIENT.includes(kind)
 const TENANT_REASONS: Readonly<Partial<Record<MemberCause, string>>> = {
   Aborted: 'the platform has cancelled it',
   InternalError: 'the platform had an internal error',
+  Held: 'an earlier cluster held it until the fleet upgrade ended',
 };
 
 const reasonForTenants = ({ cause, message }: Skip): string => TENANT_REASONS[cause] ?? message;

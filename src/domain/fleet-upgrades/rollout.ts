@@ -47,6 +47,13 @@ export interface ConversionRollout {
 
 export type OperatorRollout = VersionsRollout | DrainRollout | LostSiteRollout | ConversionRollout;
 export type Rollout = OperatorRollout | PatchRollout | ConfigRollout;
+export type OrderedRollout = VersionsRollout | PatchRollout | ConfigRollout;
+
+/** Whether the rollout keeps to the tenants' upgrade orders. */
+export const isOrdered = (rollout: Rollout): rollout is OrderedRollout =>
+  rollout.kind === 'versions'
+    ? !rollout.overridesWindow
+    : rollout.kind === 'patch' || rollout.kind === 'config';
 
 export interface StoredDrain extends ProviderDrain {
   readonly isLost?: boolean;

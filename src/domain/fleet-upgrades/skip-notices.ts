@@ -28,7 +28,7 @@ export function listLeftOut(members: readonly FleetMember[], unannounced: readon
   );
 }
 
-/** The waiting clusters that `changes` skips, although their tenants were told of the rollout. */
+/** The waiting clusters that `changes` skips, although their tenants were told of the rollout or must know of a hold. */
 export function listCancelled(
   members: readonly FleetMember[],
   unannounced: readonly string[],
@@ -39,7 +39,7 @@ export function listCancelled(
     members.filter(({ state }) => state === 'Waiting').map(({ clusterId }) => clusterId),
   );
   return changes.flatMap(({ clusterId, state, cause, message }) => {
-    const wasPlanned = waiting.has(clusterId) && !untold.has(clusterId);
+    const wasPlanned = waiting.has(clusterId) && (!untold.has(clusterId) || cause === 'Held');
     return state === 'Skipped' && wasPlanned && cause !== undefined && !NOT_CANCELLED.includes(cause)
       ? [{ clusterId, cause, message }]
       : [];

@@ -37,6 +37,7 @@ const REASONS: Readonly<Record<MemberCause, string>> = {
   Degraded: 'degraded',
   Unproven: 'unproven',
   Withdrawn: 'release withdrawn',
+  Held: 'held by an earlier cluster',
 };
 
 const REFUSALS: Readonly<Partial<Record<string, MemberCause>>> = {

@@ -1,7 +1,7 @@
 /** Says what the versions of a fleet upgrade change for its clusters. */
 import { counted } from '../shared/counted';
 import type { Violation } from '../shared/errors';
-import { isMinorUp, sameVersion } from '../versions/parse-version';
+import { compareVersions, isMinorUp, sameVersion } from '../versions/parse-version';
 import type { Consequence } from '../shared/consequence';
 import { groupBy, listClusterNames, withoutSkipped, type ChosenCluster } from './skipped-members';
 import type { AskedVersions } from '../versions/version-verdict';
@@ -17,6 +17,10 @@ const PARTS = [
   { key: 'talosVersion', product: 'Talos' },
   { key: 'kubernetesVersion', product: 'Kubernetes' },
 ] as const;
+
+/** Whether one of the cluster's versions is older than its target. */
+export const lacksVersions = (asked: AskedVersions, has: ClusterVersions): boolean =>
+  PARTS.some(({ key }) => compareVersions(has[key], asked[key] ?? has[key]) < 0);
 
 export const isMinorUpgrade = (asked: AskedVersions, has: ClusterVersions): boolean =>
   PARTS.some(({ key }) => isMinorUp(has[key], asked[key] ?? has[key]));

@@ -33,6 +33,8 @@ export const MaintenanceRecord = z.object({
   tenantRequest: z.number().optional(),
   /** The tenant postponed the planned patch upgrades. */
   postponedUntil: z.string().optional(),
+  /** The failures of earlier clusters up to this time no longer hold the cluster. */
+  releasedAt: z.string().optional(),
   /** The latest time that an operator ignored the window. */
   override: z.object({ at: z.string(), reason: z.string() }).optional(),
   /** The minor versions whose end of support the tenant was told of, such as `Talos 1.12`. */

@@ -131,6 +131,7 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'ComponentTimedOut', ...HALTED },
   { reason: 'ComponentRefused', ...HALTED },
   { reason: 'Withdrawn', ...HALTED, summary: 'has stopped its upgrade to a withdrawn release' },
+  { reason: 'UpgradeHeld', subject: 'cluster', type: 'upgrade.held', summary: 'is held by a failure of an earlier cluster' },
   { reason: 'UpgradeTakenBack', subject: 'cluster', type: 'upgrade.skipped', summary: 'stays on its Talos release, because the platform gave up its upgrade' },
   { reason: 'DrainBlocked', subject: 'cluster', type: 'drain.blocked', summary: 'has maintenance that a PodDisruptionBudget blocks' },
   { reason: 'DrainGivenUp', subject: 'cluster', type: 'drain.timed_out', summary: 'takes a machine down with pods that were not evicted' },

@@ -25,6 +25,7 @@ export const TENANT_NOTIFICATION_TYPES = [
   'backup.not_deleted',
   'upgrade.planned',
   'upgrade.skipped',
+  'upgrade.held',
   'upgrade.finished',
   'upgrade.halted',
   'drain.blocked',

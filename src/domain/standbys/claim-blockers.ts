@@ -10,6 +10,7 @@ const MAY_DIFFER: readonly string[] = [
   'labels',
   'follows',
   'maintenanceWindow',
+  'upgradeOrder',
   'annotations',
   'controlPlane.labels',
   'controlPlane.annotations',

@@ -53,6 +53,7 @@ export const SPEC_FIELDS: AllFields<ClusterSpec> = {
   talosVersion: VERSION,
   kubernetesVersion: VERSION,
   follows: WORD,
+  upgradeOrder: WORD,
   maintenanceWindow: {
     days: WORD,
     start: TIME_OF_DAY,

@@ -40,6 +40,7 @@ function ofCluster(cluster: ClusterState): FieldValues {
     'kubernetes.version': ofVersion(spec, 'kubernetesVersion'),
     'talos.version': ofVersion(spec, 'talosVersion'),
     ...ofFeatures(cluster),
+    upgradeOrder: orDefault(spec.upgradeOrder, 'normal'),
     maintenanceWindow: spec.maintenanceWindow && ofWindow(spec.maintenanceWindow),
     ...ofContents('kubernetes.manifests', spec.manifests, ({ mode }) => ({ mode })),
     ...ofContents('kubernetes.healthchecks', spec.healthChecks ?? [], ({ intervalSeconds }) => ({

@@ -74,6 +74,7 @@ function clusterDocument(spec: ClusterSpec, files: ContentFiles): Fields {
     }),
     talos: { version: `v${namedVersion(spec, 'talosVersion')}` },
     features: printFeatures(spec),
+    upgradeOrder: spec.upgradeOrder,
     maintenanceWindow: spec.maintenanceWindow && printWindow(spec.maintenanceWindow),
     patches: printPatches(spec.patches, files),
     ...overrides(spec),

@@ -16,7 +16,17 @@ const KUBERNETES_HINTS = { apiVersion: KUBERNETES_HINT, metadata: KUBERNETES_HIN
 const LOCK_HINT = 'Set locked in the Machine document of a worker.';
 
 export const CLUSTER_FIELDS: Known = {
-  keys: ['kind', 'name', ...METADATA, 'kubernetes', 'talos', 'features', 'maintenanceWindow', ...CONTENT],
+  keys: [
+    'kind',
+    'name',
+    ...METADATA,
+    'kubernetes',
+    'talos',
+    'features',
+    'upgradeOrder',
+    'maintenanceWindow',
+    ...CONTENT,
+  ],
   hints: {
     ...KUBERNETES_HINTS,
     locked: LOCK_HINT,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { UPGRADE_ORDERS } from '../../domain/clusters/upgrade-order';
 import { MEMBER_CAUSES } from '../../domain/fleet-upgrades/fleet-member';
 import type { Objection } from '../../domain/planner/disruption/operator-requests';
 import { ViolationView } from '../../platform/http/problem';
@@ -42,6 +43,11 @@ export const DryRunView = z
             .strictObject({ cause: z.enum(MEMBER_CAUSES), message: z.string() })
             .optional()
             .describe('Why the cluster will be skipped.'),
+          upgradeOrder: z.enum(UPGRADE_ORDERS),
+          waitsFor: z
+            .string()
+            .optional()
+            .describe('An earlier cluster of its tenant. It waits for that one, even beyond its stage.'),
           minor: z.boolean().describe('One of the versions is a minor upgrade for it.'),
         }),
       )

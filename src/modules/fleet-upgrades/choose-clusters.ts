@@ -7,6 +7,8 @@ import {
 } from '../../domain/fleet-upgrades/preview-rollout';
 import { describeVersionChanges, type NewMember } from '../../domain/fleet-upgrades/version-changes';
 import { admitDrain, nothingToMove, type ProviderDrain } from '../../domain/fleet-upgrades/provider-drain';
+import { arrangeInOrder, describeOrderWaits } from '../../domain/fleet-upgrades/preview-order';
+import { isOrdered } from '../../domain/fleet-upgrades/rollout';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { describeSkipped, withoutSkipped } from '../../domain/fleet-upgrades/skipped-members';
 import { DomainError, type Violation } from '../../domain/shared/errors';
@@ -68,7 +70,8 @@ export class ClusterChoice {
       return { members, preview: { consequences: describe(members, effects) } };
     }
     const { versions } = rollout;
-    const clusters = await this.upgrades.choose(rollout, tenants);
+    const chosen = await this.upgrades.choose(rollout, tenants);
+    const clusters = isOrdered(rollout) ? arrangeInOrder(chosen) : chosen;
     return {
       members: clusters.map(({ clusterId, name, skip, talosVersion, kubernetesVersion }) => ({
         clusterId,
@@ -77,7 +80,10 @@ export class ClusterChoice {
         earlierVersions: { talosVersion, kubernetesVersion },
       })),
       preview: {
-        consequences: describe(clusters, describeVersionChanges(versions, clusters)),
+        consequences: describe(clusters, [
+          ...describeVersionChanges(versions, clusters),
+          ...describeOrderWaits(clusters),
+        ]),
         clusters: listClusters(versions, stages, clusters),
       },
     };

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { QueryBus } from '@nestjs/cqrs';
 import { hasVersions } from '../../domain/fleet-upgrades/evaluate-version-member';
-import { lacksVersions, whyUpgradeSkips } from '../../domain/fleet-upgrades/foresee-upgrade';
+import { whyUpgradeSkips } from '../../domain/fleet-upgrades/foresee-upgrade';
 import type { VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import { skipForRefusal, withoutSkipped, type Skip } from '../../domain/fleet-upgrades/skipped-members';
-import { NO_TERMS } from '../../domain/fleet-upgrades/version-changes';
+import { lacksVersions, NO_TERMS } from '../../domain/fleet-upgrades/version-changes';
 import { counted } from '../../domain/shared/counted';
 import { DomainError } from '../../domain/shared/errors';
 import type { AskedVersions } from '../../domain/versions/version-verdict';

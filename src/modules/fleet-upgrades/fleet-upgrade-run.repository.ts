@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { FleetMember, MemberCause } from '../../domain/fleet-upgrades/fleet-member';
+import type { OrderedCluster } from '../../domain/fleet-upgrades/preview-order';
 import type {
   FleetUpgradePlan,
   FleetUpgradeState,
@@ -10,11 +10,6 @@ import { clustersPlacedAt } from '../../database/statements/placed-clusters';
 import { Prisma } from '../../generated/prisma/client';
 import type { ExposedCluster } from '../../domain/moves/preview-conversion';
 import { IS_EXPOSED } from '../../database/statements/exposed-clusters';
-import {
-  MEMBER_CLUSTER,
-  memberCluster,
-  type MemberClusterRow,
-} from '../../database/statements/member-cluster';
 import { moveClusters } from '../../database/statements/move-clusters';
 import { rolloutFrom } from '../../database/statements/rollout-row';
 import { keepGoodPatches } from '../../database/statements/write-cluster-parts';
@@ -24,8 +19,9 @@ import type { UpgradedCluster } from '../../domain/fleet-upgrades/foresee-upgrad
 import { showsRemoval } from '../../domain/machines/departure';
 import type { ClusterOverview } from '../clusters/cluster-rows';
 import type { AskedVersions } from '../../domain/versions/version-verdict';
+import { readMembers, readOtherRollouts } from './rollout-members.repository';
 
-export interface Candidate extends NewMember, Required<AskedVersions> {
+export interface Candidate extends NewMember, OrderedCluster, Required<AskedVersions> {
   readonly tenantId: string;
   /** The cluster name, without the tenant. */
   readonly cluster: string;
@@ -55,16 +51,6 @@ export interface ClaimedFleetUpgrade extends FleetUpgradeView {
   readonly unannounced: readonly string[];
 }
 
-interface MemberRow
-  extends MemberClusterRow, Omit<FleetMember, 'cluster' | 'cause' | 'endedAt' | 'progressedAt'> {
-  readonly cause: MemberCause | null;
-  readonly progressedAt: Date | null;
-  readonly endedAt: Date | null;
-  readonly announced: boolean;
-  /** If the cluster has been deleted, its columns are null. */
-  readonly exists: boolean;
-}
-
 @Injectable()
 export class FleetUpgradeRunRepository {
   constructor(private readonly prisma: SystemPrisma) {}
@@ -74,6 +60,7 @@ export class FleetUpgradeRunRepository {
     const rows = await this.prisma.$queryRaw<CandidateRow[]>`
       SELECT c.id::text AS "clusterId", c.tenant_id::text AS "tenantId", c.name AS cluster, t.name || '/' || c.name AS name,
              c.spec ->> 'talosVersion' AS "talosVersion", c.spec ->> 'kubernetesVersion' AS "kubernetesVersion",
+             coalesce(c.spec ->> 'upgradeOrder', 'normal') AS "upgradeOrder", c.expires_at IS NOT NULL AS "hasLifetime",
              c.conditions @> '[{"type": "TalosUpToDate", "reason": "OutsideWindow"}]'
                OR c.conditions @> '[{"type": "KubernetesUpToDate", "reason": "OutsideWindow"}]' AS "awaitsWindow",
              jsonb_build_object('spec', c.spec, 'createdWithTalos', c.created_with_talos, 'backup', c.backup, 'conditions', c.conditions)
@@ -140,37 +127,16 @@ export class FleetUpgradeRunRepository {
     if (run === undefined) {
       return undefined;
     }
+    const rollout = rolloutFrom(run);
+    const { members, unannounced } = await readMembers(this.prisma, run.id);
     return {
       ...run,
-      rollout: rolloutFrom(run),
+      rollout,
       soakMs: run.soakSeconds * 1000,
       state: run.state as FleetUpgradeState,
-      ...(await this.members(run.id)),
-    };
-  }
-
-  private async members(id: string): Promise<Pick<ClaimedFleetUpgrade, 'members' | 'unannounced'>> {
-    const rows = await this.prisma.$queryRaw<MemberRow[]>`
-      SELECT m.cluster_id::text AS "clusterId", m.name, m.state, m.cause, m.message, m.ended_at AS "endedAt", m.announced,
-             m.progressed_at AS "progressedAt", m.tenant_failure IS TRUE AS "isTenantFailure",
-             c.id IS NOT NULL AS "exists", ${MEMBER_CLUSTER}
-      FROM fleet_upgrade_clusters m LEFT JOIN clusters c ON c.id = m.cluster_id
-      WHERE m.fleet_upgrade_id = ${id}::uuid ORDER BY m.position`;
-    return {
-      members: rows.map(
-        ({ clusterId, name, state, cause, message, isTenantFailure, endedAt, progressedAt, ...row }) => ({
-          clusterId,
-          name,
-          state,
-          message,
-          isTenantFailure,
-          cause: cause ?? undefined,
-          ...(endedAt && { endedAt }),
-          ...(progressedAt && { progressedAt }),
-          ...(row.exists && { cluster: memberCluster(row) }),
-        }),
-      ),
-      unannounced: rows.filter(({ announced }) => !announced).map(({ clusterId }) => clusterId),
+      members,
+      unannounced,
+      others: await readOtherRollouts(this.prisma, run.id, rollout, members),
     };
   }
 
@@ -219,10 +185,12 @@ export class FleetUpgradeRunRepository {
         UPDATE fleet_upgrade_clusters m
         SET state = given.state, cause = given.cause, message = given.message, progressed_at = ${now},
             tenant_failure = given."isTenantFailure", lost_writes = given."lostWrites",
+            order_wait = coalesce(given."orderWait", m.order_wait),
             ended_at = CASE WHEN given.state = m.state THEN m.ended_at
                             WHEN given.state IN ('Done', 'Failed', 'Skipped') THEN ${now}::timestamptz END
         FROM jsonb_to_recordset(${JSON.stringify(changes)}::jsonb)
-          AS given ("clusterId" uuid, state text, cause text, message text, "isTenantFailure" boolean, "lostWrites" jsonb)
+          AS given ("clusterId" uuid, state text, cause text, message text, "isTenantFailure" boolean, "lostWrites" jsonb,
+                    "orderWait" jsonb)
         WHERE m.fleet_upgrade_id = ${id}::uuid AND m.cluster_id = given."clusterId"`,
       ...(rollout.kind === 'config'
         ? [this.prisma.$executeRaw(moveClusters(id, rollout.platformConfigId, now))]

@@ -62,7 +62,7 @@ const StartBody = z
       .boolean()
       .default(false)
       .describe(
-        'For a security fix: ignores maintenance windows, and shows the reason to the tenants who have one.',
+        'For a security fix: ignores maintenance windows and upgrade orders, and shows the reason to the tenants who have one.',
       ),
   })
   .refine((body) => body.talosVersion !== undefined || body.kubernetesVersion !== undefined, {

@@ -1,9 +1,11 @@
 import { Injectable } from '@nestjs/common';
+import { listNewlyHeld } from '../../domain/fleet-upgrades/apply-order';
+import { describeChangeOf } from '../../domain/fleet-upgrades/order-wait';
 import type { MemberChange } from '../../domain/fleet-upgrades/fleet-member';
 import type { FleetUpgradePlan } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { listCancelled, listLeftOut } from '../../domain/fleet-upgrades/skip-notices';
-import { MaintenanceNotices } from '../maintenance/maintenance-notices';
+import { MaintenanceNotices, type RolloutEvent } from '../maintenance/maintenance-notices';
 import { FleetUpgradeRunRepository, type ClaimedFleetUpgrade } from './fleet-upgrade-run.repository';
 
 /** Few enough to finish well within the claim. */
@@ -57,9 +59,20 @@ export class RolloutNotices {
     }
   }
 
+  /** The event names no other cluster, because its readers may have a role on this one alone. */
+  reportHolds(run: ClaimedFleetUpgrade, changes: readonly MemberChange[]): Promise<void> {
+    const message = `${describeChangeOf(run.rollout)} is held, because it failed or was taken back on an earlier cluster`;
+    const held = listNewlyHeld(run.members, changes);
+    return this.post(
+      run,
+      'UpgradeHeld',
+      held.map((clusterId) => [clusterId, message]),
+    );
+  }
+
   private async post(
     { rollout }: ClaimedFleetUpgrade,
-    reason: 'UpgradePlanned' | 'UpgradeSkipped',
+    reason: RolloutEvent,
     notices: readonly Notice[],
   ): Promise<void> {
     const messages = new Map(notices);

@@ -70,6 +70,7 @@ export class FleetUpgradeRunner {
     const others = plan.changes.filter((c) => !begun.some(({ clusterId }) => clusterId === c.clusterId));
     const changes = [...others, ...begun];
     await this.notices.cancel({ ...run, unannounced }, changes);
+    await this.notices.reportHolds(run, changes);
     const isIdle = rulesOf(run.rollout).restsWhenIdle && changes.length === 0;
     await this.repository.record(
       run,

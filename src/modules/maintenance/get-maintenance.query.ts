@@ -3,18 +3,20 @@ import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { duePatch, VERSION_PARTS } from '../../domain/versions/resolve-versions';
 import type { VersionContext } from '../../domain/versions/version-verdict';
-import type { ClusterRow } from '../clusters/cluster-rows';
+import type { ClusterOverview, ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
 import { awaitingWindow } from '../clusters/upgrade-run';
 import { VersionRules } from '../releases/version-rules';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { MaintenanceRepository, type QueuedUpgrade } from './maintenance.repository';
+import { MaintenanceRepository, type HeldChange, type QueuedUpgrade } from './maintenance.repository';
 
 export interface ClusterMaintenance {
   readonly cluster: ClusterRow;
   readonly context: VersionContext;
   readonly planned: readonly (QueuedUpgrade & { readonly notBefore: Date })[];
+  /** `earlier` is undefined if the caller's role does not cover that cluster. */
+  readonly holds: readonly (HeldChange & { readonly earlier: ClusterOverview | undefined })[];
   /** The work that has begun, or needs no plan, and waits for the window. */
   readonly waiting: readonly string[];
 }
@@ -40,8 +42,9 @@ export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
   async execute({ tenantId, cluster: name }: GetMaintenance): Promise<ClusterMaintenance> {
     const cluster = existing(await this.work.run(tenantId, (tx) => this.clusters.find(tx, name)), name);
     const { id, spec, maintenance } = cluster;
-    const [queued, context] = await Promise.all([
+    const [queued, holds, context] = await Promise.all([
       this.repository.queued(id),
+      this.findHolds(tenantId, id),
       this.rules.contextForSpec(tenantId, spec),
     ]);
     const follower = { ...spec, talosReturns: maintenance.talosReturns };
@@ -63,7 +66,20 @@ export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
           context.now,
         ),
       })),
+      holds,
       waiting: awaitingWindow(cluster),
     };
+  }
+
+  private async findHolds(tenantId: string, clusterId: string): Promise<ClusterMaintenance['holds']> {
+    const holds = await this.repository.holds(clusterId);
+    return Promise.all(
+      holds.map(async (one) => ({
+        ...one,
+        earlier: await this.work.run(tenantId, (tx) =>
+          this.clusters.findOverview(tx, { id: one.hold.earlierId }),
+        ),
+      })),
+    );
   }
 }

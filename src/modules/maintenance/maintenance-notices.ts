@@ -7,6 +7,8 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import type { QueuedUpgrade } from './maintenance.repository';
 import { supportWarningsOf } from './support-warnings';
 
+export type RolloutEvent = 'UpgradePlanned' | 'UpgradeSkipped' | 'UpgradeHeld';
+
 /** Tells tenants of the platform's work on their clusters, by events that their webhooks can receive. */
 @Injectable()
 export class MaintenanceNotices {
@@ -19,7 +21,7 @@ export class MaintenanceNotices {
   post(
     tenantId: string,
     clusterId: string,
-    reason: 'UpgradePlanned' | 'UpgradeSkipped',
+    reason: RolloutEvent,
     topic: RolloutKind,
     message: string,
   ): Promise<void> {

@@ -10,9 +10,11 @@ import {
   overrideMaintenanceWindow,
   postponeMaintenance,
   presentMaintenance,
+  releaseMaintenance,
   startMaintenance,
   type MaintenanceView,
 } from './maintenance.schemas';
+import { ReleaseHold } from './release-hold.command';
 
 @Controller()
 export class MaintenanceController {
@@ -35,6 +37,12 @@ export class MaintenanceController {
   @Route(postponeMaintenance)
   async postpone(@Checked() call: Call<typeof postponeMaintenance>): Promise<MaintenanceView> {
     await this.commands.execute(new PostponeMaintenance(invocationOf(call), call.params.cluster));
+    return this.show(call);
+  }
+
+  @Route(releaseMaintenance)
+  async release(@Checked() call: Call<typeof releaseMaintenance>): Promise<MaintenanceView> {
+    await this.commands.execute(new ReleaseHold(invocationOf(call), callerOf(call), call.params.cluster));
     return this.show(call);
   }
 

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { ClustersModule } from '../clusters/clusters.module';
 import { EventsModule } from '../events/events.module';
 import { ReleasesModule } from '../releases/releases.module';
+import { ReleaseHoldHandler } from './release-hold.command';
 import { GetMaintenanceHandler } from './get-maintenance.query';
 import { MaintenanceNotices } from './maintenance-notices';
 import { PostponeMaintenanceHandler, StartMaintenanceHandler } from './maintenance.command';
@@ -21,6 +22,7 @@ import { WaitingWork } from './waiting-work';
     UpgradeResets,
     WaitingWork,
     GetMaintenanceHandler,
+    ReleaseHoldHandler,
     StartMaintenanceHandler,
     PostponeMaintenanceHandler,
   ],

@@ -1,9 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import type { FleetUpgradeTerms } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
-import type { PatchRollout, VersionsRollout } from '../../domain/fleet-upgrades/rollout';
+import { OrderWait, type OrderHold } from '../../domain/fleet-upgrades/order-wait';
+import type { PatchRollout, Rollout, VersionsRollout } from '../../domain/fleet-upgrades/rollout';
 import type { Versions } from '../../domain/versions/resolve-versions';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
+import { readNullable } from '../../database/statements/json-columns';
 import { rolloutColumns, rolloutFrom } from '../../database/statements/rollout-row';
 import { newId } from '../../platform/ids';
 import type { NewMember } from '../../domain/fleet-upgrades/version-changes';
@@ -34,6 +36,11 @@ export interface QueuedUpgrade {
   /** An operator paused the fleet upgrade, or it halted. */
   readonly onHold: boolean;
   readonly noticeUntil: string | undefined;
+}
+
+export interface HeldChange {
+  readonly rollout: Rollout;
+  readonly hold: OrderHold;
 }
 
 export interface Enrolment extends FleetUpgradeTerms {
@@ -107,6 +114,28 @@ export class MaintenanceRepository {
       return rollout.kind === 'versions' || rollout.kind === 'patch'
         ? [{ rollout, onHold, noticeUntil: noticeUntil?.toISOString() }]
         : [];
+    });
+  }
+
+  /** The holds of earlier clusters on one cluster, in all open rollouts. */
+  async holds(clusterId: string): Promise<HeldChange[]> {
+    const members = await this.prisma.fleetUpgradeCluster.findMany({
+      select: { fleetUpgradeId: true, orderWait: true },
+      where: { clusterId, state: 'Waiting', orderWait: { not: Prisma.AnyNull } },
+    });
+    const holds = new Map(
+      members.map((row) => [row.fleetUpgradeId, readNullable(row, 'orderWait', OrderWait)?.hold]),
+    );
+    const runs =
+      holds.size === 0
+        ? []
+        : await this.prisma.fleetUpgrade.findMany({
+            where: { id: { in: [...holds.keys()] }, endedAt: null, state: { not: 'Aborted' } },
+            orderBy: { startedAt: 'asc' },
+          });
+    return runs.flatMap((run) => {
+      const hold = holds.get(run.id);
+      return hold === undefined ? [] : [{ rollout: rolloutFrom(run), hold }];
     });
   }
 

@@ -1,5 +1,14 @@
 import { z } from 'zod';
 import { roleOn } from '../../domain/access/principal';
+import { isPlatformRole } from '../../domain/access/roles';
+import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
+import { orderOf, UPGRADE_ORDERS } from '../../domain/clusters/upgrade-order';
+import {
+  describeChangeOf,
+  describeOrderHold,
+  ORDER_HOLD_CAUSES,
+} from '../../domain/fleet-upgrades/order-wait';
+import type { Refusal } from '../../domain/shared/refusal';
 import { nextOpening, WEEKDAYS } from '../../domain/clusters/maintenance-window';
 import { supportEndsOn } from '../../domain/maintenance/support-ends';
 import { describeUpgrade } from '../../domain/maintenance/upgrade-start';
@@ -16,7 +25,14 @@ import { visibleOverview } from '../clusters/visible-rows';
 import { WithReason } from '../../platform/http/reason.schemas';
 import { nextRenewalOf } from '../../domain/maintenance/planned-renewal';
 
-const ACTIONS = ['start-upgrade', 'postpone-upgrade'] as const;
+const ACTIONS = ['start-upgrade', 'postpone-upgrade', 'release-upgrade'] as const;
+const REFUSALS: Readonly<
+  Record<(typeof ACTIONS)[number], (found: ClusterMaintenance) => Refusal | undefined>
+> = {
+  'start-upgrade': refuseStart,
+  'postpone-upgrade': refusePostponement,
+  'release-upgrade': ({ cluster }) => refuseWhileDeleting(cluster),
+};
 
 const VersionView = z
   .strictObject({
@@ -60,6 +76,19 @@ export const MaintenanceView = z
         message: z.string(),
       }),
     ),
+    upgradeOrder: z.enum(UPGRADE_ORDERS),
+    holds: z
+      .array(
+        z.strictObject({
+          cause: z.enum(ORDER_HOLD_CAUSES).describe('What the change has come to on the earlier cluster.'),
+          cluster: z.string().nullable().describe('The earlier cluster. Null if the caller may not read it.'),
+          until: Time.nullable().describe(
+            'When the hold ends at the latest. Null after a failure, and while the rollout is on hold.',
+          ),
+          message: z.string(),
+        }),
+      )
+      .describe("The platform's changes that wait for earlier clusters of the tenant."),
     waiting: z.array(z.string()).describe('Unfinished upgrades and config changes that wait for the window.'),
     renewal: z
       .strictObject({
@@ -97,6 +126,14 @@ function presentWindow({ cluster, context: { now } }: ClusterMaintenance): Maint
   };
 }
 
+/** Platform operators see only managed clusters. */
+const presentHolds = ({ holds }: ClusterMaintenance, { principal }: Viewer): MaintenanceView['holds'] =>
+  holds.map(({ rollout, hold, earlier }) => {
+    const name = earlier?.managed === true || !isPlatformRole(principal.role) ? earlier?.name : undefined;
+    const message = `${describeChangeOf(rollout)} ${describeOrderHold(hold, name)}`;
+    return { cause: hold.cause, cluster: name ?? null, until: hold.until ?? null, message };
+  });
+
 export function presentMaintenance(maintenance: ClusterMaintenance, viewer: Viewer): MaintenanceView {
   const { cluster, context, planned } = maintenance;
   const { spec } = cluster;
@@ -120,6 +157,8 @@ export function presentMaintenance(maintenance: ClusterMaintenance, viewer: View
         describeUpgrade(one.rollout.versions, one.notBefore, context.now) +
         (one.onHold ? '; it is on hold' : ''),
     })),
+    upgradeOrder: orderOf(spec),
+    holds: presentHolds(maintenance, viewer),
     waiting: awaitingWindow(visibleOverview(cluster, viewer.principal)),
     renewal: nextRenewalOf(cluster.conditions) ?? null,
     warnings: supportWarningsOf(cluster, context, planned).map(({ message }) => message),
@@ -129,7 +168,7 @@ export function presentMaintenance(maintenance: ClusterMaintenance, viewer: View
       ACTIONS,
       (verb) =>
         refuseRole(viewer, roleOn(viewer.principal, cluster), { resource: 'cluster', verb }) ??
-        (verb === 'start-upgrade' ? refuseStart : refusePostponement)(maintenance),
+        REFUSALS[verb](maintenance),
     ),
   };
 }
@@ -161,6 +200,17 @@ export const postponeMaintenance = declareRoute({
   path: 'tenants/{tenant}/clusters/{cluster}/maintenance:postpone',
   summary: 'Postpones the planned automatic upgrade by a week, once',
   access: { resource: 'cluster', verb: 'postpone-upgrade' },
+});
+
+export const releaseMaintenance = declareRoute({
+  ...shared,
+  id: 'releaseMaintenance',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}/maintenance:release',
+  summary: "Lets the platform's upgrades reach a cluster although they have failed on earlier ones",
+  description:
+    'The cluster still waits for its window, and for earlier clusters that have not failed. A later failure holds it again. The rollout notices the release within a minute.',
+  access: { resource: 'cluster', verb: 'release-upgrade' },
 });
 
 export const overrideMaintenanceWindow = declareRoute({

@@ -97,6 +97,8 @@ export const EXPLAIN: FieldsOf<typeof presentExplain> = {
   maintenance: {
     window: { isOpen: VALUE, opensAt: VALUE, closesAt: VALUE },
     planned: { talosVersion: VERSION, kubernetesVersion: VERSION, automatic: VALUE, notBefore: VALUE },
+    upgradeOrder: WORD,
+    holds: { cause: WORD, until: VALUE },
     postponedUntil: VALUE,
   },
 };

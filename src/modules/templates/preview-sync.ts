@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { protectionAfterSync } from '../../domain/clusters/deletion-protection';
 import { describeFate } from '../../domain/preview/given-up-upgrade';
+import { describeOrderChange } from '../../domain/clusters/upgrade-order';
 import { immediateStart } from '../../domain/preview/immediate-start';
 import type { RunningMachine } from '../../domain/preview/leaving-machines';
 import { listConsequences, withRunningCounts } from '../../domain/preview/list-consequences';
@@ -78,6 +79,7 @@ export function previewSync(
       ...renewalFirst(change, actions.groups),
       ...listConsequences(before, spec, groups, machines, traits),
       ...objects,
+      ...describeOrderChange(before, spec),
       ...(refused ? [] : outcome.addresses.consequences),
       ...(existing && warnOfHolds(existing).length === 0
         ? immediateStart(existing.spec, spec, actions.groups)

@@ -62,9 +62,10 @@ export function drawRollouts(first: number, count: number): NamedScenario[] {
     const isBad = seed % 2 === 0;
     const incidents = draw(isBad ? [...SERVER_FAULTS, ...MACHINE_FAULTS] : SERVER_FAULTS, 0, ROLLOUT_AT_MS);
     const canaries = 1 + incidents.filter((one) => MACHINE_FAULTS.includes(one.kind)).length;
+    const isOrdered = seed % 4 < 2;
     const rollout: RolloutCase = isBad
-      ? { kind, canaries, breakage: random.pick([...BREAKAGES, 'leader'] as const)! }
-      : { kind, tenantActs: draw(TENANT_ACTS, 1) };
+      ? { kind, isOrdered, canaries, breakage: random.pick([...BREAKAGES, 'leader'] as const)! }
+      : { kind, isOrdered, tenantActs: draw(TENANT_ACTS, 1) };
     const clusters = [
       { size: random.pick(['xs', 'm'])!, workers: random.between(0, 1) },
       { size: 'xs', workers: 0 },

@@ -21,13 +21,20 @@ export function providersOf({ database, platformId }: World, clusterId: unknown)
 
 export function readMember(world: World, row: Row, beginning: Beginning = {}): MemberCluster {
   const { database, clock } = world;
-  const { talosVersion, kubernetesVersion, maintenanceWindow = null } = row['spec'] as ClusterSpec;
+  const {
+    talosVersion,
+    kubernetesVersion,
+    maintenanceWindow = null,
+    upgradeOrder = null,
+  } = row['spec'] as ClusterSpec;
   const overdue = { key: `cluster:${row['id'] as string}`, dueAt: { lt: new Date(clock.now - STALE_MS) } };
   return memberCluster({
     ...(row as unknown as MemberClusterRow),
     talosVersion,
     kubernetesVersion,
     window: maintenanceWindow,
+    upgradeOrder,
+    hasLifetime: row['expiresAt'] instanceof Date,
     clusterState: row['state'] as string,
     isStale: database.table('reconcileKey').find({ where: overdue }).length > 0,
     isExposed: isExposed(row as unknown as Parameters<typeof isExposed>[0]),

@@ -6,7 +6,7 @@ import { lasting, type IncidentTarget } from '../incident-target';
 import { INCIDENTS, type Incident } from '../incidents';
 import { runsKubernetes, runsTalos } from '../outcomes/running-changes';
 import { badPatch, badRelease, type Breakage } from '../universe/breakages';
-import { StagedRollout, type Member } from './staged-rollout';
+import { SOAK_MS, StagedRollout, type Member } from './staged-rollout';
 
 export interface RolloutCase {
   readonly kind: 'config' | 'patch' | 'versions';
@@ -16,6 +16,8 @@ export interface RolloutCase {
   readonly canaries?: number;
   /** What the first tenant does to its own clusters, timed from the start of the rollout. */
   readonly tenantActs?: readonly Incident[];
+  /** Each tenant's first cluster is late, and its last one early. */
+  readonly isOrdered?: boolean;
 }
 
 /** After the first backup. */
@@ -57,7 +59,8 @@ export function rollOut(simulation: IncidentTarget, given: RolloutCase): void {
   const end = clock.now + LIMIT_MS;
   const tick = async (): Promise<void> => {
     const wasHalted = run.state === 'Halted';
-    const { message, changes, isOver } = await run.advance();
+    const { message, changes, isOver, begin } = await run.advance();
+    begin.forEach((name) => checkOrder(simulation, run, name));
     const finished = changes.filter(({ state, cause }) => state === 'Done' && cause === undefined);
     finished.forEach(({ clusterId }) => checkDone(simulation, run, clusterId, given));
     const others = run.members.filter(({ living }) => !isOfFirst(living));
@@ -75,7 +78,34 @@ export function rollOut(simulation: IncidentTarget, given: RolloutCase): void {
       clock.after(TICK_MS, () => void tick());
     }
   };
-  void tick();
+  void (given.isOrdered === true ? setOrders(simulation).then(tick) : tick());
+}
+
+async function setOrders({ clusters, orders }: IncidentTarget): Promise<void> {
+  for (const [index, { tenant, name }] of clusters.entries()) {
+    const upgradeOrder = clusters.findIndex((one) => one.tenant === tenant) === index ? 'late' : 'early';
+    await orders.change(tenant, name, (spec) => ({ ...spec, upgradeOrder }));
+  }
+}
+
+/** No deadline passes in a run, so a late cluster begins only after its tenant's early ones are done or take no part. */
+function checkOrder({ world }: IncidentTarget, run: StagedRollout, name: string): void {
+  const orderOf = (cluster: string): unknown => {
+    const row = world.clusterNamed(cluster);
+    return row?.['deleteRequestedAt'] === null ? (row['spec'] as ClusterSpec).upgradeOrder : undefined;
+  };
+  const { tenant } = run.memberNamed(name).living;
+  const overtaken = run.members.find(
+    ({ living, state, endedAt = new Date() }) =>
+      living.tenant === tenant &&
+      orderOf(living.name) === 'early' &&
+      (state === 'Waiting' ||
+        state === 'Upgrading' ||
+        (state !== 'Skipped' && Date.now() - endedAt.getTime() < SOAK_MS)),
+  );
+  if (orderOf(name) === 'late' && overtaken !== undefined) {
+    world.break(`keepsUpgradeOrder: ${name} has begun, and ${overtaken.clusterId} is ${overtaken.state}`);
+  }
 }
 
 /** A cluster counts toward its stage only once its control plane runs the change, which a bad one never allows. */

@@ -10,7 +10,8 @@ import { rulesOf } from '../../../src/domain/fleet-upgrades/rollout-rules';
 import type { IncidentTarget, LivingCluster } from '../incident-target';
 import { readMember, type Beginning } from './read-member';
 
-const TERMS = { stages: ['1'], soakMs: 15 * 60_000, atOnce: 20, stopAfter: 1, forgiven: 0 };
+export const SOAK_MS = 15 * 60_000;
+const TERMS = { stages: ['1'], soakMs: SOAK_MS, atOnce: 20, stopAfter: 1, forgiven: 0 };
 
 export interface Member extends Omit<FleetMember, 'cluster'>, Beginning {
   readonly living: LivingCluster;

@@ -23,8 +23,10 @@ import {
   LabelsField,
   NetworksField,
   POLICIES,
+  UpgradeOrderField,
   ServiceAddressesField,
 } from '../templates/settings/setting-fields';
+import { ORDERS } from '../maintenance/upgrade-orders';
 import { WindowFields } from '../templates/settings/window-fields';
 import { useCluster, type ClusterContext } from './cluster-context';
 import { PauseButton, ResumeButton } from './pause';
@@ -88,6 +90,7 @@ function Configuration() {
   return (
     <Section title="Configuration">
       {row('Maintenance window', maintenance && windowText(maintenance.window), WindowFields)}
+      {row('Upgrade order', maintenance && ORDERS[maintenance.upgradeOrder].join('. '), UpgradeOrderField)}
       {row(
         'Backups',
         <>

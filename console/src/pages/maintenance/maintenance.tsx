@@ -11,6 +11,7 @@ import { Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Moment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
+import { ORDERS } from './upgrade-orders';
 import { windowText } from './window-text';
 import pageClasses from '../../ui/page.module.css';
 import classes from '../clusters/cluster.module.css';
@@ -22,6 +23,10 @@ const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/maintenance';
 const ACTIONS = {
   start: { label: 'Start now', text: 'Machines may restart at once, outside the maintenance window.' },
   postpone: { label: 'Postpone', text: 'The upgrade moves back by a week. It can be postponed only once.' },
+  release: {
+    label: 'Release',
+    text: 'The change has failed on an earlier cluster, and may fail here too. This cluster still waits for its window.',
+  },
 } as const;
 
 const versionOf = ({ version, follows }: View['talos']): string =>
@@ -34,13 +39,17 @@ export function Maintenance() {
     return error === null ? null : <ProblemNotice error={error} retry={refetch} />;
   }
   const work = plannedWork(data);
+  const actions = [
+    ...(work.length > 0 ? (['start', 'postpone'] as const) : []),
+    ...(data.holds.some(({ cause }) => cause === 'failed') ? (['release'] as const) : []),
+  ];
   return (
     <Section
       title="Maintenance"
       aside={<Link to={`/t/${tenant}/clusters/${cluster}/settings`}>Edit the window</Link>}
     >
       <Schedule maintenance={data} />
-      {work.length + data.warnings.length > 0 && (
+      {work.length + data.holds.length + data.warnings.length > 0 && (
         <div className={classes.summary}>
           {data.warnings.map((text) => (
             <Notice key={text} tone="warn">
@@ -50,9 +59,14 @@ export function Maintenance() {
           {work.map((text) => (
             <p key={text}>{sentence(text)}</p>
           ))}
-          {work.length > 0 && (
+          {data.holds.map(({ cause, message }) => (
+            <Notice key={message} tone={cause === 'failed' ? 'warn' : 'idle'}>
+              {sentence(message)}
+            </Notice>
+          ))}
+          {actions.length > 0 && (
             <div className={pageClasses.actions}>
-              {(['start', 'postpone'] as const).map((action) => (
+              {actions.map((action) => (
                 <ConfirmButton
                   key={action}
                   look="plain"
@@ -72,12 +86,17 @@ export function Maintenance() {
   );
 }
 
-function Schedule({ maintenance: { talos, kubernetes, window, override } }: { maintenance: View }) {
+function Schedule({
+  maintenance: { talos, kubernetes, window, upgradeOrder, override },
+}: {
+  maintenance: View;
+}) {
   return (
     <Facts
       facts={{
         Talos: versionOf(talos),
         Kubernetes: versionOf(kubernetes),
+        'Upgrade order': ORDERS[upgradeOrder][0],
         Window: windowText(window),
         Opens: window && (window.isOpen ? 'Open now' : <Moment at={window.opensAt} />),
         Closes: window && <Moment at={window.closesAt} />,

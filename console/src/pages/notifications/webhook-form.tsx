@@ -37,6 +37,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'backup.readable': 'A backup can be read again',
   'backup.not_deleted': 'An expired backup could not be deleted',
   'upgrade.planned': 'Upgrade is planned',
+  'upgrade.held': 'Upgrade held by an earlier cluster',
   'upgrade.skipped': 'Upgrade skipped the cluster',
   'upgrade.finished': 'Upgrade finished',
   'upgrade.halted': 'Upgrade halted',

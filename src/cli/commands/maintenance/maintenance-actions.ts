@@ -5,17 +5,30 @@ import type { Session } from '../session';
 
 /** Shows a cluster's maintenance, after the action if there is one. */
 export const maintenance =
-  (action?: 'start' | 'postpone' | 'override') =>
+  (action?: 'start' | 'postpone' | 'release' | 'override') =>
   async (session: Session, cluster: string, { reason }: { readonly reason: string }): Promise<void> => {
     const found = await (action === undefined
       ? session.api.get('clusters/{cluster}/maintenance', { cluster })
       : session.api.post(`clusters/{cluster}/maintenance:${action}`, { cluster, body: { reason } }));
-    const isStarted = action === 'start' || action === 'override';
-    await printText(session, found, `cluster/${found.cluster}`, isStarted ? startedText : maintenanceText);
+    const texts = {
+      start: startedText,
+      override: startedText,
+      release: releasedText,
+      postpone: maintenanceText,
+    };
+    await printText(
+      session,
+      found,
+      `cluster/${found.cluster}`,
+      action === undefined ? maintenanceText : texts[action],
+    );
   };
 
 const startedText = ({ cluster }: Maintenance): string =>
   `${plain(cluster)}: maintenance started. Follow it: quorate cluster rollout status ${plain(cluster)}\n`;
+
+const releasedText = ({ cluster }: Maintenance): string =>
+  `${plain(cluster)}: the failures of earlier clusters so far no longer hold it. It still waits for its window, and for earlier clusters that have not failed.\n`;
 
 function maintenanceText(found: Maintenance): string {
   const version = (name: string, { version: exact, follows, supportEndsOn }: Maintenance['talos']): string =>
@@ -31,7 +44,8 @@ function maintenanceText(found: Maintenance): string {
     ...maintenanceLines(found),
     ...found.waiting.map((message) => `Waiting: ${message}`),
     ...found.warnings.map((message) => `Warning: ${message}`),
-    ...(found.planned.length + found.waiting.length === 0 && found.renewal?.planned !== true
+    ...(found.planned.length + found.holds.length + found.waiting.length === 0 &&
+    found.renewal?.planned !== true
       ? ['Nothing is planned.']
       : []),
   ];
@@ -39,7 +53,8 @@ function maintenanceText(found: Maintenance): string {
 }
 
 /** Describes a cluster's window and planned upgrades. */
-export function maintenanceLines({ window, planned, renewal, override }: Maintenance): string[] {
+export function maintenanceLines(found: Maintenance): string[] {
+  const { window, planned, renewal, override } = found;
   const now = window?.isOpen === true ? `open until ${window.closesAt}` : `next opens at ${window?.opensAt}`;
   return [
     ...(window === null
@@ -48,7 +63,16 @@ export function maintenanceLines({ window, planned, renewal, override }: Mainten
           `Window: ${window.days.join(', ')} at ${window.start} ${window.timeZone} for ${+(window.durationSeconds / 3600).toFixed(2)}h; ${now}`,
         ]),
     ...planned.map(({ message }) => `Planned: ${message}`),
+    ...orderLines(found),
     ...(renewal ? [`Renewal: ${renewal.message}`] : []),
     ...(override === null ? [] : [`An operator overrode the window at ${override.at}: ${override.reason}`]),
   ];
 }
+
+const orderLines = ({ cluster, upgradeOrder, holds }: Maintenance): string[] => [
+  ...(upgradeOrder === 'normal' && holds.length === 0 ? [] : [`Upgrade order: ${upgradeOrder}`]),
+  ...holds.map(({ message }) => `Waiting: ${message}`),
+  ...(holds.some(({ cause }) => cause === 'failed')
+    ? [`To upgrade it anyway: quorate cluster window release ${cluster}`]
+    : []),
+];

@@ -41,6 +41,20 @@ export async function backups(
   );
 }
 
+export function upgradeOrder(
+  session: Session,
+  cluster: string,
+  order: string,
+  flags: ChangeFlags,
+): Promise<void> {
+  return editTemplate(
+    session,
+    cluster,
+    () => [[['upgradeOrder'], order === 'normal' ? null : order, 'the order']],
+    flags,
+  );
+}
+
 export function auditLog(
   session: Session,
   cluster: string,

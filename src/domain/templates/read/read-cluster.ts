@@ -1,5 +1,5 @@
 /** The Cluster document: name, versions, features, manifests and health checks. */
-import type { ClusterFeatures, HealthCheckSpec, PatchSpec } from '../../clusters/cluster-spec';
+import type { ClusterFeatures, ClusterSpec, HealthCheckSpec, PatchSpec } from '../../clusters/cluster-spec';
 import type { MaintenanceWindow } from '../../clusters/maintenance-window';
 import { readVersion } from '../../versions/parse-version';
 import { openFields, type Fields, type Spot } from '../../yaml/fields';
@@ -10,6 +10,7 @@ import { readMetadata, type Metadata } from './read-metadata';
 import { readPatches } from './read-patches';
 import { readOverrides, type Overrides } from './read-overrides';
 import { readSeconds } from './read-seconds';
+import { readUpgradeOrder } from './read-upgrade-order';
 import { suggestVersion, type VersionKey } from './suggest-version';
 import type { TemplateContext } from '../template-context';
 import { CLUSTER_FIELDS } from '../template-fields';
@@ -21,6 +22,7 @@ export interface ClusterDocument extends Metadata, Overrides {
   readonly kubernetesVersion: string;
   readonly features: ClusterFeatures;
   readonly explicitBackupInterval?: true;
+  readonly upgradeOrder?: ClusterSpec['upgradeOrder'];
   readonly maintenanceWindow?: MaintenanceWindow;
   readonly patches: readonly PatchSpec[];
   readonly manifests: readonly ManifestSpec[];
@@ -49,6 +51,7 @@ export function readCluster(spot: Spot, context: TemplateContext): ClusterDocume
     ...readMetadata(fields),
     ...readOverrides(fields),
     ...readFeatures(fields, talosVersion, context),
+    ...readUpgradeOrder(fields),
     ...readMaintenanceWindow(fields),
     patches: readPatches(fields, 'any', context),
     manifests: kubernetes === undefined ? [] : readManifests(kubernetes, context),

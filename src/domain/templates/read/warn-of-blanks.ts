@@ -13,6 +13,7 @@ const MEANINGS: Readonly<Record<string, string | null>> = {
   features: 'every feature has its default, and every address may connect to the Kubernetes API',
   ...Object.fromEntries(FEATURE_NAMES.map((name) => [keyOfFeature(name), FEATURES[name].whenBlank])),
   'backupConfiguration.interval': FEATURES.backupIntervalSeconds.whenBlank,
+  upgradeOrder: 'the order is normal',
   maintenanceWindow: 'there is no window, and maintenance may start at any time',
   days: 'the window opens every day',
   duration: 'the window lasts 4h',

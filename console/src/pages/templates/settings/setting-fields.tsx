@@ -2,6 +2,7 @@
 import { TagsInput, Radio, Stack, Checkbox, NativeSelect } from '@mantine/core';
 import { CountInput } from '../../../ui/forms/fields';
 import { labelsOf, pairsOf } from '../../machines/labels';
+import { ORDERS } from '../../maintenance/upgrade-orders';
 import { type Place, readList, writeList, readField, writeValue, readMap } from '../template-text';
 
 export interface SettingProps {
@@ -45,6 +46,23 @@ export const AuditLogField = ({ text, setText, fault }: SettingProps) => (
   >
     <Stack gap="xs" mt="xs">
       {Object.entries(POLICIES).map(([value, [label, description]]) => (
+        <Radio key={value} value={value} label={label} description={description} />
+      ))}
+    </Stack>
+  </Radio.Group>
+);
+
+const ORDER = inCluster('upgradeOrder');
+
+export const UpgradeOrderField = ({ text, setText, fault }: SettingProps) => (
+  <Radio.Group
+    label="Order in the platform’s upgrades"
+    value={readField(text, ORDER) ?? 'normal'}
+    onChange={(order) => setText(writeValue(text, ORDER, order === 'normal' ? undefined : order))}
+    error={fault('Cluster.upgradeOrder')}
+  >
+    <Stack gap="xs" mt="xs">
+      {Object.entries(ORDERS).map(([value, [label, description]]) => (
         <Radio key={value} value={value} label={label} description={description} />
       ))}
     </Stack>
