@@ -88,6 +88,17 @@ test('a template creates a new cluster from the backup of a deleted one', async 
   expect((await post('templates:sync', { template: template('again', from(GONE)) })).status).toBe(202);
   const { rows } = await api.sql.query(`SELECT restore FROM clusters WHERE name = 'again'`);
   expect(rows).toMatchObject([{ restore: { backupId: snapshot, clusterId: GONE } }]);
+  const { items } = (await api.send('GET', 'tenants/acme/backups', { token: operator })).body;
+  const marks = items.map((one: Record<string, unknown>) => [
+    one['clusterId'] === GONE,
+    one['clusterDeleted'],
+  ]);
+  expect(marks).toEqual(
+    expect.arrayContaining([
+      [true, true],
+      [false, false],
+    ]),
+  );
 });
 
 test('the summary counts good, broken and missing backups for each full day of a cluster', async () => {

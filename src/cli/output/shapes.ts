@@ -114,7 +114,7 @@ export const backupShape = (now: number): ListShape<api.Backup> => ({
   none: 'No backups. Take one: quorate backup create CLUSTER --wait',
   columns: [
     { title: 'ID', cell: (b) => b.id },
-    { title: 'CLUSTER', cell: (b) => b.cluster },
+    { title: 'CLUSTER', cell: (b) => (b.clusterDeleted ? `${b.cluster} (deleted)` : b.cluster) },
     { title: 'TAKEN', cell: (b) => relativeAge(b.takenAt, now) },
     { title: 'REASON', cell: (b) => b.reason },
     { title: 'RESTORABLE', cell: (b) => yesNo(b.verifiedAt !== null && b.broken === null) },

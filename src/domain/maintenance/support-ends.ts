@@ -1,6 +1,6 @@
 /** When the support of a cluster's minor versions ends. */
 import { kubernetesSupportEndsOn } from '../versions/kubernetes-releases';
-import { supportEndedOn } from '../versions/release';
+import { isNewestMinor, supportEndedOn } from '../versions/release';
 import { DAY_MS } from '../shared/units';
 import { minorOf, minorsUp } from '../versions/parse-version';
 import { PART_NAMES, VERSION_PARTS, type VersionPart } from '../versions/resolve-versions';
@@ -41,7 +41,11 @@ function adviseOnUpgrade(
   part: VersionPart,
   version: string,
   { unfinished, planned }: PendingUpgrades,
+  { catalogue }: VersionContext,
 ): string {
+  if (part === 'talosVersion' && isNewestMinor(catalogue, version)) {
+    return 'the platform does not offer the next minor version yet';
+  }
   const target = planned.flatMap((one) => one[part] ?? []).find((one) => (minorsUp(version, one) ?? 0) > 0);
   if (target !== undefined) {
     return `the platform will upgrade the cluster to ${target}`;
@@ -60,7 +64,7 @@ export function warnOfSupport(
     const endsOn = supportEndsOn(part, versions[part], context);
     const leftMs = endsOn === undefined ? Infinity : Date.parse(endsOn) - context.now.getTime();
     const minor = `${PART_NAMES[part]} ${minorOf(versions[part])}`;
-    const message = `support for ${minor} ${leftMs > 0 ? 'ends' : 'ended'} on ${endsOn}; ${adviseOnUpgrade(part, versions[part], pending)}`;
+    const message = `support for ${minor} ${leftMs > 0 ? 'ends' : 'ended'} on ${endsOn}; ${adviseOnUpgrade(part, versions[part], pending, context)}`;
     return leftMs <= WARNING_DAYS * DAY_MS ? [{ minor, message }] : [];
   });
 }

@@ -17,6 +17,13 @@ test.each<[string, ClusterSpec, readonly string[] | 'none' | 'unknown', string[]
   ['accepts an empty extension list without an Image Factory', spec('systemExtensions: []'), 'none', [], []],
   ['accepts a known extension', spec('systemExtensions: [siderolabs/zfs]'), KNOWN, [], []],
   [
+    'accepts a former name only if the factory lists the new one, with a warning',
+    spec('systemExtensions: [siderolabs/nonfree-kmod-nvidia, siderolabs/i915-ucode]'),
+    ['siderolabs/nonfree-kmod-nvidia-lts'],
+    [expect.stringMatching(/^Cluster.systemExtensions\[1] EXTENSION_UNKNOWN/) as string],
+    ['Cluster.systemExtensions[0] EXTENSION_RENAMED'],
+  ],
+  [
     'refuses a misspelled extension and suggests the name',
     spec('systemExtensions: [siderolabs/zfs, siderolabs/iscsi-tool]'),
     KNOWN,

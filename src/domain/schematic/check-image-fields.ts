@@ -2,6 +2,7 @@
 import { isManaged, type ClusterSpec } from '../clusters/cluster-spec';
 import type { Violation, CheckVerdict } from '../shared/errors';
 import { suggestKey } from '../yaml/suggest-key';
+import { newNameOf } from './former-names';
 
 interface ImageField {
   readonly path: string;
@@ -50,11 +51,22 @@ export function checkImageFields(
     return { violations: [], warnings: [...warnings, ...(unchecked ? [unchecked] : [])] };
   }
   const names = new Set(known);
-  const violations = fields.flatMap(({ path, extensions }) =>
-    extensions.flatMap((name, index) =>
-      names.has(name) ? [] : [unknownExtension(`${path}[${index}]`, name, spec.talosVersion, known)],
-    ),
-  );
+  const violations: Violation[] = [];
+  for (const field of fields) {
+    for (const [index, name] of field.extensions.entries()) {
+      const path = `${field.path}[${index}]`;
+      const newName = newNameOf(name);
+      if (names.has(name)) {
+        continue;
+      }
+      if (newName !== undefined && names.has(newName)) {
+        const reason = `The Image Factory installs ${newName} in place of ${name}.`;
+        warnings.push({ path, code: 'EXTENSION_RENAMED', reason, remedy: `Use ${newName}.` });
+      } else {
+        violations.push(unknownExtension(path, name, spec.talosVersion, known));
+      }
+    }
+  }
   return { violations, warnings };
 }
 

@@ -1,7 +1,7 @@
 import { checkCreate } from './check-versions';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
 import { extendCatalogue, selectNews } from './extend-catalogue';
-import { findRelease } from './release';
+import { findRelease, supportEndedOn } from './release';
 import { SHIPPED_RELEASES } from './shipped-releases';
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
 
 test('a discovered patch inherits the Kubernetes range of its minor, and a new minor is refused', () => {
   const catalogue = extendCatalogue(SHIPPED_RELEASES, {
-    discovered: ['v1.15.0', 'v1.13.30'],
+    discovered: ['v1.15.0', 'v1.13.30'].map((version) => ({ version, at: new Date('2026-09-30') })),
     withdrawals: [],
   });
   const said = (talosVersion: string, kubernetesVersion: string): string[] =>
@@ -45,4 +45,27 @@ test("an operator's withdrawal applies, but does not override a shipped one", ()
   const catalogue = extendCatalogue(SHIPPED_RELEASES, { discovered: [], withdrawals });
   expect(findRelease(catalogue, '1.14.0')?.withdrawn).toEqual({ reason: 'it eats disks', use: '1.13.9' });
   expect(findRelease(catalogue, '1.13.1')?.withdrawn).toMatchObject({ use: '1.13.2' });
+});
+
+test('the first final release of a newer minor version ends the support of the newest one, which is warned of and never refused', () => {
+  const seen = { '1.15.0-rc.1': '2026-12-01', '1.15.1': '2027-01-20', '1.15.0': '2027-01-03' };
+  const discovered = Object.entries(seen).map(([version, day]) => ({ version, at: new Date(day) }));
+  const endWith = (some: typeof discovered): string | undefined =>
+    supportEndedOn(extendCatalogue(SHIPPED_RELEASES, { discovered: some, withdrawals: [] }), '1.14.0');
+  expect([endWith(discovered.slice(0, 1)), endWith(discovered)]).toEqual([undefined, '2027-01-03']);
+
+  const catalogue = extendCatalogue(SHIPPED_RELEASES, { discovered, withdrawals: [] });
+  const policy = { ...DEFAULT_VERSION_POLICY, endOfSupport: 'refuse' } as const;
+  const context = { catalogue, policy, managed: true, now: new Date('2028-01-01') };
+  const check = (talosVersion: string) => checkCreate({ talosVersion, kubernetesVersion: '1.36.3' }, context);
+  expect(check('1.14.2').violations).toEqual([]);
+  expect(check('1.14.2').warnings).toContainEqual(
+    expect.objectContaining({
+      code: 'TALOS_END_OF_SUPPORT',
+      remedy: expect.stringContaining('upgrade Quorate'),
+    }),
+  );
+  expect(check('1.13.9').violations).toMatchObject([
+    { code: 'TALOS_END_OF_SUPPORT', remedy: expect.stringContaining('v1.14.') },
+  ]);
 });

@@ -2,9 +2,16 @@
  * Extends the shipped catalog with Image Factory releases and operator withdrawals. Releases are never removed, even if the
  * factory stops listing them.
  */
-import { compareVersions, minorOf, readVersion } from './parse-version';
+import { compareVersions, isPrerelease, minorOf, readVersion } from './parse-version';
 import type { KubernetesNews } from './kubernetes-releases';
-import { findRelease, latestOfMinor, type ReleaseCatalogue, type TalosRelease } from './release';
+import {
+  findMinor,
+  findRelease,
+  isNewestMinor,
+  latestOfMinor,
+  type ReleaseCatalogue,
+  type TalosRelease,
+} from './release';
 
 export interface Withdrawal {
   /** The withdrawn version, without `v`. */
@@ -14,8 +21,14 @@ export interface Withdrawal {
   readonly use: string;
 }
 
+interface Discovery {
+  readonly version: string;
+  readonly at: Date;
+}
+
 export interface CatalogueNews {
-  readonly discovered: readonly string[];
+  /** The releases that the Image Factory has listed, each with the time at which it first did. */
+  readonly discovered: readonly Discovery[];
   readonly withdrawals: readonly Withdrawal[];
   readonly kubernetes?: KubernetesNews;
 }
@@ -24,7 +37,10 @@ export function extendCatalogue(
   shipped: ReleaseCatalogue,
   { discovered, withdrawals, kubernetes }: CatalogueNews,
 ): ReleaseCatalogue {
-  const found = selectNews(shipped, discovered).map((version) => describe(shipped, version));
+  const found = selectNews(
+    shipped,
+    discovered.map(({ version }) => version),
+  ).map((version) => describe(shipped, version));
   const withdrawnByOperator = ({ version }: TalosRelease): Withdrawal | undefined =>
     withdrawals.find((withdrawal) => compareVersions(withdrawal.version, version) === 0);
   const releases = [...shipped.releases, ...found].map((release) => {
@@ -36,8 +52,24 @@ export function extendCatalogue(
   return {
     ...shipped,
     ...(kubernetes && { kubernetes }),
+    newerMinors: listNewerMinors(shipped, discovered),
     releases: releases.sort((a, b) => compareVersions(a.version, b.version)),
   };
+}
+
+/** A minor version counts as released when its first final release is discovered. */
+function listNewerMinors(
+  shipped: ReleaseCatalogue,
+  discovered: readonly Discovery[],
+): ReleaseCatalogue['newerMinors'] {
+  const latestFirst = discovered
+    .filter(({ version }) => !isPrerelease(version) && findMinor(shipped, version) === undefined)
+    .filter(({ version }) => isNewestMinor(shipped, version))
+    .sort((a, b) => b.at.getTime() - a.at.getTime());
+  const days = new Map(
+    latestFirst.map(({ version, at }) => [minorOf(version), at.toISOString().slice(0, 10)]),
+  );
+  return [...days].map(([minor, releasedOn]) => ({ minor, releasedOn }));
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Finds why a Talos version is not allowed: syntax, minimum, pre-release, catalog, withdrawal, policy or support. */
-import { findMinor, findRelease, supportEndedOn } from './release';
+import { findMinor, findRelease, isNewestMinor, supportEndedOn } from './release';
 import { DAY_MS } from '../shared/units';
 import { compareVersions, minorOf, readVersion } from './parse-version';
 import type { VersionContext } from './version-verdict';
@@ -59,7 +59,12 @@ function findOfferFault(version: string, isWayUp: boolean, context: VersionConte
     return { code: 'TALOS_NOT_OFFERED', reason: `Talos ${version} is not allowed by the version policy.` };
   }
   const endedOn = supportOver(version, context);
-  if (endedOn !== undefined && policy.endOfSupport === 'refuse' && !isWayUp) {
+  if (
+    endedOn !== undefined &&
+    policy.endOfSupport === 'refuse' &&
+    !isWayUp &&
+    !isNewestMinor(catalogue, version)
+  ) {
     return { code: 'TALOS_END_OF_SUPPORT', reason: endOfSupportReason(version, endedOn) };
   }
   return undefined;

@@ -109,7 +109,10 @@ test('the suggested intermediate version is one that the policy offers', () => {
 });
 
 test('a minor that is too new is listed as refused, and allowed targets carry their warnings', () => {
-  const catalogue = extendCatalogue(SHIPPED_RELEASES, { discovered: ['v1.15.0'], withdrawals: [] });
+  const catalogue = extendCatalogue(SHIPPED_RELEASES, {
+    discovered: [{ version: '1.15.0', at: new Date('2027-01-03') }],
+    withdrawals: [],
+  });
   const at = { talosVersion: '1.14.7', kubernetesVersion: '1.36.3' };
   const found = listUpgrades(at, { ...context(true), catalogue });
   expect(said(found.talos)).toEqual(['1.15.0 TALOS_TOO_NEW']);

@@ -2,6 +2,7 @@
 import { findTalosFault, supportOver, type TalosTarget } from './find-talos-fault';
 import { isWithin, offeredRange, type OfferedRange } from './kubernetes-range';
 import { compareVersions, isPrerelease, minorOf, minorsUp, readVersion } from './parse-version';
+import { isNewestMinor } from './release';
 import type { VersionContext } from './version-verdict';
 
 export interface RefusedTalos extends TalosTarget {
@@ -49,14 +50,18 @@ export function offerTalos(target: RefusedTalos, context: VersionContext): strin
 
 /** Suggests a Talos version that still has community support. */
 export function offerSupportedTalos(target: RefusedTalos, context: VersionContext): string {
+  if (isNewestMinor(context.catalogue, target.version)) {
+    return 'This installation offers no newer minor version. Ask the platform operator to upgrade Quorate.';
+  }
   const supported = listRemedies(target.from, context).filter((offer) => isSupported(offer, context));
   return supported.length === 0 && target.from !== undefined
     ? 'Upgrade to the next minor version soon.'
     : describe(target, supported, context, 'supported and ');
 }
 
+/** The newest minor version on offer is the best that a tenant can get, even after its support has ended. */
 const isSupported = ({ version }: Offer, context: VersionContext): boolean =>
-  supportOver(version, context) === undefined;
+  supportOver(version, context) === undefined || isNewestMinor(context.catalogue, version);
 
 function describe(
   target: RefusedTalos,

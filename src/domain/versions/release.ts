@@ -46,6 +46,8 @@ export interface KubernetesRange {
 export interface ReleaseCatalogue {
   readonly releases: readonly TalosRelease[];
   readonly minors: readonly TalosMinor[];
+  /** The minor versions that the Image Factory lists and Quorate does not offer yet, each with the day of its discovery. */
+  readonly newerMinors?: readonly Pick<TalosMinor, 'minor' | 'releasedOn'>[];
   readonly kubernetes?: KubernetesNews;
 }
 
@@ -73,10 +75,14 @@ function newest(releases: readonly TalosRelease[]): TalosRelease | undefined {
     );
 }
 
+/** A tenant cannot leave this minor version, so it is never refused for its age. */
+export const isNewestMinor = ({ minors }: ReleaseCatalogue, version: string): boolean =>
+  minors.every(({ minor }) => compareVersions(minor, minorOf(version)) <= 0);
+
 /** When a Talos minor's community support ended: at the next minor's release. Undefined if it is the newest. */
 export function supportEndedOn(catalogue: ReleaseCatalogue, version: string): string | undefined {
   const own = minorOf(version);
-  const later = catalogue.minors
+  const later = [...catalogue.minors, ...(catalogue.newerMinors ?? [])]
     .filter(({ minor }) => compareVersions(minor, own) > 0)
     .sort((a, b) => compareVersions(a.minor, b.minor));
   return later[0]?.releasedOn;

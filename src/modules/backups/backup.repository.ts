@@ -38,6 +38,8 @@ interface BackedUpCluster {
 }
 
 export interface ListedBackup extends BackupRow {
+  /** Another cluster can have its name by now. */
+  readonly clusterDeleted: boolean;
   /** Null while no scheduled backup will displace it. */
   readonly expiresAt: Date | null;
 }
@@ -142,7 +144,16 @@ export class BackupRepository {
         ),
       ]),
     );
-    return rows.map((row) => ({ ...row, expiresAt: expiries.get(row.id) ?? null }));
+    const living = await clientOf(tx).cluster.findMany({
+      where: { id: { in: clusterIds } },
+      select: { id: true },
+    });
+    const livingIds = new Set(living.map(({ id }) => id));
+    return rows.map((row) => ({
+      ...row,
+      clusterDeleted: !livingIds.has(row.clusterId),
+      expiresAt: expiries.get(row.id) ?? null,
+    }));
   }
 
   /** A cluster that existed for a whole past day is expected to have a backup from that day. */

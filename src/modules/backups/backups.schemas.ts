@@ -10,8 +10,9 @@ const Bytes = z.int().min(0);
 export const BackupView = z
   .strictObject({
     id: z.string(),
-    cluster: z.string().describe('Cluster name at backup time; the cluster may have been deleted.'),
+    cluster: z.string().describe('Cluster name at backup time.'),
     clusterId: z.string(),
+    clusterDeleted: z.boolean().describe('Its cluster is gone, and another one may have the name.'),
     managed: z.boolean().describe('Backups of managed control planes can be downloaded only in an export.'),
     takenAt: Time.describe('The backup contains all etcd writes before this time.'),
     reason: z
@@ -45,6 +46,7 @@ export function presentBackup(row: ListedBackup): z.output<typeof BackupView> {
     id,
     cluster: clusterName,
     clusterId,
+    clusterDeleted: row.clusterDeleted,
     managed,
     takenAt: timeOf(row.takenAt),
     reason,

@@ -19,7 +19,7 @@ export class ReleaseCatalogRepository {
   async news(): Promise<CatalogueNews> {
     const rows = await this.prisma.talosRelease.findMany();
     return {
-      discovered: rows.filter((row) => row.discoveredAt !== null).map((row) => row.version),
+      discovered: rows.flatMap(({ version, discoveredAt: at }) => (at === null ? [] : [{ version, at }])),
       withdrawals: rows.flatMap(({ version, withdrawal }) => {
         const written = withdrawal as Omit<Withdrawal, 'version'> | null;
         return written === null ? [] : [{ version, reason: written.reason, use: written.use }];

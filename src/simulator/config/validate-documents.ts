@@ -12,7 +12,7 @@ export function validateDocuments({ v1alpha1, documents }: ParsedConfig, errors:
     if (network?.hostname) {
       errors.push('static hostname is already set in v1alpha1 config');
     }
-    if (v1alpha1?.machine?.features?.stableHostname !== undefined) {
+    if (v1alpha1?.machine?.features?.stableHostname === true) {
       errors.push('stable hostname is already set in v1alpha1 config');
     }
   } else if (network?.hostname && !isDnsName(network.hostname)) {

@@ -31,7 +31,12 @@ export function AllBackupsPage() {
               backups={backups}
               first={{
                 title: 'Cluster',
-                cell: ({ cluster }) => <Link to={`/t/${tenant}/clusters/${cluster}/backups`}>{cluster}</Link>,
+                cell: ({ cluster, clusterDeleted }) =>
+                  clusterDeleted ? (
+                    `${cluster} (deleted)`
+                  ) : (
+                    <Link to={`/t/${tenant}/clusters/${cluster}/backups`}>{cluster}</Link>
+                  ),
               }}
               action={(backup) =>
                 backup.broken === null && (

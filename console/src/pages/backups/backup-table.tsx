@@ -21,13 +21,14 @@ export function BackupTable({
       idOf={({ id }) => id}
       cells={{
         ...(first && { [first.title]: first.cell }),
-        Created: ({ takenAt }) => (
+        Created: ({ takenAt, clusterDeleted }) => (
           <>
             <Moment at={takenAt} />
             <span className="q-dim">
               {' '}
               · <Age at={takenAt} ago />
             </span>
+            {clusterDeleted && first === undefined && <Note>Of a deleted cluster that had this name</Note>}
           </>
         ),
         Verification: (backup) => <Proof backup={backup} />,

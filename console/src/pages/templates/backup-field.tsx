@@ -61,10 +61,10 @@ export function BackupField({
   );
 }
 
-function Choice({ backup: { id, cluster, takenAt } }: { backup: Backup }) {
+function Choice({ backup: { id, cluster, clusterDeleted, takenAt } }: { backup: Backup }) {
   return (
     <option value={id}>
-      {cluster}, {useMoment(takenAt)}
+      {clusterDeleted ? `${cluster} (deleted)` : cluster}, {useMoment(takenAt)}
     </option>
   );
 }

@@ -176,29 +176,27 @@ export function checkTogether(documents: readonly ConfigMap[]): Finding[] {
   }
   const auto = hostname['auto'];
   const both = isFilled(hostname['hostname']) && isFilled(auto) && textOf(auto ?? '').toLowerCase() !== 'off';
-  const doubled =
-    isFilled(valueAt(v1alpha1, 'machine.network.hostname')) ||
-    valueAt(v1alpha1, 'machine.features.stableHostname') === true;
-  return [
-    ...(both
-      ? [
-          finding(
-            'HostnameConfig.auto',
-            'CONFIG_CONFLICT',
-            'cannot be used with a static hostname',
-            'Set auto: off, or remove the hostname.',
-          ),
-        ]
-      : []),
-    ...(doubled
-      ? [
-          finding(
-            'HostnameConfig',
-            'CONFIG_CONFLICT',
-            'the host name is already set in the v1alpha1 config',
-            'Set it once.',
-          ),
-        ]
-      : []),
+  const conflicts: [boolean, string, string, string][] = [
+    [
+      both,
+      'HostnameConfig.auto',
+      'cannot be used with a static hostname',
+      'Set auto: off, or remove the hostname.',
+    ],
+    [
+      isFilled(valueAt(v1alpha1, 'machine.network.hostname')),
+      'HostnameConfig',
+      'the host name is already set in the v1alpha1 config',
+      'Set it once.',
+    ],
+    [
+      valueAt(v1alpha1, 'machine.features.stableHostname') === true,
+      'machine.features.stableHostname',
+      'cannot be used with a HostnameConfig, which names each machine from Talos 1.12 on',
+      'Remove it. The name that a machine gets is already stable.',
+    ],
   ];
+  return conflicts
+    .filter(([isFound]) => isFound)
+    .map(([, path, reason, remedy]) => finding(path, 'CONFIG_CONFLICT', reason, remedy));
 }

@@ -85,6 +85,11 @@ describe('refuses', () => {
       'apiVersion: v1alpha1\nkind: HostnameConfig\nauto: stable',
       'HostnameConfig.auto CONFIG_CONFLICT',
     ],
+    [
+      'a stable hostname',
+      'machine: {features: {stableHostname: true}}',
+      'machine.features.stableHostname CONFIG_CONFLICT',
+    ],
     ['a host name set twice', 'machine: {network: {hostname: x}}', 'HostnameConfig CONFIG_CONFLICT'],
   ])('%s', (_, patch, expected) => {
     expect(verdict(patch)).toContain(expected);

@@ -76,6 +76,7 @@ describe('removing Nodes', () => {
     ],
     ['a control-plane machine', pool(), node('a'), 'is not in pool batch'],
     ['a pool at its minimum', pool(2, 2), node('x'), 'at its minimum'],
+    ['a pool whose surplus worker waits to leave', pool(1), node('x'), 'replaced or removed in turn'],
     [
       'the replacement of an unfinished repair',
       pool().remediated({ hostname: 'old', replacementRequestId: 'request-x' }),

@@ -38,6 +38,8 @@ export interface Instance {
 export interface NodeGroup {
   readonly set: MachineSetView;
   readonly minSize: number;
+  /** Why the pool may not go below `minSize`. */
+  readonly floor: string;
   readonly maxSize: number;
   /** Why the pool may neither grow nor shrink now. */
   readonly hold: string | undefined;
@@ -58,18 +60,32 @@ export function listNodeGroups(snapshot: ClusterSnapshot, headroom: Headroom): N
     const isHeld = hold !== undefined;
     const { room, cap } = roomFor(set, headroom);
     // With both limits at the target, the autoscaler drains no Node and asks for none.
-    const minSize =
-      isHeld || countQueued(snapshot, set) > 0
-        ? replicas
-        : Math.max(autoscale.min, successorsNeeded(snapshot, set), dataDisksNeeded(snapshot, set));
+    const [least, floor] = findFloor(snapshot, set, autoscale.min);
+    const minSize = isHeld ? replicas : least;
     const maxSize =
       isHeld || startsUnasked(snapshot, set)
         ? replicas
         : Math.min(autoscale.max, replicas + Math.max(0, room));
     const instances = listInstances(snapshot, set, replicas - minSize);
     const limit = stop ?? (replicas + Math.max(0, room) < autoscale.max ? cap : undefined);
-    return [{ set, minSize, maxSize, hold, cap: clusterHold === undefined ? limit : undefined, instances }];
+    return [
+      { set, minSize, floor, maxSize, hold, cap: clusterHold === undefined ? limit : undefined, instances },
+    ];
   });
+}
+
+type Floor = readonly [size: number, why: string];
+
+function findFloor(snapshot: ClusterSnapshot, set: MachineSetView, min: number): Floor {
+  if (countQueued(snapshot, set) > 0) {
+    return [set.replicas, "the pool's workers are being replaced or removed in turn"];
+  }
+  const floors: Floor[] = [
+    [min, 'the pool is at its minimum'],
+    [successorsNeeded(snapshot, set), 'the pool takes over from another one'],
+    [dataDisksNeeded(snapshot, set), 'workers with data disks leave one at a time, after the health checks'],
+  ];
+  return floors.reduce((highest, next) => (next[0] > highest[0] ? next : highest));
 }
 
 /** A pool that the autoscaler emptied would no longer be waited for, and the old workers would leave without a successor. */

@@ -105,8 +105,7 @@ export function removeNodes(
       continue;
     }
     const isAtMinimum = group.set.replicas - removed.size <= group.minSize;
-    const why =
-      whyStays(snapshot, instance, node) ?? (isAtMinimum ? 'the pool is at its minimum' : undefined);
+    const why = whyStays(snapshot, instance, node) ?? (isAtMinimum ? group.floor : undefined);
     const ofVolumes = instance.machine && whyVolumesKeep(storage, instance.machine.hostname);
     const reason = why ?? ofVolumes;
     if (reason === undefined) {

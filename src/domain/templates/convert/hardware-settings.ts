@@ -27,7 +27,11 @@ const OF_MACHINES: readonly (readonly [RegExp, string])[] = [
   [below('machine.(disks|install.disk|install.diskSelector)'), 'it names the disks of the original machines'],
   [below('PCIDriverRebindConfig'), 'it names a device of the original machines'],
   [
-    below('machine.network.hostname', `${KUBELET}.extraArgs.hostname-override`, 'HostnameConfig'),
+    below(
+      'machine.(network.hostname|features.stableHostname)',
+      `${KUBELET}.extraArgs.hostname-override`,
+      'HostnameConfig',
+    ),
     'the machines of a class get their names from the platform',
   ],
 ];

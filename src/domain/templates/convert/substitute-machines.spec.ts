@@ -232,6 +232,7 @@ describe('a set that moves to a class', () => {
   test.each([
     [mirror('http://172.20.0.4:5000'), 'RegistryMirrorConfig'],
     [mirror('http://nas.lan:5000'), 'RegistryMirrorConfig'],
+    ['machine: {features: {stableHostname: false}}', 'machine.features.stableHostname'],
     [
       'machine: {registries: {mirrors: {ghcr.io: {endpoints: ["http://[fd00::4]"]}}}}',
       'machine.registries.mirrors.ghcr.io',
