@@ -1,3 +1,4 @@
+import { isPattern } from '../domain/access/cluster-patterns';
 import type { NamedCluster } from '../domain/access/principal';
 import { clientOf } from './prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from './tenant-unit-of-work';
@@ -12,12 +13,15 @@ export interface DeletedClusters {
   readonly deletedClusters: readonly string[];
 }
 
+const namedClusters = ({ clusters }: ClusterGrant): NamedCluster[] =>
+  (clusters ?? []).filter((one) => !isPattern(one));
+
 /** Marks the deleted clusters of role bindings or tokens, with one query. */
 export async function markDeletedClusters<G extends ClusterGrant>(
   tx: TenantTx,
   grants: readonly G[],
 ): Promise<(G & DeletedClusters)[]> {
-  const ids = grants.flatMap(({ clusters }) => clusters ?? []).map(({ id }) => id);
+  const ids = grants.flatMap(namedClusters).map(({ id }) => id);
   const found =
     ids.length === 0
       ? []
@@ -26,6 +30,8 @@ export async function markDeletedClusters<G extends ClusterGrant>(
   const existing = new Set(found.map(({ id }) => id));
   return grants.map((grant) => ({
     ...grant,
-    deletedClusters: (grant.clusters ?? []).filter(({ id }) => !existing.has(id)).map(({ name }) => name),
+    deletedClusters: namedClusters(grant)
+      .filter(({ id }) => !existing.has(id))
+      .map(({ name }) => name),
   }));
 }

@@ -83,7 +83,7 @@ describe('tenancy', () => {
     const { status, body } = await api.send('GET', 'whoami', { token: await api.token(tenant, role) });
     expect([status, body]).toEqual([
       200,
-      { name: expect.stringContaining(role), role, tenant, clusters: null, support: null },
+      { name: expect.stringContaining(role), role, tenant, clusters: null, expiresAt: null, support: null },
     ]);
   });
 

@@ -119,6 +119,145 @@ const asAdmin = (...args: string[]): Promise<number> => {
 
 const NOT_ALLOWED = { error: 'LOGIN_NOT_ALLOWED' };
 
+describe('a role with an end', () => {
+  const eve = verified('7', 'eve@example.com');
+  const whoAmI = async (token: string) => (await api.send('GET', 'whoami', { token })).body;
+  const setRole = (id: string, body: object): Promise<Answered> =>
+    api.send('PATCH', `tenants/acme/role-bindings/${id}`, { token: admin, body });
+  const end = (): Promise<unknown> =>
+    api.sql.query(`UPDATE role_bindings SET expires_at = now() - interval '1 second'`);
+
+  test('caps a login, and an earlier end shortens it', async () => {
+    expect(
+      await asAdmin(
+        'member',
+        'add',
+        'corp:user:eve@example.com',
+        '--role',
+        'guest',
+        '--cluster',
+        'pr-*',
+        '--ttl',
+        '2h',
+      ),
+    ).toBe(0);
+    const [{ id, expiresAt, deletedClusters }] = await members();
+    expect(deletedClusters).toEqual([]);
+    const login = await logIn(eve);
+    expect(login).toMatchObject({ role: 'guest', clusters: ['pr-*'], expiresAt });
+    const earlier = (await setRole(id, { ttlSeconds: 600 })).body.expiresAt;
+    expect(await whoAmI(login.token)).toMatchObject({ role: 'cluster-guest', expiresAt: earlier });
+    expect(await asAdmin('member', 'set-role', 'corp:user:eve@example.com', 'guest', '--no-ttl')).toBe(0);
+    expect(await members()).toMatchObject([{ expiresAt: null }]);
+    expect(await whoAmI(login.token)).toMatchObject({ expiresAt: earlier });
+  });
+
+  test('gives no login once it has ended, leaves the access list, and can be granted again', async () => {
+    await add('user:eve@example.com', { ttlSeconds: 600 });
+    await end();
+    expect(await logIn(eve)).toMatchObject({ ...NOT_ALLOWED, reason: expect.stringContaining('ended at') });
+    expect((await call('GET', 'access')).text).not.toContain('eve@example.com');
+    expect((await add('user:eve@example.com', { role: 'viewer' })).status).toBe(201);
+    expect(await logIn(eve)).toMatchObject({ role: 'viewer' });
+  });
+
+  test("that ends between a login's code and its token gives no token", async () => {
+    await add('user:eve@example.com', { ttlSeconds: 600 });
+    const code = (await signIn(eve)).get('code');
+    await end();
+    expect((await api.send('POST', 'auth/token', { body: { code, verifier: VERIFIER } })).body.code).toBe(
+      'LOGIN_FAILED',
+    );
+  });
+
+  test("ends its admin's invitations", async () => {
+    await add('user:eve@example.com', { role: 'admin', ttlSeconds: 600 });
+    const { token } = await logIn(eve);
+    const invited = await api.send('POST', 'tenants/acme/invitations', {
+      token,
+      body: { name: 'friend', role: 'admin' },
+    });
+    const inspect = () =>
+      api.send('POST', 'invitations:inspect', { body: { code: invited.body.url.split('=')[1] } });
+    expect((await inspect()).status).toBe(200);
+    await end();
+    expect((await inspect()).body.code).toBe('INVITATION_INVALID');
+  });
+
+  test.each(['oidc', 'token'])('comes from an invitation with the method %s', async (method) => {
+    const terms = { role: 'guest', clusters: ['pr-*'], accessTtlSeconds: 600 };
+    const invited = await call('POST', 'invitations', { name: `visitor-${method}`, method, ...terms });
+    expect(invited.body).toMatchObject(terms);
+    const login = { code: (await signIn(eve, { purpose: 'invitation' })).get('code'), verifier: VERIFIER };
+    const accepted = await api.send('POST', 'invitations:accept', {
+      body: { code: invited.body.url.split('=')[1], login },
+    });
+    const caller = await whoAmI(accepted.body.token);
+    expect(caller).toMatchObject({ role: 'cluster-guest', clusters: ['pr-*'] });
+    expect(Date.parse(caller.expiresAt)).toBeLessThanOrEqual(Date.now() + 600_000);
+  });
+
+  test('does not count as the last admin', async () => {
+    const token = await api.token('globex', 'admin');
+    const { name } = await whoAmI(token);
+    const send = async (method: 'POST' | 'PATCH', path: string, body: object) =>
+      (await api.send(method, `tenants/globex/${path}`, { token, body })).body;
+    const { id } = await send('POST', 'role-bindings', {
+      issuer: 'corp',
+      group: 'temps',
+      role: 'admin',
+      ttlSeconds: 600,
+    });
+    await send('POST', 'tokens', { name: 'temp', role: 'admin', ttlSeconds: 600 });
+    expect((await send('PATCH', `tokens/${name}`, { role: 'viewer' })).code).toBe('LAST_ADMIN');
+    expect((await send('PATCH', `tokens/${name}`, { ttlSeconds: 600 })).code).toBe('LAST_ADMIN');
+    await send('PATCH', `role-bindings/${id}`, { ttlSeconds: null });
+    expect((await send('PATCH', `tokens/${name}`, { ttlSeconds: 600 })).expiresAt).toEqual(
+      expect.any(String),
+    );
+    expect((await send('PATCH', `role-bindings/${id}`, { ttlSeconds: 600 })).code).toBe('LAST_ADMIN');
+    await api.sql.query(`DELETE FROM api_tokens WHERE tenant_id = $1`, [api.tenantIds.globex]);
+  });
+
+  test('does not revive an expired token', async () => {
+    await call('POST', 'tokens', { name: 'lapsed', role: 'viewer', ttlSeconds: 600 });
+    await api.sql.query(
+      `UPDATE api_tokens SET expires_at = now() - interval '1 second' WHERE name = 'lapsed'`,
+    );
+    const answer = await api.send('PATCH', 'tenants/acme/tokens/lapsed', {
+      token: admin,
+      body: { ttlSeconds: 600 },
+    });
+    expect(answer.body.detail).toBe('the token lapsed has expired');
+  });
+
+  test('is refused while a server of another release runs, as are guests and prefixes', async () => {
+    const { id } = (await add('devs')).body;
+    const older = new Client({
+      connectionString: api.database.systemUrl,
+      application_name: 'quorate 0123abcd api',
+    });
+    await older.connect();
+    try {
+      const refused = [await add('temps', { ttlSeconds: 600 }), await setRole(id, { ttlSeconds: 600 })];
+      refused.push(
+        await call('POST', 'invitations', { name: 'early', role: 'viewer', accessTtlSeconds: 600 }),
+      );
+      for (const terms of [{ role: 'guest' }, { role: 'viewer', clusters: ['pr-*'] }]) {
+        refused.push(await add('temps', terms), await setRole(id, terms));
+        refused.push(await call('POST', 'tokens', { name: 'early', ...terms }));
+        refused.push(await call('POST', 'invitations', { name: 'early', ...terms }));
+      }
+      expect(new Set(refused.map(({ body }) => body.code))).toEqual(new Set(['SERVERS_UPGRADING']));
+      expect((await call('POST', 'tokens', { name: 'early', role: 'viewer', ttlSeconds: 600 })).status).toBe(
+        201,
+      );
+    } finally {
+      await older.end();
+    }
+  });
+});
+
 describe('a person', () => {
   const old = 'dana.old@example.com';
 

@@ -52,6 +52,23 @@ test.each([
   expect(await whoAmI(at(other))).toBe(401);
 });
 
+test.each([
+  ['guest', undefined, []],
+  ['guest', ['sh*'], []],
+  ['viewer', ['sh*'], ['quorate:viewers']],
+  ['operator', ['sh*'], ['quorate:operators']],
+])('a %s of %s gets the groups %s', async (role, clusters, groups) => {
+  const name = `${role}-${clusters?.length ?? 0}`;
+  const { body } = await fixture.api.send('POST', 'tenants/acme/tokens', {
+    token,
+    body: { name, role, clusters },
+  });
+  expect(await whoAmI(await fixture.issue(shop, { token: body.token }))).toMatchObject({
+    user: `token:${name}`,
+    groups,
+  });
+});
+
 test('it is refused for a new cluster of the same name', async () => {
   const first = await fixture.addCluster('acme', 'reused');
   const old = await fixture.issue(first, { token });

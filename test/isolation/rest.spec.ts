@@ -1,5 +1,6 @@
 /** Calls every OpenAPI route without a token, with an invalid one, in the wrong role and in the wrong tenant. */
-import { findAccessRow } from '../../src/domain/access/access-matrix';
+import { findAccessRow, type AccessKey } from '../../src/domain/access/access-matrix';
+import { decideAccess } from '../../src/domain/access/decide-access';
 import { TENANT_ROLES } from '../../src/domain/access/roles';
 import { RouteRegistry } from '../../src/platform/http/route-registry';
 import { newId } from '../../src/platform/ids';
@@ -209,6 +210,25 @@ describe('isolation over REST', () => {
     }
   });
 
+  test('a guest may use exactly these routes', () => {
+    for (const role of ['guest', 'cluster-guest'] as const) {
+      const allowed = operations.filter(
+        ({ access }) => decideAccess({ role, ownTenant: true, access: access as AccessKey }) === 'allowed',
+      );
+      expect(allowed.map(({ id }) => id).sort()).toEqual([
+        'createKubeconfig',
+        'createSignInLink',
+        'endLogin',
+        'getTenant',
+        'listClusters',
+        'listPermissions',
+        'listTenants',
+        'summarizeClusters',
+        'whoAmI',
+      ]);
+    }
+  });
+
   test('a support session gets 403 exactly where the matrix has no row for it, and sees nothing tenant-wide', async () => {
     const staff = await api.token('platform', 'platform-support');
     const opened = await api.send('POST', 'tenants/globex/support-sessions', {
@@ -231,22 +251,28 @@ describe('isolation over REST', () => {
   });
 
   test.each([
-    { role: 'viewer', as: 'cluster-viewer' },
-    { role: 'operator', as: 'cluster-operator' },
-  ] as const)('a cluster-scoped $role token reaches that cluster and nothing else', async (one) => {
+    { role: 'guest', scope: FOREIGN.cluster, as: 'cluster-guest' },
+    { role: 'guest', scope: 'globex-*', as: 'cluster-guest' },
+    { role: 'viewer', scope: FOREIGN.cluster, as: 'cluster-viewer' },
+    { role: 'viewer', scope: 'globex-*', as: 'cluster-viewer' },
+    { role: 'operator', scope: FOREIGN.cluster, as: 'cluster-operator' },
+    { role: 'operator', scope: 'globex-*', as: 'prefix-operator' },
+  ] as const)('a $role token for $scope reaches that cluster and nothing else', async (one) => {
     const admin = await api.token('globex', 'admin');
     const other = managedTemplate('the-other-cluster');
     await api.send('POST', 'tenants/globex/templates:sync', { token: admin, body: { template: other } });
     const { body } = await api.send('POST', 'tenants/globex/tokens', {
       token: admin,
-      body: { name: one.as, role: one.role, clusters: [FOREIGN.cluster] },
+      body: { name: `scoped-${newId()}`, role: one.role, clusters: [one.scope] },
     });
     const token = body.token as string;
     const elsewhere = [FOREIGN.provider, FOREIGN.machineClass, FOREIGN.token, 'the-other-cluster'];
     for (const operation of operations.filter((o) => !o.isPublic && !isWatch(o) && o.method !== 'DELETE')) {
       const allowed = findAccessRow(operation.access)?.reach[one.as] !== undefined;
       const answer = await send(operation, 'globex', token);
-      expect([nameOf(operation), answer.body?.code === 'FORBIDDEN']).toEqual([nameOf(operation), !allowed]);
+      // The walk's new cluster has a name outside the prefix.
+      const isRefused = !allowed || operation.id === 'createCluster';
+      expect([nameOf(operation), answer.body?.code === 'FORBIDDEN']).toEqual([nameOf(operation), isRefused]);
       expect([nameOf(operation), answer.status < 500]).toEqual([nameOf(operation), true]);
       const told = elsewhere.filter(
         (name) => answer.text.includes(name) && !urlOf(operation, 'globex').includes(name),

@@ -7,6 +7,7 @@ import { MachineRequestRepository } from '../../src/modules/providers/machines/m
 import { FleetUpgradeRunRepository } from '../../src/modules/fleet-upgrades/fleet-upgrade-run.repository';
 import { PoolKeeper } from '../../src/modules/standbys/pool-keeper';
 import { StandbyRepository } from '../../src/modules/templates/standbys/standby.repository';
+import { withinReach } from '../../src/database/cluster-reach';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { newId } from '../../src/platform/ids';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
@@ -280,6 +281,30 @@ test("a request that sets the claim's own flag still sees no standby", async () 
   const seen = await selectFrom(client, 'SELECT id FROM clusters');
   await client.end();
   expect(seen).toEqual([]);
+});
+
+test('a role for a prefix claims a standby, but only under a name with that prefix', async () => {
+  const id = await readyStandby();
+  const { body } = await api.send('POST', 'tenants/acme/tokens', {
+    token: tokens.acme,
+    body: { name: 'previews', role: 'operator', clusters: ['pr-*'] },
+  });
+  const reach = {
+    of: 'token',
+    tenantId: api.tenantIds.acme,
+    clusterIds: [],
+    patterns: ['pr-*'],
+    readOnly: false,
+  } as const;
+  const claimed = await withinReach(reach, () =>
+    api.app
+      .get(TenantUnitOfWork)
+      .run(reach.tenantId, (tx) => api.app.get(StandbyRepository).claim(tx, [id], 'prod')),
+  );
+  expect(claimed).toBeUndefined();
+  const sent = { token: body.token, body: { template: fittingTemplate('pr-1') } };
+  expect((await api.send('POST', 'tenants/acme/templates:sync', sent)).status).toBe(202);
+  expect(await ownerOf(id)).toBe('acme');
 });
 
 test('only a request of a whole tenant can call the function', async () => {

@@ -149,6 +149,33 @@ describe('isolation at the Talos proxy', () => {
     expect(await client.refusal(VERSION, { node: 'shop-cp-1' })).toMatch(/^PERMISSION_DENIED/);
   });
 
+  test.each([
+    ['operator', 'oth*', /^NOT_FOUND: there is no cluster shop/],
+    ['operator', 'sh*', /^PERMISSION_DENIED: .*platform/],
+    ['guest', 'sh*', /^PERMISSION_DENIED: role cluster-guest may not use the Talos API/],
+    ['guest', undefined, /^PERMISSION_DENIED: role guest may not use the Talos API/],
+  ])(
+    'a token with the role %s for %s is refused at a managed machine of shop',
+    async (role, prefix, refusal) => {
+      const { body } = await world.api.send('POST', 'tenants/acme/tokens', {
+        token: await world.api.token('acme', 'admin'),
+        body: { name: `limited-${newId()}`, role, clusters: prefix && [prefix] },
+      });
+      const client = world.keep(TalosconfigClient.withToken(theirs, body.token, 'shop'));
+      expect(await client.refusal(VERSION, { node: 'shop-cp-1' })).toMatch(refusal);
+    },
+  );
+
+  test('a suspension, which leaves members their reads, gives a guest none', async () => {
+    const token = await world.api.token('acme', 'guest');
+    const suspend = (suspension: object | null): Promise<unknown> =>
+      world.api.sql.query(`UPDATE tenants SET suspension = $1 WHERE name = 'acme'`, [suspension]);
+    await suspend({ by: 'test', at: new Date().toISOString(), reason: 'unpaid' });
+    const client = world.keep(TalosconfigClient.withToken(theirs, token, 'shop'));
+    const refusal = await client.refusal(VERSION, { node: 'worker-1' }).finally(() => suspend(null));
+    expect(refusal).toMatch(/^PERMISSION_DENIED: role guest/);
+  });
+
   test('a talosconfig does not reach another cluster of the same tenant', async () => {
     const client = visitor(await issue({ ...victim, clusterId: world.ids['acme/other'] ?? '' }));
     expect(await client.refusal(VERSION, { node: 'worker-1' })).toMatch(/^NOT_FOUND/);

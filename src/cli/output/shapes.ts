@@ -253,6 +253,10 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
   ],
 });
 
+function endText(expiresAt: string | null, now: number): string {
+  return expiresAt !== null && Date.parse(expiresAt) <= now ? 'expired' : (expiresAt ?? 'never');
+}
+
 function memberKind({ personal, unbound }: api.RoleBinding): string {
   if (!personal) {
     return 'group';
@@ -270,6 +274,7 @@ export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
     { title: 'ADDRESS', cell: (b) => b.address ?? '' },
     { title: 'ROLE', cell: (b) => b.role },
     { title: 'CLUSTERS', cell: (b) => clustersText(b) ?? 'all' },
+    { title: 'EXPIRES', cell: (b) => endText(b.expiresAt, now) },
     { title: 'BY', cell: (b) => b.createdBy },
     { title: 'AGE', cell: (b) => relativeAge(b.createdAt, now) },
   ],

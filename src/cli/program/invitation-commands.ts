@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import type * as actions from '../commands/invitations/invitation-actions';
 import { group, leaf, option, required } from './declare-leaf';
+import { CLUSTERS } from './member-commands';
 
 export const METHOD = (): Option =>
   option(
@@ -22,10 +23,13 @@ export function declareInvitationCommands(program: Command): void {
     about: 'Create an invitation; its link is shown once',
     examples: [
       'quorate invitation create alice --role operator',
+      'quorate invitation create eve --role guest --cluster shop --access-ttl 1d',
       'quorate invitation create bob --role platform-support --tenant platform',
     ],
     options: [
-      required('--role <role>', 'viewer, operator or admin; in the tenant platform, a platform role'),
+      required('--role <role>', 'guest, viewer, operator or admin; in the tenant platform, a platform role'),
+      CLUSTERS(),
+      option('--access-ttl <duration>', 'end the role this long after the acceptance; 365d at most'),
       METHOD(),
       option('--ttl <duration>', 'how long the link is valid; 30d at most', '7d'),
     ],

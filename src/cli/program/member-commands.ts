@@ -2,9 +2,17 @@ import type { Command, Option } from 'commander';
 import type * as actions from '../commands/identity/member-actions';
 import { group, leaf, option, required } from './declare-leaf';
 
+export const CLUSTERS = (): Option =>
+  option(
+    '--cluster <names>',
+    "limit a guest, viewer or operator to these clusters, or to a prefix such as 'pr-*'",
+  );
+
 export const SCOPE = (): Option[] => [
-  option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
+  CLUSTERS(),
   option('--all-clusters', 'remove the limit to some clusters').conflicts('cluster'),
+  option('--ttl <duration>', 'end the role after this time from now; 365d at most'),
+  option('--no-ttl', 'remove the end'),
 ];
 
 export function declareMemberCommands(program: Command): void {
@@ -25,10 +33,12 @@ export function declareMemberCommands(program: Command): void {
       'quorate member add corp:user:bob@example.com --role viewer',
       'quorate member add corp:shop-team --role operator --cluster shop,blog',
       'quorate member add github:repo:acme/shop:pull_request --role viewer',
+      'quorate member add corp:user:eve@example.com --role guest --cluster shop --ttl 1d',
     ],
     options: [
-      required('--role <role>', 'viewer, operator or admin'),
-      option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
+      required('--role <role>', 'guest, viewer, operator or admin'),
+      CLUSTERS(),
+      option('--ttl <duration>', 'end the role after this time; 365d at most (default: no end)'),
     ],
     run: () => load().add,
   });

@@ -3,7 +3,7 @@ import type * as quotas from '../commands/quota/quota-actions';
 import type * as actions from '../commands/tenancy/tenant-actions';
 import { group, leaf, option, required } from './declare-leaf';
 import { METHOD } from './invitation-commands';
-import { SCOPE } from './member-commands';
+import { CLUSTERS, SCOPE } from './member-commands';
 
 const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
 
@@ -143,11 +143,12 @@ export function declareTokenCommands(program: Command): void {
     examples: [
       'quorate token create ci --role operator --ttl 90d > token.txt',
       'quorate token create deploy --role operator --cluster shop,blog > token.txt',
+      "quorate token create previews --role operator --cluster 'pr-*' > token.txt",
       'quorate token create found --role admin --recovery "their laptop was stolen" --tenant acme',
     ],
     options: [
-      required('--role <role>', 'viewer, operator or admin'),
-      option('--cluster <names>', 'limit access to these clusters; viewer and operator roles only'),
+      required('--role <role>', 'guest, viewer, operator or admin'),
+      CLUSTERS(),
       option('--ttl <duration>', 'validity period (default: no expiry)'),
       option(
         '--recovery <why>',

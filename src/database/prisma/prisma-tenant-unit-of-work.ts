@@ -122,7 +122,7 @@ function readOnlyScopeOf(tenantId: string): Prisma.Sql {
 
 function confine(
   tenantId: string,
-  { of, clusterIds, readOnly, tenantId: reached }: ClusterReach,
+  { of, clusterIds, patterns, readOnly, tenantId: reached }: ClusterReach,
 ): Prisma.Sql {
   if (tenantId !== reached) {
     throw new Error('a cluster-scoped caller can access only one tenant');
@@ -131,6 +131,7 @@ function confine(
   return Prisma.sql`
     SELECT set_config('app.tenant_id', ${tenantId}, true),
            set_config(${setting}, ${clusterIds.join(',')}, true),
+           set_config('app.cluster_patterns', ${patterns.join(',').replaceAll('*', '%')}, true),
            set_config('transaction_read_only', CASE WHEN ${readOnly} THEN 'on' ELSE current_setting('transaction_read_only') END, true),
            set_config('role', ${role}, true)`;
 }

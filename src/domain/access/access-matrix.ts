@@ -18,8 +18,10 @@ export interface AccessRow {
 const everyone = { viewer: 'own', operator: 'own', admin: 'own' } as const;
 const operators = { operator: 'own', admin: 'own' } as const;
 /** Roles for cluster resources. The database limits a cluster-scoped token to its own clusters. */
-const clusterReaders = { ...everyone, 'cluster-viewer': 'own', 'cluster-operator': 'own' } as const;
-const clusterOperators = { ...operators, 'cluster-operator': 'own' } as const;
+const clusterOperators = { ...operators, 'cluster-operator': 'own', 'prefix-operator': 'own' } as const;
+const clusterReaders = { ...everyone, ...clusterOperators, 'cluster-viewer': 'own' } as const;
+/** A guest logs in, lists its clusters and gets their kubeconfigs. No other group here includes it. */
+const guests = { guest: 'own', 'cluster-guest': 'own' } as const;
 /** Cluster readers, plus support sessions on that cluster. */
 const readers = { ...clusterReaders, 'support-viewer': 'own', 'support-operator': 'own' } as const;
 /** Cluster operators, plus elevated support sessions. */
@@ -34,8 +36,8 @@ const auditors = { 'platform-admin': 'any', 'platform-auditor': 'any' } as const
 const operatorsOwn = { 'platform-support': 'own', 'platform-admin': 'own' } as const;
 
 export const ACCESS_MATRIX = [
-  { resource: 'tenant', verb: 'list', reach: { ...readers, ...platformRoles, ...auditors } },
-  { resource: 'tenant', verb: 'get', reach: { ...readers, ...platformRoles, ...auditors } },
+  { resource: 'tenant', verb: 'list', reach: { ...guests, ...readers, ...platformRoles, ...auditors } },
+  { resource: 'tenant', verb: 'get', reach: { ...guests, ...readers, ...platformRoles, ...auditors } },
   { resource: 'tenant', verb: 'create', reach: { 'platform-admin': 'any' } },
   { resource: 'tenant', verb: 'suspend', reach: { 'platform-admin': 'any' } },
   { resource: 'tenant', verb: 'resume', reach: { 'platform-admin': 'any' } },
@@ -70,19 +72,13 @@ export const ACCESS_MATRIX = [
   {
     resource: 'sign-in-link',
     verb: 'create',
-    reach: {
-      ...everyone,
-      'cluster-viewer': 'own',
-      'cluster-operator': 'own',
-      ...operatorsOwn,
-      'platform-auditor': 'own',
-    },
+    reach: { ...guests, ...clusterReaders, ...operatorsOwn, 'platform-auditor': 'own' },
   },
 
   {
     resource: 'login',
     verb: 'end',
-    reach: { ...clusterReaders, ...operatorsOwn, 'platform-auditor': 'own' },
+    reach: { ...guests, ...clusterReaders, ...operatorsOwn, 'platform-auditor': 'own' },
   },
 
   { resource: 'role-binding', verb: 'list', reach: { ...admins, 'platform-admin': 'own' } },
@@ -112,9 +108,9 @@ export const ACCESS_MATRIX = [
   { resource: 'template', verb: 'sync', reach: clusterOperators },
   { resource: 'template', verb: 'delete', reach: clusterOperators },
 
-  // Checked when a template sync names a new cluster. Cluster-scoped tokens can only update.
-  { resource: 'cluster', verb: 'create', reach: operators },
-  { resource: 'cluster', verb: 'list', reach: readers },
+  // The database lets a cluster-scoped caller create only the names that its patterns cover.
+  { resource: 'cluster', verb: 'create', reach: { ...operators, 'prefix-operator': 'own' } },
+  { resource: 'cluster', verb: 'list', reach: { ...guests, ...readers } },
   { resource: 'cluster', verb: 'get', reach: readers },
   { resource: 'cluster', verb: 'explain', reach: readers, managed: { ...readers, ...platformRoles } },
   { resource: 'cluster', verb: 'list-upgrades', reach: readers },
@@ -156,7 +152,7 @@ export const ACCESS_MATRIX = [
   { resource: 'control-plane', verb: 'move', reach: {}, managed: managedAdmins },
   { resource: 'control-plane', verb: 'defragment', reach: {}, managed: managedAdmins },
   { resource: 'control-plane', verb: 'override-window', reach: {}, managed: managedAdmins },
-  { resource: 'kubeconfig', verb: 'create', reach: clusterReaders },
+  { resource: 'kubeconfig', verb: 'create', reach: { ...guests, ...clusterReaders } },
   { resource: 'talosconfig', verb: 'create', reach: clusterReaders },
   { resource: 'support-talosconfig', verb: 'create', reach: support },
   { resource: 'support-kubeconfig', verb: 'create', reach: { 'support-operator': 'own' } },

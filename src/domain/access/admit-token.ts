@@ -20,13 +20,15 @@ export interface TokenRequest {
 /** Time in which an existing admin can notice and revoke a recovery token. */
 export const OBJECTION_MS = 24 * 60 * 60_000;
 
+const LIMITABLE: readonly TokenRole[] = ['guest', 'viewer', 'operator'];
+
 /** Checks that the role fits the tenant and scope. @throws TOKEN_ROLE_INVALID */
 export function admitTokenRole({ maker, role, forClusters }: Omit<TokenRequest, 'recovery'>): void {
   if (isPlatformRole(role) !== (maker === 'platform')) {
     throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', `the role ${role} does not exist in this tenant`);
   }
-  if (forClusters && role !== 'viewer' && role !== 'operator') {
-    const message = `a cluster-scoped role must be viewer or operator, not ${role}`;
+  if (forClusters && !LIMITABLE.includes(role)) {
+    const message = `a cluster-scoped role must be guest, viewer or operator, not ${role}`;
     throw new DomainError('invalid', 'TOKEN_ROLE_INVALID', message, {
       help: 'Choose one of those roles, or name no cluster. With set-role, --all-clusters removes an existing limit.',
     });

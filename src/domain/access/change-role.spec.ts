@@ -1,30 +1,31 @@
-import { ACCESS_MATRIX, type AccessRow } from './access-matrix';
-import { isDemotion, type ScopedRole } from './change-role';
-import { PLATFORM_ROLES, TENANT_ROLES, type TokenRole } from './roles';
+import { isSameGrant, neededAdmin, type GrantTerms } from './change-role';
+import type { TokenRole } from './roles';
 
-const grant = (role: TokenRole, ...ids: string[]): ScopedRole => ({
+const NOW = new Date(1_000);
+const grant = (role: TokenRole, ids: string[] = [], endsAt?: number): GrantTerms => ({
   role,
   clusters: ids.length === 0 ? null : ids.map((id) => ({ id, name: 'shop' })),
+  expiresAt: endsAt === undefined ? null : new Date(endsAt),
 });
 
-const pairsOf = (roles: readonly TokenRole[]): [TokenRole, TokenRole][] =>
-  roles.flatMap((from) => roles.map((to): [TokenRole, TokenRole] => [from, to]));
-
-test.each([...pairsOf(TENANT_ROLES), ...pairsOf(PLATFORM_ROLES)])(
-  'a change from %s to %s is a demotion exactly if the access matrix takes a permission away',
-  (from, to) => {
-    const rows: readonly AccessRow[] = ACCESS_MATRIX;
-    const losesOne = rows.some(({ reach }) => reach[from] !== undefined && reach[to] === undefined);
-    expect(isDemotion(grant(from), grant(to))).toBe(losesOne);
-  },
-);
+test.each([
+  ['the same clusters in another order', true, grant('viewer', ['a', 'b']), grant('viewer', ['b', 'a'])],
+  ['another role', false, grant('viewer'), grant('guest')],
+  ['a later cluster of the same name', false, grant('viewer', ['a']), grant('viewer', ['b'])],
+  ['one more cluster', false, grant('viewer', ['a']), grant('viewer', ['a', 'b'])],
+  ['the whole tenant', false, grant('viewer', ['a']), grant('viewer')],
+  ['an end', false, grant('viewer'), grant('viewer', [], 2_000)],
+])('a grant with %s is the same: %s', (_, expected, from, to) => {
+  expect(isSameGrant(from, to)).toBe(expected);
+});
 
 test.each([
-  ['from the whole tenant to one cluster, with a higher role', true, grant('viewer'), grant('operator', 'a')],
-  ['from two clusters to one', true, grant('viewer', 'a', 'b'), grant('viewer', 'a')],
-  ['to a later cluster of the same name', true, grant('viewer', 'a'), grant('viewer', 'b')],
-  ['from one cluster to two', false, grant('viewer', 'a'), grant('viewer', 'b', 'a')],
-  ['from one cluster to the whole tenant', false, grant('viewer', 'a'), grant('viewer')],
-])('a change %s is a demotion: %s', (_, expected, from, to) => {
-  expect(isDemotion(from, to)).toBe(expected);
+  ['demoting a lasting admin', 'lasting', grant('admin'), grant('viewer')],
+  ['giving a lasting admin an end', 'lasting', grant('admin'), grant('admin', [], 2_000)],
+  ['demoting an admin with an end', 'any', grant('admin', [], 2_000), grant('viewer')],
+  ["moving an admin's end", undefined, grant('admin', [], 3_000), grant('admin', [], 2_000)],
+  ['demoting an admin whose role has ended', undefined, grant('admin', [], 500), grant('viewer')],
+  ['demoting an operator', undefined, grant('operator'), grant('guest')],
+])('%s needs another admin: %s', (_, expected, from, to) => {
+  expect(neededAdmin(from, to, NOW)).toBe(expected);
 });

@@ -9,30 +9,42 @@ export interface ScopedRole {
   readonly clusters: readonly NamedCluster[] | null;
 }
 
-/** The other roles whose permissions a role has. Neither of `platform-support` and `platform-auditor` has the other's. */
-const INCLUDED: Readonly<Record<TokenRole, readonly TokenRole[]>> = {
-  viewer: [],
-  operator: ['viewer'],
-  admin: ['viewer', 'operator'],
-  'platform-auditor': [],
-  'platform-support': [],
-  'platform-admin': ['platform-auditor', 'platform-support'],
-};
-
-/** Whether the change takes away a permission or a cluster, even if it also adds others. */
-export function isDemotion(from: ScopedRole, to: ScopedRole): boolean {
-  if (from.role !== to.role && !INCLUDED[to.role].includes(from.role)) {
-    return true;
-  }
-  const kept = to.clusters?.map(({ id }) => id);
-  return kept !== undefined && (from.clusters?.some(({ id }) => !kept.includes(id)) ?? true);
+export interface GrantTerms extends ScopedRole {
+  /** Null means that it has no end. */
+  readonly expiresAt: Date | null;
 }
 
-export const isSameGrant = (a: ScopedRole, b: ScopedRole): boolean => !isDemotion(a, b) && !isDemotion(b, a);
+const scopeKey = ({ clusters }: ScopedRole): string | undefined =>
+  clusters
+    ?.map(({ id, name }) => `${id} ${name}`)
+    .sort()
+    .join();
 
-/** Whether the change needs another holder of the former role, so that the tenant keeps an admin. */
-export const endsAdmin = (from: ScopedRole, to: ScopedRole): boolean =>
-  (from.role === 'admin' || from.role === 'platform-admin') && to.role !== from.role;
+export const isSameRole = (a: ScopedRole, b: ScopedRole): boolean =>
+  a.role === b.role && scopeKey(a) === scopeKey(b);
+
+export const isSameGrant = (a: GrantTerms, b: GrantTerms): boolean =>
+  isSameRole(a, b) && a.expiresAt?.getTime() === b.expiresAt?.getTime();
+
+export const endAfter = (seconds: number | null | undefined, start: Date): Date | null =>
+  typeof seconds === 'number' ? new Date(start.getTime() + seconds * 1000) : null;
+
+export const hasExpired = ({ expiresAt }: Pick<GrantTerms, 'expiresAt'>, now: Date): boolean =>
+  expiresAt !== null && expiresAt <= now;
+
+/**
+ * Which other holder of the former role a change needs, so that the tenant keeps an admin. An admin without an end can be
+ * replaced only by a `lasting` one.
+ */
+export function neededAdmin(from: GrantTerms, to: GrantTerms, now: Date): 'lasting' | 'any' | undefined {
+  if ((from.role !== 'admin' && from.role !== 'platform-admin') || hasExpired(from, now)) {
+    return undefined;
+  }
+  if (from.expiresAt === null) {
+    return to.role !== from.role || to.expiresAt !== null ? 'lasting' : undefined;
+  }
+  return to.role === from.role ? undefined : 'any';
+}
 
 /**
  * Ends a request or stream that was admitted under a former role. A token keeps its secret when its role or scope changes,

@@ -1,7 +1,9 @@
 import { bindingsOf, chooseGrant, type Binding } from './choose-binding';
+import { patternOf } from './cluster-patterns';
 
-const on = (...names: string[]) => names.map((name) => ({ id: `id-of-${name}`, name }));
-const corp = { issuer: 'corp', clusters: null } as const;
+const on = (...names: string[]) =>
+  names.map((name) => (name.endsWith('*') ? patternOf(name)! : { id: `id-of-${name}`, name }));
+const corp = { issuer: 'corp', clusters: null, expiresAt: null } as const;
 
 const bindings: readonly Binding[] = [
   { ...corp, group: 'devs', role: 'viewer' },
@@ -13,6 +15,12 @@ const bindings: readonly Binding[] = [
   { ...corp, group: 'web', role: 'viewer', clusters: on('shop', 'blog') },
   { ...corp, group: 'all-shops', role: 'viewer', clusters: on('shop', 'outlet') },
   { ...corp, group: 'gone', role: 'operator', clusters: [] },
+  { ...corp, group: 'guests', role: 'guest' },
+  { ...corp, group: 'blog-guests', role: 'guest', clusters: on('blog') },
+  { ...corp, group: 'previews', role: 'operator', clusters: on('pr-*') },
+  { ...corp, group: 'testers', role: 'viewer', clusters: on('pr-1', 'pr-web-*') },
+  { ...corp, group: 'today', role: 'operator', expiresAt: new Date(1_000) },
+  { ...corp, group: 'outlet-today', role: 'operator', clusters: on('outlet'), expiresAt: new Date(2_000) },
 ];
 
 const grantOf = (issuer: string, groups: readonly string[], cluster?: string) => {
@@ -45,6 +53,21 @@ test.each([
   { groups: ['devs', 'shop'], cluster: 'shop', is: ['operator', ['shop']] },
   { groups: ['leads'], cluster: 'shop', is: undefined },
   { groups: ['gone'], is: undefined },
+  { groups: ['guests'], is: ['guest', 'all'] },
+  { groups: ['guests', 'gone'], is: ['guest', 'all'] },
+  { groups: ['guests', 'devs'], is: ['viewer', 'all'] },
+  { groups: ['guests', 'shop'], is: ['operator', ['shop']] },
+  { groups: ['blog-guests', 'shop'], is: ['operator', ['shop']] },
+  { groups: ['guests', 'shop'], cluster: 'shop', is: ['operator', ['shop']] },
+  { groups: ['guests', 'shop'], cluster: 'blog', is: ['guest', ['blog']] },
+  { groups: ['guests', 'leads'], cluster: 'shop', is: undefined },
+  { groups: ['previews', 'shop'], is: ['operator', ['pr-*', 'shop']] },
+  { groups: ['previews', 'testers'], is: ['operator', ['pr-*']] },
+  { groups: ['previews', 'devs'], cluster: 'pr-*', is: ['operator', ['pr-*']] },
+  { groups: ['previews'], cluster: 'pr-7', is: ['operator', ['pr-7']] },
+  { groups: ['previews'], cluster: 'p*', is: undefined },
+  { groups: ['previews'], cluster: 'pr-1,prod', is: undefined },
+  { groups: ['guests'], cluster: '%', is: undefined },
 ])('the groups $groups with the requested cluster $cluster get the grant $is', ({ groups, cluster, is }) => {
   expect(grantOf('corp', groups, cluster)).toEqual(is);
 });
@@ -56,4 +79,13 @@ test.each([
 ])('the grant of the groups $groups depends on the bindings of $rests', ({ groups, rests }) => {
   const grant = chooseGrant(bindingsOf(bindings, { issuer: 'corp', groups }));
   expect(grant?.restsOn.map(({ group }) => group).sort()).toEqual(rests);
+});
+
+test.each([
+  { groups: ['today'], endsAt: 1_000 },
+  { groups: ['today', 'devs'], endsAt: 1_000 },
+  { groups: ['today', 'oncall'], endsAt: undefined },
+  { groups: ['shop', 'outlet-today'], endsAt: 2_000 },
+])('the grant of the groups $groups ends at $endsAt', ({ groups, endsAt }) => {
+  expect(chooseGrant(bindingsOf(bindings, { issuer: 'corp', groups }))?.expiresAt?.getTime()).toBe(endsAt);
 });

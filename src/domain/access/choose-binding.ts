@@ -1,4 +1,5 @@
 /** Derives a user's role and scope in a tenant from their groups. */
+import { covers, coversName, isPattern, patternOf } from './cluster-patterns';
 import type { NamedCluster } from './principal';
 import type { TokenRole } from './roles';
 
@@ -22,15 +23,19 @@ export interface Binding {
   readonly role: TokenRole;
   /** The clusters in scope; null means the whole tenant. */
   readonly clusters: readonly NamedCluster[] | null;
+  readonly expiresAt: Date | null;
 }
 
 export interface Grant<B extends Binding = Binding> {
   readonly role: TokenRole;
   readonly clusters: readonly NamedCluster[] | null;
+  /** The first end of a binding that it rests on. */
+  readonly expiresAt: Date | null;
   readonly restsOn: readonly B[];
 }
 
 const RANK: Readonly<Record<TokenRole, number>> = {
+  guest: 0,
   viewer: 1,
   operator: 2,
   admin: 3,
@@ -53,25 +58,68 @@ export function bindingsOf<B extends Binding>(
 
 /**
  * Returns the widest scope of a user's bindings, with the highest role that covers all of it: the whole tenant, or else all
- * named clusters. With `cluster`, only bindings that name it count.
+ * named clusters. With `cluster`, a name or a prefix, only bindings that name or cover it count.
+ *
+ * A guest's bindings count only if no other one does, because their scope would lower the other role.
  */
 export function chooseGrant<B extends Binding>(
   bindings: readonly B[],
   cluster?: string,
 ): Grant<B> | undefined {
-  const highestFirst = [...bindings].sort((a, b) => RANK[b.role] - RANK[a.role]);
-  const whole = highestFirst.find(({ clusters }) => clusters === null);
-  if (whole !== undefined && cluster === undefined) {
-    return { role: whole.role, clusters: null, restsOn: [whole] };
+  const bestFirst = [...bindings].sort((a, b) => RANK[b.role] - RANK[a.role] || endOf(b) - endOf(a));
+  const stronger = bestFirst.filter(({ role }) => role !== 'guest');
+  const guests = bestFirst.filter(({ role }) => role === 'guest');
+  if (cluster === undefined) {
+    return widestOf(stronger) ?? widestOf(guests);
   }
-  const clusters = new Map<string, NamedCluster>();
+  // Beside a stronger role elsewhere, naming the cluster is the only way to use a guest's role for the whole tenant.
+  const isWholeTenantGuest = !stronger.some(({ clusters }) => clusters === null);
+  return (
+    combine(stronger, ({ clusters }) => partFor(cluster, clusters ?? [])) ??
+    combine(guests, ({ clusters }) =>
+      clusters === null && isWholeTenantGuest ? byName(cluster) : partFor(cluster, clusters ?? []),
+    )
+  );
+}
+
+/** A login lasts until `latest`, but never longer than its grant. */
+export const endOfLogin = ({ expiresAt }: Pick<Grant, 'expiresAt'>, latest: Date): Date =>
+  expiresAt !== null && expiresAt < latest ? expiresAt : latest;
+
+const endOf = ({ expiresAt }: Binding): number => expiresAt?.getTime() ?? Number.MAX_SAFE_INTEGER;
+
+function byName(cluster: string): NamedCluster[] {
+  const pattern = patternOf(cluster);
+  return pattern === undefined ? [] : [pattern];
+}
+
+function partFor(cluster: string, clusters: readonly NamedCluster[]): NamedCluster[] {
+  return coversName(clusters, cluster)
+    ? byName(cluster)
+    : clusters.filter((one) => !isPattern(one) && one.name === cluster);
+}
+
+function widestOf<B extends Binding>(bestFirst: readonly B[]): Grant<B> | undefined {
+  const whole = bestFirst.find(({ clusters }) => clusters === null);
+  return whole === undefined
+    ? combine(bestFirst, ({ clusters }) => clusters ?? [])
+    : { role: whole.role, clusters: null, expiresAt: whole.expiresAt, restsOn: [whole] };
+}
+
+function combine<B extends Binding>(
+  bestFirst: readonly B[],
+  clustersOf: (binding: B) => readonly NamedCluster[],
+): Grant<B> | undefined {
+  const clusters: NamedCluster[] = [];
   const restsOn: B[] = [];
-  for (const binding of highestFirst) {
-    const wanted = (binding.clusters ?? []).filter(({ name }) => cluster === undefined || name === cluster);
-    const added = wanted.filter(({ id }) => !clusters.has(id));
-    added.forEach((one) => clusters.set(one.id, one));
-    restsOn.push(...(added.length > 0 ? [binding] : []));
+  for (const binding of bestFirst) {
+    const added = clustersOf(binding).filter((one) => !covers(clusters, one));
+    if (added.length > 0) {
+      clusters.push(...added);
+      restsOn.push(binding);
+    }
   }
   const lowest = restsOn.at(-1);
-  return lowest && { role: lowest.role, clusters: [...clusters.values()], restsOn };
+  const [firstToEnd] = [...restsOn].sort((a, b) => endOf(a) - endOf(b));
+  return lowest && { role: lowest.role, clusters, expiresAt: firstToEnd?.expiresAt ?? null, restsOn };
 }

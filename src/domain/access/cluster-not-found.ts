@@ -1,12 +1,18 @@
 import { DomainError } from '../shared/errors';
+import { isPattern } from './cluster-patterns';
 import type { NamedCluster } from './principal';
 
 const HELP =
   'Your role is limited to some clusters, and does not pass from a deleted one to a new one of the same name. An admin can grant it with quorate token set-role or quorate member set-role, and --cluster.';
 
+const helpFor = (granted: readonly NamedCluster[]): string =>
+  granted.some(isPattern)
+    ? `Your role is limited to ${granted.map(({ name }) => name).join(', ')}. quorate cluster list shows the clusters that you can reach.`
+    : HELP;
+
 /** A cluster that the caller's token is limited to is missing only if it was deleted. */
 const deletionOf = (name: string, granted: readonly NamedCluster[] | undefined): string | undefined =>
-  granted?.some((cluster) => cluster.name === name)
+  granted?.some((cluster) => !isPattern(cluster) && cluster.name === name)
     ? `the cluster ${name} that you had access to was deleted`
     : undefined;
 
@@ -16,11 +22,11 @@ const deletionOf = (name: string, granted: readonly NamedCluster[] | undefined):
  */
 export function clusterNotFound(name: string, granted: readonly NamedCluster[] | undefined): DomainError {
   const message = deletionOf(name, granted) ?? `there is no cluster ${name}`.trimEnd();
-  return new DomainError('not-found', 'CLUSTER_NOT_FOUND', message, granted && { help: HELP });
+  return new DomainError('not-found', 'CLUSTER_NOT_FOUND', message, granted && { help: helpFor(granted) });
 }
 
 /** Like `clusterNotFound`, for a request that would create the cluster. */
 export function clusterOutOfScope(name: string, granted: readonly NamedCluster[] | undefined): DomainError {
   const message = deletionOf(name, granted) ?? `this token's cluster scope does not include ${name}`;
-  return new DomainError('forbidden', 'FORBIDDEN', message, granted && { help: HELP });
+  return new DomainError('forbidden', 'FORBIDDEN', message, granted && { help: helpFor(granted) });
 }

@@ -90,7 +90,8 @@ function adviseToken({ role, access, tenantName, ownTenant }: AccessRefusal): st
   }
   if (!isPlatformRole(role)) {
     const isForAll = isClusterRole(role) && reach['cluster-operator'] === undefined;
-    const token = isForAll ? 'a token for the whole tenant' : 'a token';
+    const orPrefix = reach['prefix-operator'] === undefined ? '' : ' or for a prefix';
+    const token = isForAll ? `a token for the whole tenant${orPrefix}` : 'a token';
     return `Ask an admin of tenant ${tenantName} for ${token} with the role ${listed(tenantRoles)}.`;
   }
   const whose = ownTenant ? 'a tenant other than the platform' : `tenant ${tenantName}`;

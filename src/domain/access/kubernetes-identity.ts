@@ -26,12 +26,22 @@ export function loginGroups({ issuer, groups }: Identity): string[] {
     );
 }
 
-function roleGroup(role: AccessRole): string {
-  if (role === 'admin') {
-    return ROLE_GROUPS.admin;
-  }
-  return role === 'operator' || role === 'cluster-operator' ? ROLE_GROUPS.operator : ROLE_GROUPS.viewer;
-}
+/** A guest has none, so only the cluster's own RBAC gives it rights. Staff get no kubeconfig of this kind. */
+const GROUP_OF_ROLE: Readonly<Record<AccessRole, string | null>> = {
+  admin: ROLE_GROUPS.admin,
+  operator: ROLE_GROUPS.operator,
+  'cluster-operator': ROLE_GROUPS.operator,
+  'prefix-operator': ROLE_GROUPS.operator,
+  viewer: ROLE_GROUPS.viewer,
+  'cluster-viewer': ROLE_GROUPS.viewer,
+  guest: null,
+  'cluster-guest': null,
+  'platform-admin': null,
+  'platform-support': null,
+  'platform-auditor': null,
+  'support-operator': null,
+  'support-viewer': null,
+};
 
 /** `bindings-missing`: Quorate has not yet applied its role bindings to the cluster. */
 export type Bypass = 'break-glass' | 'bindings-missing';
@@ -46,9 +56,11 @@ export function kubernetesGroups(
   { role, groups = [] }: Pick<Principal, 'role' | 'groups'>,
   { breakGlass, hasBindings }: { readonly breakGlass: boolean; readonly hasBindings: boolean },
 ): KubernetesGroups {
-  const own = roleGroup(role);
-  if (own !== ROLE_GROUPS.viewer && (breakGlass || !hasBindings)) {
+  const own = GROUP_OF_ROLE[role];
+  const isClusterAdmin = own === ROLE_GROUPS.admin || own === ROLE_GROUPS.operator;
+  if (isClusterAdmin && (breakGlass || !hasBindings)) {
     return { groups: [MASTERS_GROUP], bypass: breakGlass ? 'break-glass' : 'bindings-missing' };
   }
-  return { groups: [own, ...groups.map((group) => `quorate:group:${group}`)] };
+  const fromLogin = groups.map((group) => `quorate:group:${group}`);
+  return { groups: own === null ? fromLogin : [own, ...fromLogin] };
 }

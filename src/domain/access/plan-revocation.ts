@@ -69,8 +69,8 @@ export function admitKept(keep: readonly string[], items: readonly RevocationIte
   }
 }
 
-/** Whether the entry lets somebody manage the tenant now and later. A login soon ends, and a link may never be used. */
-const isLastingAdmin = ({ kind, role, validFrom }: AccessEntry, now: Date): boolean =>
+/** Whether the entry lets somebody manage the tenant. A login soon ends, and a link may never be used. */
+const isAdmin = ({ kind, role, validFrom }: AccessEntry, now: Date): boolean =>
   (role === 'admin' || role === 'platform-admin') &&
   (kind === 'group' || kind === 'person' || kind === 'token') &&
   (validFrom === null || validFrom <= now);
@@ -80,8 +80,10 @@ export function endsLastAdmin(
   ending: ReadonlySet<AccessEntry>,
   now: Date,
 ): boolean {
-  const admins = entries.filter((entry) => isLastingAdmin(entry, now));
-  return admins.length > 0 && admins.every((entry) => ending.has(entry));
+  const admins = entries.filter((entry) => isAdmin(entry, now));
+  const lasting = admins.filter(({ expiresAt }) => expiresAt === null);
+  const needed = lasting.length > 0 ? lasting : admins;
+  return needed.length > 0 && needed.every((entry) => ending.has(entry));
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The caller: a token, its role and its tenant. */
+import { isPattern } from './cluster-patterns';
 import { supportReach, supportRoleOn, type ClusterRef, type SupportGrant } from './support-grant';
 import type { AccessRole } from './roles';
 
@@ -28,7 +29,7 @@ export interface Principal {
 }
 
 export interface NamedCluster {
-  /** The cluster ID, which distinguishes clusters that reuse a name. */
+  /** The cluster ID, which distinguishes clusters that reuse a name. In a grant, see also cluster-patterns.ts. */
   readonly id: string;
   readonly name: string;
 }
@@ -49,6 +50,8 @@ export const roleOn = ({ role, support }: Principal, cluster: ClusterRef): Acces
 export interface ClusterScope {
   readonly of: 'support' | 'token';
   readonly clusterIds: readonly string[];
+  /** The patterns of names that it also reaches, such as `pr-*`. */
+  readonly patterns: readonly string[];
   readonly readOnly: boolean;
   /** A token's clusters with their names, to explain a refusal. */
   readonly granted?: readonly NamedCluster[];
@@ -59,11 +62,17 @@ export function scopeOf(
   { reading }: { readonly reading: boolean },
 ): ClusterScope | undefined {
   if (support !== undefined) {
-    return { of: 'support', ...supportReach(support, { reading }) };
+    return { of: 'support', patterns: [], ...supportReach(support, { reading }) };
   }
   // Not read-only even for reads, because those that may expose secrets write an audit entry.
   return (
-    clusters && { of: 'token', clusterIds: clusters.map(({ id }) => id), readOnly: false, granted: clusters }
+    clusters && {
+      of: 'token',
+      clusterIds: clusters.filter((one) => !isPattern(one)).map(({ id }) => id),
+      patterns: clusters.filter(isPattern).map(({ name }) => name),
+      readOnly: false,
+      granted: clusters,
+    }
   );
 }
 

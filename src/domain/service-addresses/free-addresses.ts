@@ -1,4 +1,6 @@
 /** Decides which addresses a tenant can get. */
+import { covers } from '../access/cluster-patterns';
+import type { NamedCluster } from '../access/principal';
 import { listAddresses, type AddressRange } from './address-range';
 import { isAssigned, type Assignment } from './assignment';
 
@@ -17,6 +19,8 @@ export interface Claimant {
   readonly clusterId?: string | undefined;
   /** The cluster from whose backup this one was created. */
   readonly sourceId?: string | undefined;
+  /** The scope of a limited caller. Another cluster's released address may still get that cluster's traffic. */
+  readonly granted?: readonly NamedCluster[] | undefined;
 }
 
 /**
@@ -25,10 +29,14 @@ export interface Claimant {
  */
 export function freeAddresses(
   { range, assignments, machines, restsFrom }: Supply,
-  { tenantId, clusterId, sourceId }: Claimant,
+  { tenantId, clusterId, sourceId, granted }: Claimant,
 ): string[] {
   const isOwn = (one: Assignment): boolean =>
-    !isAssigned(one) && one.tenantId === tenantId && one.clusterName !== null && one.clusterId !== sourceId;
+    !isAssigned(one) &&
+    one.tenantId === tenantId &&
+    one.clusterName !== null &&
+    one.clusterId !== sourceId &&
+    (granted === undefined || covers(granted, { id: one.clusterId, name: one.clusterName }));
   const taken = new Set([...machines, ...assignments.filter((one) => !isOwn(one)).map((one) => one.address)]);
   const untaken = listAddresses(range).filter((address) => !taken.has(address));
   // The lost changes may have given any address that was free to another tenant.

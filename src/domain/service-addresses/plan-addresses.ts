@@ -5,7 +5,7 @@ import { counted } from '../shared/counted';
 import type { Violation } from '../shared/errors';
 import type { AddressRange } from './address-range';
 import { addressesOf, type Assignment } from './assignment';
-import { freeAddresses, type Supply } from './free-addresses';
+import { freeAddresses, type Claimant, type Supply } from './free-addresses';
 import type { Consequence } from '../shared/consequence';
 
 const PATH = 'Cluster.features.serviceAddresses';
@@ -25,7 +25,7 @@ export interface AddressFacts extends Pick<Supply, 'assignments' | 'machines'> {
   readonly providers: readonly AddressProvider[];
 }
 
-export interface AddressChange {
+export interface AddressChange extends Pick<Claimant, 'granted'> {
   readonly tenantId: string;
   readonly spec: ClusterSpec;
   readonly existing: { readonly id: string; readonly spec: ClusterSpec } | undefined;
@@ -100,7 +100,7 @@ export function planAddresses(change: AddressChange, facts: AddressFacts): Addre
 }
 
 function supply(
-  { tenantId, spec, existing }: AddressChange,
+  { tenantId, spec, existing, granted }: AddressChange,
   facts: AddressFacts,
   provider: AddressProvider | undefined,
   count: number,
@@ -113,7 +113,7 @@ function supply(
   }
   const free = freeAddresses(
     { ...facts, range: provider.range, restsFrom: provider.restsFrom },
-    { tenantId, clusterId: existing?.id, sourceId: spec.controlPlane.bootstrapSpec?.clusterUUID },
+    { tenantId, clusterId: existing?.id, sourceId: spec.controlPlane.bootstrapSpec?.clusterUUID, granted },
   );
   return free.length < count
     ? {

@@ -137,6 +137,9 @@ test.each([
 test('tenant roles map to os:reader or os:operator, never os:admin', () => {
   const roles = ROLES.map((role: AccessRole) => [role, judge({ role, node: ['worker-1'] })]);
   expect(Object.fromEntries(roles)).toEqual({
+    guest: 'FORBIDDEN',
+    'cluster-guest': 'FORBIDDEN',
+    'prefix-operator': 'worker-1 as os:operator',
     viewer: 'worker-1 as os:reader',
     operator: 'worker-1 as os:operator',
     admin: 'worker-1 as os:operator',

@@ -36,8 +36,9 @@ export type TalosRoute<N extends TalosNode> =
 const MOST_NODES = 100;
 
 export function checkTalosCall<N extends TalosNode>(call: TalosCall<N>): TalosRoute<N> {
-  // Members of a suspended tenant may only read, like viewers.
-  const role = roleFor(call.isSuspended === true ? 'viewer' : call.role);
+  const granted = roleFor(call.role);
+  // Members of a suspended tenant may only read.
+  const role = call.isSuspended === true ? 'os:reader' : granted;
   const names = [...new Set(call.nodes.flatMap((value) => value.split(',')))].filter((name) => name !== '');
   // Resolve targets first, so that a managed machine is refused with the same error for every method.
   const route: TalosRoute<N> =

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { NamedCluster, Principal, Suspension } from '../../domain/access/principal';
-import type { AccessRole, TokenRole } from '../../domain/access/roles';
+import { roleOf } from '../../domain/access/effective-role';
+import type { TokenRole } from '../../domain/access/roles';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
@@ -201,9 +202,6 @@ export class TokenLookupRepository {
 }
 
 const hex = (hash: Uint8Array): string => Buffer.from(hash).toString('hex');
-
-const roleOf = ({ role, clusters }: Row): AccessRole =>
-  clusters === null ? role : role === 'operator' ? 'cluster-operator' : 'cluster-viewer';
 
 const storedToken = (row: Row): StoredToken => ({
   principal: {

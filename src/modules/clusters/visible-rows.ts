@@ -1,5 +1,5 @@
-/** Every presenter of a cluster passes its rows through these, which give platform operators their view of the texts. */
-import { isPlatformRole, type AccessRole } from '../../domain/access/roles';
+/** Every presenter of a cluster passes its rows through these, which give guests and platform operators their view of the texts. */
+import { isGuest, isPlatformRole, type AccessRole } from '../../domain/access/roles';
 import { conditionForOperators } from '../../domain/operator-view/conditions';
 import {
   explainForOperators,
@@ -7,6 +7,7 @@ import {
   stuckForOperators,
 } from '../../domain/operator-view/explanation';
 import { holdForOperators } from '../../domain/operator-view/holds';
+import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { ClusterMachineRow, ClusterOverview, ClusterRow, ReplacementRow } from './cluster-rows';
 
 /** A support session has a role of its own, and reads what the tenant does. */
@@ -14,7 +15,30 @@ interface Reader {
   readonly role: AccessRole;
 }
 
+function verdictForGuests(verdict: StoredVerdict): StoredVerdict {
+  const { action: _action, workers: _workers, ...rest } = verdict;
+  return { ...rest, message: '', next: '' };
+}
+
+/** A guest learns what a cluster is and whether it works, but nothing of its machines, its backups or people's notes. */
+function overviewForGuests<Row extends ClusterOverview>(row: Row): Row {
+  return {
+    ...row,
+    spec: { ...row.spec, workers: [] },
+    conditions: [],
+    verdict: row.verdict && verdictForGuests(row.verdict),
+    backup: null,
+    pause: null,
+    upgradeHold: null,
+    restore: null,
+    caRotation: null,
+  };
+}
+
 export function visibleOverview<Row extends ClusterOverview>(row: Row, { role }: Reader): Row {
+  if (isGuest(role)) {
+    return overviewForGuests(row);
+  }
   if (!isPlatformRole(role)) {
     return row;
   }

@@ -1,4 +1,6 @@
+import { hasExpired } from '../../domain/access/change-role';
 import { chooseGrant } from '../../domain/access/choose-binding';
+import { clusterFlag, isPattern } from '../../domain/access/cluster-patterns';
 import { describeGroups } from '../../domain/access/describe-groups';
 import { DomainError } from '../../domain/shared/errors';
 import type { Person } from '../access/identity-providers';
@@ -13,10 +15,12 @@ export interface LoginScope {
 
 /** Chooses the login's tenant and roles among the user's own. Errors reveal only tenants in which the user has a role. */
 export function chooseLogin(
-  roles: readonly OfferedRole[],
+  offered: readonly OfferedRole[],
   scope: LoginScope,
   refuse: () => DomainError,
 ): { readonly tenantId: string; readonly bindingIds: readonly string[] } {
+  const now = new Date();
+  const roles = offered.filter((role) => !hasExpired(role, now));
   const names = [...new Set(roles.map(({ tenantName }) => tenantName))];
   const wanted = scope.tenant ?? (names.length === 1 ? names[0] : undefined);
   if (wanted === undefined && names.length > 1) {
@@ -26,7 +30,7 @@ export function chooseLogin(
   const restsOn = chooseGrant(there, scope.cluster)?.restsOn ?? [];
   const [first] = restsOn;
   if (first === undefined) {
-    throw refuseDeleted(there, scope) ?? refuse();
+    throw refuseDeleted(there, scope) ?? refuseEnded(offered, scope, now) ?? refuse();
   }
   return { tenantId: first.tenantId, bindingIds: restsOn.map(({ id }) => id) };
 }
@@ -35,17 +39,38 @@ export function chooseLogin(
 function refuseDeleted(roles: readonly OfferedRole[], { cluster }: LoginScope): DomainError | undefined {
   for (const { issuer, group, role, granted } of roles) {
     const names = (granted ?? []).map(({ name }) => name);
-    const deleted = names.filter((name) => cluster === undefined || name === cluster);
+    const deleted = (granted ?? [])
+      .filter((one) => !isPattern(one) && (cluster === undefined || one.name === cluster))
+      .map(({ name }) => name);
     if (deleted.length > 0) {
       const member = `${issuer}:${group}`;
       return new DomainError(
         'forbidden',
         'GRANT_CLUSTER_DELETED',
-        `the role of ${member} is for ${deleted.join(', ')}, which was deleted; an admin can grant it on existing clusters: quorate member set-role ${member} ${role} --cluster ${names.join(',')}`,
+        `the role of ${member} is for ${deleted.join(', ')}, which was deleted; an admin can grant it on existing clusters: quorate member set-role ${member} ${role} ${clusterFlag(names)}`,
       );
     }
   }
   return undefined;
+}
+
+function refuseEnded(
+  roles: readonly OfferedRole[],
+  { tenant }: LoginScope,
+  now: Date,
+): DomainError | undefined {
+  const ended = roles.find(
+    (one) => hasExpired(one, now) && (tenant === undefined || one.tenantName === tenant),
+  );
+  if (ended === undefined) {
+    return undefined;
+  }
+  const member = `${ended.issuer}:${ended.group}`;
+  return new DomainError(
+    'forbidden',
+    'LOGIN_NOT_ALLOWED',
+    `the role of ${member} in tenant ${ended.tenantName} ended at ${ended.expiresAt?.toISOString() ?? ''}; an admin can extend it: quorate member set-role ${member} ${ended.role} --ttl 1d`,
+  );
 }
 
 export function refuseLogin(person: Person, { tenant, cluster }: LoginScope): DomainError {

@@ -1,7 +1,7 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import { suspensionOf } from '../../domain/access/check-tenant-state';
-import { chooseGrant } from '../../domain/access/choose-binding';
+import { chooseGrant, endOfLogin } from '../../domain/access/choose-binding';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
@@ -57,7 +57,6 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     const { id, subject } = granted;
     const bindingIds = [...granted.bindingIds];
     const token = job?.token ?? newApiToken();
-    const expiresAt = job?.expiresAt ?? new Date(Date.now() + LOGIN_MS);
     const row = await this.work.run(granted.tenantId, async (tx) => {
       await lockAccess(tx);
       const earlier = job && (await this.earlierLogin(tx, token));
@@ -79,7 +78,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         name: loginName(id),
         role,
         hash: hashToken(token),
-        expiresAt,
+        expiresAt: endOfLogin(grant, job?.expiresAt ?? new Date(Date.now() + LOGIN_MS)),
         subject,
         address: granted.address ?? null,
         bindingIds,

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { granteeOf, isUnbound } from '../../domain/access/personal-role';
 import { TOKEN_ROLES } from '../../domain/access/roles';
-import { PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
+import { optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { REMOVAL_RESPONSES } from '../tenancy/access-entry.schemas';
-import { RoleChangeBody } from '../tenancy/tokens.schemas';
+import { GrantedClusters, GrantTerms, RoleChangeBody } from '../tenancy/grant.schemas';
 import type { Issuer } from '../access/identity-providers';
 import type { Member } from './member';
 
@@ -20,7 +20,7 @@ const scopeFields = {
     .string()
     .max(63)
     .optional()
-    .describe('Limits the login to this cluster, with the role granted specifically on it.'),
+    .describe('Limits the login to this cluster or prefix, with the role granted specifically on it.'),
 };
 
 const Login = z
@@ -192,13 +192,13 @@ export const RoleBindingView = z
       .nullable()
       .describe("The person's address at their last login, or the one that it was granted to."),
     role: z.enum(TOKEN_ROLES),
-    clusters: z
-      .array(z.string())
-      .nullable()
-      .describe('Clusters in scope; null means the whole tenant. Excludes later clusters that reuse a name.'),
+    clusters: GrantedClusters,
     deletedClusters: z
       .array(z.string())
       .describe('Those of its clusters that were deleted. It grants nothing on them.'),
+    expiresAt: Time.nullable().describe(
+      'When the role ends. It stays in the list, so that it can be extended.',
+    ),
     createdBy: z.string(),
     createdAt: Time,
   })
@@ -219,6 +219,7 @@ export function presentBinding(row: Member, issuers: readonly Issuer[]): z.outpu
     role,
     clusters,
     deletedClusters: [...row.deletedClusters],
+    expiresAt: optionalTimeOf(row.expiresAt),
     createdBy,
     createdAt: timeOf(row.createdAt),
   };
@@ -251,15 +252,7 @@ export const createRoleBinding = declareRoute({
       .max(200)
       .regex(/^\P{Cc}*$/u, 'must be one line')
       .describe("A group of the identity provider, `user:ADDRESS` for one person, or a job's exact subject."),
-    role: z.enum(TOKEN_ROLES),
-    clusters: z
-      .array(PathName)
-      .min(1)
-      .max(50)
-      .optional()
-      .describe(
-        'Limits access to these clusters; viewer and operator roles only. Omit for the whole tenant.',
-      ),
+    ...GrantTerms,
   }),
   status: 201,
   response: RoleBindingView,
@@ -283,9 +276,9 @@ export const updateRoleBinding = declareRoute({
   method: 'PATCH',
   path: 'tenants/{tenant}/role-bindings/{binding}',
   tag: 'Identity',
-  summary: 'Changes the role or scope of a user or group',
+  summary: 'Changes the role, scope or end of a user or group',
   description:
-    'Whatever the request omits stays. The logins that depend on the binding get the new role at once, and their kubeconfigs, talosconfigs and open connections end. The last admin cannot be demoted.',
+    'Whatever the request omits stays. The logins that depend on the binding get the new role at once, and their kubeconfigs, talosconfigs and open connections end. An earlier end shortens them, and a later one applies from the next login. The last admin without an end can get neither another role nor an end.',
   access: { resource: 'role-binding', verb: 'update' },
   params: BindingParams,
   body: RoleChangeBody,

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { Outbox, type OutboxEntry } from '../../database/outbox';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { isSameGrant } from '../../domain/access/change-role';
-import { chooseGrant } from '../../domain/access/choose-binding';
+import { isSameRole } from '../../domain/access/change-role';
+import { chooseGrant, endOfLogin } from '../../domain/access/choose-binding';
 import { newId } from '../../platform/ids';
 import { LoginRepository, type LiveLogin, type LoginChange } from './login.repository';
 import { RoleBindingRepository } from './role-binding.repository';
@@ -31,8 +31,12 @@ export class LoginRoles {
       const grant = chooseGrant(own, limitOf(login));
       if (grant === undefined) {
         ending.push(login.id);
-      } else if (!isSameGrant(login, grant)) {
-        changes.push({ formerId: login.id, id: newId(), role: grant.role, clusters: grant.clusters });
+        continue;
+      }
+      const { role, clusters } = grant;
+      const expiresAt = endOfLogin(grant, login.expiresAt);
+      if (!isSameRole(login, grant) || expiresAt < login.expiresAt) {
+        changes.push({ formerId: login.id, id: newId(), role, clusters, expiresAt });
       }
     }
     // A group may have thousands of logins, so the number of statements must not depend on them.

@@ -9,11 +9,13 @@ export interface LiveLogin extends ScopedRole {
   readonly name: string;
   readonly bindingIds: readonly string[];
   readonly isLimited: boolean | null;
+  readonly expiresAt: Date;
 }
 
 export interface LoginChange extends ScopedRole {
   readonly formerId: string;
   readonly id: string;
+  readonly expiresAt: Date;
 }
 
 @Injectable()
@@ -23,12 +25,13 @@ export class LoginRepository {
     return (await clientOf(tx).apiToken.findMany({ where })) as unknown as LiveLogin[];
   }
 
-  /** Gives each login its new ID and role, and moves its browser sessions to that ID. */
+  /** Gives each login its new ID, role and end, and moves its browser sessions to that ID. */
   async setRoles(tx: TenantTx, changes: readonly LoginChange[], at: Date): Promise<void> {
     await clientOf(tx).$executeRaw`
       WITH changed AS (
-        UPDATE api_tokens k SET id = c.id, role = c.role, clusters = c.clusters, rotated_at = ${at}
-        FROM jsonb_to_recordset(${JSON.stringify(changes)}::text::jsonb) c ("formerId" uuid, id uuid, role text, clusters jsonb)
+        UPDATE api_tokens k SET id = c.id, role = c.role, clusters = c.clusters, expires_at = c."expiresAt", rotated_at = ${at}
+        FROM jsonb_to_recordset(${JSON.stringify(changes)}::text::jsonb)
+          c ("formerId" uuid, id uuid, role text, clusters jsonb, "expiresAt" timestamptz)
         WHERE k.id = c."formerId" RETURNING c."formerId", c.id)
       UPDATE browser_sessions s SET token_id = changed.id FROM changed WHERE s.token_id = changed."formerId"`;
   }

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { ScopedRole } from '../../domain/access/change-role';
+import type { GrantTerms } from '../../domain/access/change-role';
 import type { Binding } from '../../domain/access/choose-binding';
 import { nameIn, type NamedPerson } from '../../domain/access/person';
 import { ROLE_BOUND } from '../../domain/notifications/role-bound';
@@ -25,12 +25,13 @@ export interface BindingInForce extends Binding {
 
 /**
  * Selects what a row of `role_bindings b` currently grants. A binding to a deleted cluster grants nothing: neither a
- * later cluster of the same name, nor the whole tenant.
+ * later cluster of the same name, nor the whole tenant. One that has ended is left without clusters too.
  */
 export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.personal, b.subject, b.address, b.role,
-  CASE WHEN b.clusters IS NOT NULL THEN (
+  b.expires_at AS "expiresAt", CASE WHEN b.expires_at <= now() THEN '[]' WHEN b.clusters IS NOT NULL THEN (
   SELECT coalesce(jsonb_agg(named), '[]') FROM jsonb_array_elements(b.clusters) named
-  JOIN clusters c ON c.id = (named->>'id')::uuid AND c.tenant_id = b.tenant_id) END AS clusters`;
+  WHERE named->>'name' LIKE '%*'
+    OR EXISTS (SELECT FROM clusters c WHERE c.id = (named->>'id')::uuid AND c.tenant_id = b.tenant_id)) END AS clusters`;
 
 @Injectable()
 export class RoleBindingRepository {
@@ -51,11 +52,14 @@ export class RoleBindingRepository {
       SELECT ${BINDING_IN_FORCE} FROM role_bindings b WHERE b.id = ANY (${[...ids]}::uuid[])`;
   }
 
-  /** Throws ROLE_BINDING_EXISTS for a duplicate binding. */
+  /** Replaces a binding that has ended. Throws ROLE_BINDING_EXISTS for any other duplicate. */
   async create(tx: TenantTx, binding: Omit<RoleBindingRow, 'id'>): Promise<RoleBindingRow> {
     const { clusters, ...rest } = binding;
     const { issuer, group } = rest;
     const named = clusters?.map(({ id, name }) => ({ id, name }));
+    await clientOf(tx).roleBinding.deleteMany({
+      where: { issuer, group, expiresAt: { lte: rest.createdAt } },
+    });
     const write = clientOf(tx).roleBinding.create({
       data: { ...rest, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) },
     });
@@ -66,10 +70,16 @@ export class RoleBindingRepository {
     })) as unknown as RoleBindingRow;
   }
 
-  async setRole(tx: TenantTx, id: string, { role, clusters }: ScopedRole, at: Date): Promise<RoleBindingRow> {
+  async setRole(
+    tx: TenantTx,
+    id: string,
+    { role, clusters, expiresAt }: GrantTerms,
+    at: Date,
+  ): Promise<RoleBindingRow> {
     const data = {
       role,
       clusters: clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull,
+      expiresAt,
       changedAt: at,
     };
     return (await clientOf(tx).roleBinding.update({ where: { id }, data })) as unknown as RoleBindingRow;

@@ -1,19 +1,17 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import { OtherReleases } from '../../database/other-releases';
-import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
-import { isSameGrant } from '../../domain/access/change-role';
+import type { TokenMaker } from '../../domain/access/admit-token';
+import { hasExpired, isSameGrant } from '../../domain/access/change-role';
+import { clusterFlag } from '../../domain/access/cluster-patterns';
 import { isAddress } from '../../domain/access/person';
 import { admitGrantee, granteeOf, isRoleOf } from '../../domain/access/personal-role';
-import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
-import { ClusterRepository } from '../clusters/cluster.repository';
-import { findNamed } from '../clusters/existing-cluster';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { AccessChanges, type Removal } from '../tenancy/access-changes';
 import { InviterRepository } from '../tenancy/inviter.repository';
-import { auditedRole, RoleChanges, type RoleChange } from '../tenancy/role-changes';
+import { auditedRole, RoleChanges, type GrantRequest, type RoleChange } from '../tenancy/role-changes';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { existingRoleBinding } from './existing-role-binding';
@@ -21,14 +19,11 @@ import { LoginRoles } from './login-roles';
 import { memberOf, type Member } from './member';
 import { MemberIssuers, type AdmittedMember } from './member-issuers';
 import { refuseDuringUpgrade } from './refuse-during-upgrade';
-import { RoleBindingRepository } from './role-binding.repository';
+import { RoleBindingRepository, type RoleBindingRow } from './role-binding.repository';
 
-export interface RoleBindingRequest {
+export interface RoleBindingRequest extends GrantRequest {
   readonly issuer: string;
   readonly group: string;
-  readonly role: TokenRole;
-  /** Cluster names; absent means all of the tenant's clusters. */
-  readonly clusters?: readonly string[] | undefined;
 }
 
 export class CreateRoleBinding extends Command<Member> {
@@ -46,7 +41,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly bindings: RoleBindingRepository,
-    private readonly clusters: ClusterRepository,
+    private readonly roles: RoleChanges,
     private readonly issuers: MemberIssuers,
     private readonly otherReleases: OtherReleases,
     private readonly audit: AuditLog,
@@ -56,14 +51,13 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     const { issuer, group, role } = request;
     const { issuer: found, person } = this.issuers.admit(inPlatform ? 'platform' : 'tenants', request);
     const maker = inPlatform ? 'platform' : 'tenant';
-    admitTokenRole({ maker, role, forClusters: request.clusters !== undefined });
     const grantee = granteeOf({ group, personal: person !== undefined }, found);
     if (person !== undefined) {
       await refuseDuringUpgrade(this.otherReleases);
     }
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
-      const clusters = request.clusters ? await findNamed(this.clusters, tx, request.clusters) : null;
+      const { clusters, expiresAt } = await this.roles.grant(tx, maker, 'member', request);
       if (grantee !== undefined) {
         admitGrantee(issuer, grantee, await this.bindings.knownPeople(tx, issuer));
       }
@@ -76,6 +70,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
         address: person !== undefined && isAddress(person) ? person : null,
         role,
         clusters,
+        expiresAt,
         createdBy: invocation.actor,
         createdAt: new Date(),
       });
@@ -83,24 +78,28 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
         group: `${issuer}:${group}`,
         role,
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
+        ...(expiresAt && { expiresAt: expiresAt.toISOString() }),
       });
       return memberOf(tx, created);
     });
   }
 
-  /** Throws ROLE_BINDING_EXISTS, with the command that has the effect that the request asks for. */
+  /** Removes a role that has ended. Throws ROLE_BINDING_EXISTS, with the command that has the effect that the request asks for. */
   private async refuseSecondRole(
     tx: TenantTx,
     issuer: AdmittedMember['issuer'],
     request: RoleBindingRequest,
     grantee: string | undefined,
   ): Promise<void> {
-    const { group, role, clusters } = request;
+    const { group, role } = request;
     const existing = (await this.bindings.list(tx))
       .filter((one) => one.issuer === issuer.name)
       .find((one) => one.group === group || (grantee !== undefined && isRoleOf(one, issuer, grantee)));
     if (existing === undefined) {
       return;
+    }
+    if (hasExpired(existing, new Date())) {
+      return this.bindings.remove(tx, existing.id);
     }
     const member = `${issuer.name}:${existing.group}`;
     const refusal = (reason: string, help: string): DomainError =>
@@ -111,14 +110,21 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
       throw refusal(' as a group of that name', `Remove it first: quorate member remove ${member}`);
     }
     const { deletedClusters: deleted } = await memberOf(tx, existing);
-    const scope = clusters === undefined ? '--all-clusters' : `--cluster ${clusters.join(',')}`;
     const newHolder =
       existing.subject === null ? '' : 'For another person with this address, create an invitation. ';
     throw refusal(
       deleted.length === 0 ? '' : ` on ${deleted.join(', ')}, which was deleted`,
-      `${newHolder}To change the role: quorate member set-role ${member} ${role} ${scope}`,
+      `${newHolder}To change the role: quorate member set-role ${member} ${role} ${flagsFor(request, existing)}`,
     );
   }
+}
+
+function flagsFor({ clusters, ttlSeconds }: GrantRequest, { expiresAt }: RoleBindingRow): string {
+  const scope = clusters === undefined ? '--all-clusters' : clusterFlag(clusters);
+  if (ttlSeconds !== undefined) {
+    return `${scope} --ttl ${ttlSeconds}s`;
+  }
+  return expiresAt === null ? scope : `${scope} --no-ttl`;
 }
 
 /** The change carries over to the logins that rest on the binding. */
@@ -146,7 +152,7 @@ export class UpdateRoleBindingHandler implements ICommandHandler<UpdateRoleBindi
   execute({ invocation, maker, id, change }: UpdateRoleBinding): Promise<Member> {
     return this.changes.run(invocation, async (tx) => {
       const former = await existingRoleBinding(this.bindings, tx, id);
-      const wanted = await this.roles.resolve(tx, maker, former, change);
+      const wanted = await this.roles.resolve(tx, maker, 'member', former, change);
       if (isSameGrant(former, wanted)) {
         return memberOf(tx, former);
       }

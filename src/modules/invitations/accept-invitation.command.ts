@@ -1,5 +1,6 @@
 import { Command, CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { OtherReleases } from '../../database/other-releases';
+import { endAfter } from '../../domain/access/change-role';
 import { isAddress, sameAddress, subjectOf } from '../../domain/access/person';
 import { personalGroup } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
@@ -73,13 +74,14 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
   }
 
   private async createToken(tx: TenantTx, { invitation }: OpenInvitation): Promise<string> {
-    const { name, role, createdBy } = invitation;
+    const { name, role, clusters, accessSeconds, createdBy } = invitation;
     const token = newApiToken();
     const { id } = await this.tokens.create(tx, {
       name,
       role,
       hash: hashToken(token),
-      expiresAt: null,
+      expiresAt: endAfter(accessSeconds, new Date()),
+      ...(clusters && { clusters }),
       createdBy,
       personal: true,
     });
@@ -108,7 +110,7 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
       groups,
       expiresAt,
     } = user;
-    const { role, createdBy } = invitation;
+    const { role, clusters, accessSeconds, createdBy } = invitation;
     const subject = subjectOf(issuer, name);
     const isFormerAddress = address !== undefined && isAddress(name) && !sameAddress(name, address);
     if (isFormerAddress) {
@@ -122,7 +124,8 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
       subject: address === undefined ? null : subject,
       address: address ?? null,
       role,
-      clusters: null,
+      clusters,
+      expiresAt: endAfter(accessSeconds, new Date()),
       createdBy,
       createdAt: new Date(),
     });

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { InvitationMethod, InvitationTimes } from '../../domain/access/invitation';
-import type { TokenRole } from '../../domain/access/roles';
+import type { ScopedRole } from '../../domain/access/change-role';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { isUuid } from '../../platform/http/names';
@@ -8,11 +8,12 @@ import { cutPage, type Page, type PageRequest } from '../../platform/http/paging
 import { newId } from '../../platform/ids';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 
-export interface InvitationRow extends InvitationTimes {
+export interface InvitationRow extends InvitationTimes, ScopedRole {
   readonly id: string;
   readonly tenantId: string;
   readonly name: string;
-  readonly role: TokenRole;
+  /** How long the role lasts from the acceptance; null for ever. */
+  readonly accessSeconds: number | null;
   readonly method: InvitationMethod;
   /** An operator created it for the tenant's first admin. */
   readonly firstAdmin: boolean;
@@ -22,7 +23,7 @@ export interface InvitationRow extends InvitationTimes {
 
 export interface NewInvitation extends Pick<
   InvitationRow,
-  'name' | 'role' | 'method' | 'firstAdmin' | 'createdBy' | 'expiresAt'
+  'name' | 'role' | 'clusters' | 'accessSeconds' | 'method' | 'firstAdmin' | 'createdBy' | 'expiresAt'
 > {
   readonly hash: Uint8Array<ArrayBuffer>;
 }
@@ -57,12 +58,12 @@ export class InvitationRepository {
       take: size + 1,
       omit,
     });
-    return cutPage(rows as InvitationRow[], size, (row) => [row.id]);
+    return cutPage(rows as unknown as InvitationRow[], size, (row) => [row.id]);
   }
 
   async find(tx: TenantTx, id: string): Promise<InvitationRow | undefined> {
     const row = isUuid(id) ? await clientOf(tx).invitation.findUnique({ where: { id }, omit }) : null;
-    return (row as InvitationRow | null) ?? undefined;
+    return (row as unknown as InvitationRow | null) ?? undefined;
   }
 
   countOpen(tx: TenantTx, now: Date): Promise<number> {
@@ -70,8 +71,10 @@ export class InvitationRepository {
   }
 
   async create(tx: TenantTx, invitation: NewInvitation): Promise<InvitationRow> {
-    const data = { ...invitation, id: newId(), tenantId: tx.tenantId };
-    return (await clientOf(tx).invitation.create({ data, omit })) as InvitationRow;
+    const { clusters, ...rest } = invitation;
+    const named = clusters?.map(({ id, name }) => ({ id, name }));
+    const data = { ...rest, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) };
+    return (await clientOf(tx).invitation.create({ data, omit })) as unknown as InvitationRow;
   }
 
   /** Returns false if it was accepted or revoked before. */

@@ -10,6 +10,7 @@ import { hasIssuer, IdentityProviders } from '../access/identity-providers';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { RoleChanges } from '../tenancy/role-changes';
 import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
 
@@ -18,6 +19,8 @@ const MOST_OPEN = 200;
 export interface InvitationRequest {
   readonly name: string;
   readonly role: TokenRole;
+  readonly clusters?: readonly string[] | undefined;
+  readonly accessTtlSeconds?: number | undefined;
   readonly method?: InvitationMethod | undefined;
   readonly ttlSeconds: number;
 }
@@ -46,14 +49,15 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     private readonly work: TenantUnitOfWork,
     private readonly invitations: InvitationRepository,
     private readonly tokens: TokenRepository,
+    private readonly roles: RoleChanges,
     private readonly identity: IdentityProviders,
     private readonly publicUrl: PublicUrl,
     private readonly audit: AuditLog,
   ) {}
 
   async execute({ invocation, maker, home, request }: CreateInvitation): Promise<CreatedInvitation> {
-    const { name, role } = request;
-    admitTokenRole({ maker, role, forClusters: false });
+    const { name, role, clusters: names, accessTtlSeconds } = request;
+    admitTokenRole({ maker, role, forClusters: names !== undefined });
     const method = chooseMethod(
       request.method,
       hasIssuer(this.identity, maker === 'platform' ? 'platform' : 'tenants'),
@@ -62,7 +66,14 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     const now = new Date();
     const expiresAt = new Date(now.getTime() + request.ttlSeconds * 1000);
     const firstAdmin = maker === 'visitor';
-    const detail = { name, role, method, expiresAt: expiresAt.toISOString() };
+    const detail = {
+      name,
+      role,
+      method,
+      expiresAt: expiresAt.toISOString(),
+      ...(names && { clusters: names }),
+      ...(accessTtlSeconds !== undefined && { accessTtlSeconds }),
+    };
     const row = await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       admitInviter(maker, role, firstAdmin && (await this.tokens.hasAdmin(tx)));
@@ -79,9 +90,13 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
           },
         );
       }
+      const wanted = { role, clusters: names, ttlSeconds: accessTtlSeconds };
+      const { clusters } = await this.roles.grant(tx, maker, 'invitation', wanted);
       const created = await this.invitations.create(tx, {
         name,
         role,
+        clusters,
+        accessSeconds: accessTtlSeconds ?? null,
         method,
         firstAdmin,
         expiresAt,

@@ -19,6 +19,7 @@ import {
   listInvitations,
   presentCreatedInvitation,
   presentInvitation,
+  presentLimits,
   revokeInvitation,
 } from './invitations.schemas';
 
@@ -73,6 +74,7 @@ export class InvitationsController {
       displayName: tenant.displayName,
       name,
       role,
+      ...presentLimits(invitation),
       method,
       expiresAt: timeOf(expiresAt),
     };

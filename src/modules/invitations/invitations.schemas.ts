@@ -6,6 +6,7 @@ import { Name, PathName, TenantParams, Time, timeOf } from '../../platform/http/
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { LoginCode } from '../identity/identity.schemas';
+import { ClusterLimit, GrantedClusters, GrantSeconds } from '../tenancy/grant.schemas';
 import type { InvitationRow } from './invitation.repository';
 import type { CreatedInvitation } from './invitations.command';
 
@@ -24,10 +25,27 @@ export const InvitationTerms = {
     .default(7 * DAY_SECONDS),
 };
 
+const limits = {
+  clusters: GrantedClusters,
+  accessTtlSeconds: z
+    .int()
+    .nullable()
+    .describe('How long the role lasts from the acceptance; null for ever.'),
+};
+
+export const presentLimits = ({
+  clusters,
+  accessSeconds,
+}: InvitationRow): z.output<z.ZodObject<typeof limits>> => ({
+  clusters: clusters?.map(({ name }) => name) ?? null,
+  accessTtlSeconds: accessSeconds,
+});
+
 const fields = {
   id: z.string(),
   name: z.string(),
   role: Role,
+  ...limits,
   method: Method,
   state: z.enum(INVITATION_STATES),
   createdBy: z.string(),
@@ -48,6 +66,7 @@ export function presentInvitation(row: InvitationRow): z.output<typeof Invitatio
     id,
     name,
     role,
+    ...presentLimits(row),
     method,
     state: stateOfInvitation(row, new Date()),
     createdBy,
@@ -83,7 +102,14 @@ export const createInvitation = declareRoute({
   description: 'In another tenant, operators can invite only the first admin.',
   access: { resource: 'invitation', verb: 'create' },
   params: TenantParams,
-  body: z.strictObject({ ...InvitationTerms, role: Role }),
+  body: z.strictObject({
+    ...InvitationTerms,
+    role: Role,
+    clusters: ClusterLimit,
+    accessTtlSeconds: GrantSeconds.optional().describe(
+      'Ends the role this long after the acceptance. `ttlSeconds` limits only the link.',
+    ),
+  }),
   status: 201,
   secret: true,
   response: CreatedInvitationView,
@@ -115,6 +141,7 @@ export const inspectInvitation = declareRoute({
       displayName: z.string(),
       name: z.string(),
       role: Role,
+      ...limits,
       method: Method,
       expiresAt: Time,
     })

@@ -2,6 +2,7 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { OfferedClassRepository } from './offered-classes/offered-class.repository';
 import { visibleOffers } from './offered-classes/visible-offers';
+import { currentReach } from '../../database/cluster-reach';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { MachineClassRepository } from './machine-class.repository';
 import {
@@ -51,7 +52,11 @@ export class ListMachineClassesHandler implements IQueryHandler<ListMachineClass
   ) {}
 
   async execute({ tenantId, page }: ListMachineClasses): Promise<Page<MachineClassRow>> {
-    const own = await this.work.run(tenantId, (tx) => this.classes.list(tx, page));
+    // A cluster-scoped caller gets here only for a new cluster's default class, and may not list the tenant's own.
+    const own: Page<MachineClassRow> =
+      currentReach() === undefined
+        ? await this.work.run(tenantId, (tx) => this.classes.list(tx, page))
+        : { items: [] };
     const offered = visibleOffers(await this.offered.offeredTo(tenantId)).map(
       ({ id, name, shape, createdAt, limit, used }) => ({
         id,

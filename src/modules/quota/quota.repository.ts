@@ -23,7 +23,8 @@ import { NO_SIZE_LIMITS, type SizeLimits } from '../../domain/quota/size-quotas'
 @Injectable()
 export class QuotaRepository {
   async limits(tx: TenantTx): Promise<Amounts> {
-    return limitsOf(await clientOf(tx).tenantQuota.findUnique({ where: { tenantId: tx.tenantId } }));
+    const where = { tenantId: tx.tenantId };
+    return limitsOf(await acrossTenant(tx, () => clientOf(tx).tenantQuota.findUnique({ where })));
   }
 
   async used(tx: TenantTx): Promise<Amounts> {

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { currentReach } from '../../database/cluster-reach';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import {
   NO_ADDRESSES,
@@ -11,7 +12,7 @@ import { DomainError } from '../../domain/shared/errors';
 import { ServiceAddressRepository } from './service-address.repository';
 import { lockQuota } from '../../database/quota-lock';
 
-type Change = Omit<AddressChange, 'tenantId'>;
+type Change = Pick<AddressChange, 'spec' | 'existing'>;
 
 /** Throws SERVICE_ADDRESSES_UNAVAILABLE. */
 export function refuseShortage({ shortage, violations }: AddressPlan): void {
@@ -30,7 +31,10 @@ export class AddressAdmission {
   async check(tenantId: string, { spec, existing }: Change): Promise<AddressPlan> {
     return wantedAddresses(spec) + wantedAddresses(existing?.spec) === 0
       ? NO_ADDRESSES
-      : planAddresses({ tenantId, spec, existing }, await this.repository.facts(tenantId));
+      : planAddresses(
+          { tenantId, spec, existing, granted: currentReach()?.granted },
+          await this.repository.facts(tenantId),
+        );
   }
 
   /** Carries out the plan. New addresses are chosen again under the range's lock, because another sync may have taken them. */
@@ -48,7 +52,10 @@ export class AddressAdmission {
     const revision = await this.repository.lock(tx, providerId);
     const facts = await this.repository.facts(tenantId);
     const providers = facts.providers.filter(({ id }) => id === providerId);
-    const final = planAddresses({ tenantId, spec, existing }, { ...facts, providers });
+    const final = planAddresses(
+      { tenantId, spec, existing, granted: currentReach()?.granted },
+      { ...facts, providers },
+    );
     refuseShortage(final);
     await this.repository.assign(tx, final.added, {
       providerId,

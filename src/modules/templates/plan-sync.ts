@@ -27,11 +27,12 @@ import { ClusterInspector } from '../clusters/ports/cluster-inspector';
 import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
+import { coversName } from '../../domain/access/cluster-patterns';
 import { clusterOutOfScope } from '../../domain/access/cluster-not-found';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { SizeAdmission } from '../quota/size-admission';
 import { AddressAdmission, refuseShortage } from '../service-addresses/address-admission';
-import { namedMachines, warnOfAwaited } from './awaited-machines';
+import { namedMachines, refuseUnseenMachines, warnOfAwaited } from './awaited-machines';
 import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
 import { GatewayPortCheck } from './gateway-port-check';
@@ -149,8 +150,9 @@ export class SyncPlanner {
     const removals = inspected ? predictRemovals(inspected.snapshot, spec) : NO_PENDING_REMOVALS;
     const token = requestToken(compiled, existing, options);
     refuseStaleRequest(compiled, existing, token, options.previewToken);
-    if (existing === undefined && currentReach() !== undefined) {
-      throw clusterOutOfScope(spec.name, currentReach()?.granted);
+    const reach = currentReach();
+    if (existing === undefined && reach !== undefined && !coversName(reach.granted ?? [], spec.name)) {
+      throw clusterOutOfScope(spec.name, reach.granted);
     }
     if (existing !== undefined && existing.deleteRequestedAt !== null) {
       const message = `cluster ${spec.name} is being deleted; its name can be reused afterwards`;
@@ -213,7 +215,12 @@ export class SyncPlanner {
       hasEmbedded: EMBEDDED_DISCOVERY_URL !== undefined,
       isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
     });
-    const subnets = await this.subnets.check(tx.tenantId, spec, compiled.review);
+    const foreign = await this.refuseForeignMachines(tx, compiled);
+    // An overlap would tell the caller the addresses of machines that it may not name.
+    const subnets =
+      foreign.length > 0
+        ? { violations: foreign, warnings: [] }
+        : await this.subnets.check(tx.tenantId, spec, compiled.review);
     const addresses = await this.addresses.check(tx.tenantId, compiled);
     const invalid = placed(
       compiled,
@@ -249,11 +256,8 @@ export class SyncPlanner {
   private async checkCreate(tx: TenantTx, compiled: ReviewedTemplate): Promise<ActionFindings> {
     const { spec, review, errors } = compiled;
     const versions = await this.compiler.checkCreate(tx.tenantId, compiled);
-    // A token with a cluster scope creates no cluster, and must not learn of other clusters' backups.
-    const { source, violations } =
-      errors.length === 0 && currentReach() === undefined
-        ? await this.findSource(tx, spec)
-        : { violations: [] };
+    // Row-level security hides the backups of clusters outside the caller's scope.
+    const { source, violations } = errors.length === 0 ? await this.findSource(tx, spec) : { violations: [] };
     return {
       violations: [
         ...versions.violations,
@@ -364,6 +368,19 @@ export class SyncPlanner {
     if (kinds.length > 0) {
       await this.quotas.admit(tx, ...kinds);
     }
+  }
+
+  private async refuseForeignMachines(
+    tx: TenantTx,
+    { spec, existing }: ReviewedTemplate,
+  ): Promise<Violation[]> {
+    const reach = currentReach();
+    const isByPrefix =
+      reach !== undefined && !reach.clusterIds.includes(existing?.id ?? '') && reach.patterns.length > 0;
+    const ids = isByPrefix ? namedMachines(spec).map(({ id }) => id) : [];
+    return ids.length === 0
+      ? []
+      : refuseUnseenMachines(spec, existing?.spec, await this.references.seenMachines(tx, ids, existing?.id));
   }
 
   private async findAwaited(

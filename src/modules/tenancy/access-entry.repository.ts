@@ -21,8 +21,9 @@ const selectEntries = (identity: IdentityProviders): Prisma.Sql => Prisma.sql`
     SELECT tenant_id AS "tenantId", CASE WHEN holder IS NULL THEN 'group' ELSE 'person' END AS kind, id::text,
            issuer || ':' || "group" AS name, holder, address, role, clusters,
            created_by AS "createdBy", '{}'::text[] AS "rotatedBy", false AS "isPersonal", created_at AS "createdAt",
-           NULL::timestamptz AS "lastUsedAt", NULL::timestamptz AS "validFrom", NULL::timestamptz AS "expiresAt"
+           NULL::timestamptz AS "lastUsedAt", NULL::timestamptz AS "validFrom", expires_at AS "expiresAt"
     FROM (SELECT *, ${bindingHolder(identity)} AS holder FROM role_bindings) bindings
+    WHERE expires_at IS NULL OR expires_at > now()
     UNION ALL
     SELECT tenant_id, 'login', name, subject, 'user:' || subject, address, role, clusters,
            NULL, '{}', false, created_at, last_used_at, NULL, expires_at
@@ -32,7 +33,7 @@ const selectEntries = (identity: IdentityProviders): Prisma.Sql => Prisma.sql`
            created_by, coalesce(rotated_by, '{}'), personal, created_at, last_used_at, valid_from, expires_at
     FROM api_tokens WHERE subject IS NULL AND revoked_at IS NULL AND (expires_at IS NULL OR expires_at > now())
     UNION ALL
-    SELECT tenant_id, 'invitation', id::text, name, 'invitation:' || name, NULL, role, NULL,
+    SELECT tenant_id, 'invitation', id::text, name, 'invitation:' || name, NULL, role, clusters,
            created_by, '{}', false, created_at, NULL, NULL, expires_at
     FROM invitations WHERE accepted_at IS NULL AND revoked_at IS NULL AND expires_at > now()
     UNION ALL

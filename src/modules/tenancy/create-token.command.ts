@@ -1,23 +1,18 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import { admitTokenMaker, admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
-import type { TokenRole } from '../../domain/access/roles';
+import { endAfter } from '../../domain/access/change-role';
 import { hashToken, newApiToken } from '../../platform/api-token';
-import { ClusterRepository } from '../clusters/cluster.repository';
-import { findNamed } from '../clusters/existing-cluster';
 import { QuotaRepository } from '../quota/quota.repository';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { RoleChanges, type GrantRequest } from './role-changes';
 import { TokenRepository, type TokenRow } from './token.repository';
 
-export interface TokenRequest {
+export interface TokenRequest extends GrantRequest {
   readonly name: string;
-  readonly role: TokenRole;
-  readonly ttlSeconds?: number | undefined;
-  /** Cluster names; absent means all of the tenant's clusters. */
-  readonly clusters?: readonly string[] | undefined;
   /** The reason for creating an admin token although the tenant has one. */
   readonly recovery?: string | undefined;
 }
@@ -40,7 +35,7 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly tokens: TokenRepository,
-    private readonly clusters: ClusterRepository,
+    private readonly roles: RoleChanges,
     private readonly outbox: Outbox,
     private readonly quotas: QuotaRepository,
     private readonly audit: AuditLog,
@@ -61,10 +56,8 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
       await lockAccess(tx);
       const hasAdmin = maker === 'visitor' && (await this.tokens.hasAdmin(tx));
       const validFrom = admitTokenMaker(input, { hasAdmin, now });
-      const begins = (validFrom ?? now).getTime();
-      const expiresAt =
-        request.ttlSeconds === undefined ? null : new Date(begins + request.ttlSeconds * 1000);
-      const clusters = request.clusters && (await findNamed(this.clusters, tx, request.clusters));
+      const { clusters } = await this.roles.grant(tx, maker, 'token', request);
+      const expiresAt = endAfter(request.ttlSeconds, validFrom ?? now);
       const row = await this.tokens.create(tx, {
         name,
         role,

@@ -13,12 +13,13 @@ export interface EndedInvitation {
 /** Whether no admin role applies to the person of the row `login`. */
 const IS_NO_ADMIN = Prisma.sql`NOT EXISTS (
   SELECT FROM role_bindings b WHERE b.tenant_id = login.tenant_id AND b.role IN ('admin', 'platform-admin')
+    AND (b.expires_at IS NULL OR b.expires_at > now())
     AND (b.subject = login.subject OR b.id = ANY (login.binding_ids)
          OR (NOT b.personal AND b.issuer || ':' || b."group" = ANY (login.groups))))`;
 
 /**
- * Selects the open invitations that match `condition`, and whose creator is `removed`, revoked or no admin any more. An
- * expiry counts as none of these. A person's groups are those of their last login. An operator is looked up in the
+ * Selects the open invitations that match `condition`, and whose creator is `removed`, revoked or no admin any more. The
+ * expiry of a token or a login counts as none of these. A person's groups are those of their last login. An operator is looked up in the
  * platform's tenant, which only the system role sees.
  *
  * Each step is materialized, so that no plan reads the tokens once for each invitation.

@@ -1,49 +1,105 @@
 import { Injectable } from '@nestjs/common';
 import { markDeletedClusters } from '../../database/deleted-clusters';
+import { OtherReleases } from '../../database/other-releases';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
-import { endsAdmin, type ScopedRole } from '../../domain/access/change-role';
+import { endAfter, neededAdmin, type GrantTerms, type ScopedRole } from '../../domain/access/change-role';
+import { isPattern, isPrefix, patternOf } from '../../domain/access/cluster-patterns';
+import type { NamedCluster } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { ClusterRepository } from '../clusters/cluster.repository';
-import { findNamed } from '../clusters/existing-cluster';
+import { existing } from '../clusters/existing-cluster';
 import { TokenRepository } from './token.repository';
+
+export interface GrantRequest {
+  readonly role: TokenRole;
+  /** Cluster names and prefixes; absent means the whole tenant. */
+  readonly clusters?: readonly string[] | undefined;
+  readonly ttlSeconds?: number | undefined;
+}
 
 /** Whatever it omits stays. */
 export interface RoleChange {
   readonly role?: TokenRole | undefined;
-  /** Cluster names; null means the whole tenant. */
+  /** Cluster names and prefixes; null means the whole tenant. */
   readonly clusters?: readonly string[] | null | undefined;
+  /** Null means no end. */
+  readonly ttlSeconds?: number | null | undefined;
 }
 
-/** What the changes of a role binding and of an API token share. The transaction must hold `lockAccess`. */
+export type GrantHolder = 'token' | 'member' | 'invitation';
+
+/** What role bindings, API tokens and invitations share. The transaction must hold `lockAccess`. */
 @Injectable()
 export class RoleChanges {
   constructor(
     private readonly tokens: TokenRepository,
     private readonly clusters: ClusterRepository,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
-  /** The role and scope after the change. Throws TOKEN_ROLE_INVALID, CLUSTER_NOT_FOUND or GRANT_CLUSTER_DELETED. */
-  async resolve(tx: TenantTx, maker: TokenMaker, from: ScopedRole, change: RoleChange): Promise<ScopedRole> {
-    const { role = from.role, clusters: names } = change;
+  /** The terms of a new grant. Throws TOKEN_ROLE_INVALID, CLUSTER_NOT_FOUND or SERVERS_UPGRADING. */
+  grant(tx: TenantTx, maker: TokenMaker, holder: GrantHolder, request: GrantRequest): Promise<GrantTerms> {
+    return this.resolve(tx, maker, holder, { role: request.role, clusters: null, expiresAt: null }, request);
+  }
+
+  /** The terms after a change. Throws what `grant` does, or GRANT_CLUSTER_DELETED. */
+  async resolve(
+    tx: TenantTx,
+    maker: TokenMaker,
+    holder: GrantHolder,
+    from: GrantTerms,
+    { role = from.role, clusters: names, ttlSeconds }: RoleChange,
+  ): Promise<GrantTerms> {
+    admitTokenRole({ maker, role, forClusters: (names === undefined ? from.clusters : names) !== null });
     if (names === undefined) {
       await refuseDeadScope(tx, from);
     }
-    const clusters =
-      names === undefined ? from.clusters : names && (await findNamed(this.clusters, tx, names));
-    admitTokenRole({ maker, role, forClusters: clusters !== null });
-    return { role, clusters: clusters?.map(({ id, name }) => ({ id, name })) ?? null };
+    const terms = {
+      role,
+      clusters: names === undefined ? from.clusters : names && (await this.findNamed(tx, names)),
+      expiresAt: ttlSeconds === undefined ? from.expiresAt : endAfter(ttlSeconds, new Date()),
+    };
+    await this.refuseDuringUpgrade(holder, terms);
+    return terms;
   }
 
   /** Call it after the write, which the error rolls back. Throws LAST_ADMIN. */
-  async refuseLastAdmin(tx: TenantTx, from: ScopedRole, to: ScopedRole): Promise<void> {
-    if (endsAdmin(from, to) && !(await this.tokens.hasLastingHolder(tx, from.role))) {
+  async refuseLastAdmin(tx: TenantTx, from: GrantTerms, to: GrantTerms): Promise<void> {
+    const needed = neededAdmin(from, to, new Date());
+    if (needed !== undefined && !(await this.tokens.hasHolder(tx, from.role, needed))) {
+      const lasting = needed === 'lasting' ? ' without an end' : '';
       throw new DomainError(
         'refused',
         'LAST_ADMIN',
-        `no other member or valid API token has the role ${from.role}`,
+        `no other member or valid API token has the role ${from.role}${lasting}`,
       );
+    }
+  }
+
+  private async findNamed(tx: TenantTx, names: readonly string[]): Promise<NamedCluster[]> {
+    const found = [];
+    for (const name of new Set(names)) {
+      const { id } = existing(isPrefix(name) ? patternOf(name) : await this.clusters.find(tx, name), name);
+      found.push({ id, name });
+    }
+    return found;
+  }
+
+  /** Release 0.8.0 knows no guests and no prefixes, no end but a token's, and no limit of an invitation. */
+  private async refuseDuringUpgrade(
+    holder: GrantHolder,
+    { role, clusters, expiresAt }: GrantTerms,
+  ): Promise<void> {
+    if (role === 'guest') {
+      await this.otherReleases.refuse('the role guest cannot be granted');
+    } else if (clusters?.some(isPattern) === true) {
+      await this.otherReleases.refuse('a role cannot be granted on a prefix');
+    } else if (holder !== 'token' && expiresAt !== null) {
+      await this.otherReleases.refuse('a role with an end cannot be granted');
+    } else if (holder === 'invitation' && clusters !== null) {
+      await this.otherReleases.refuse('an invitation cannot be limited to clusters');
     }
   }
 }
@@ -63,7 +119,8 @@ async function refuseDeadScope(tx: TenantTx, grant: ScopedRole): Promise<void> {
   }
 }
 
-export const auditedRole = ({ role, clusters }: ScopedRole): Record<string, unknown> => ({
+export const auditedRole = ({ role, clusters, expiresAt }: GrantTerms): Record<string, unknown> => ({
   role,
   clusters: clusters?.map(({ name }) => name) ?? null,
+  expiresAt: expiresAt?.toISOString() ?? null,
 });

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { ScopedRole } from '../../domain/access/change-role';
+import type { GrantTerms } from '../../domain/access/change-role';
 import type { TokenOrigin } from '../../domain/access/created-by';
 import type { NamedCluster } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
@@ -94,22 +94,22 @@ export class TokenRepository {
    * the platform could remove the admins and then create a first one.
    */
   async hasAdmin(tx: TenantTx): Promise<boolean> {
-    const inForce = { revokedAt: null, OR: [{ expiresAt: null }, { expiresAt: { gt: new Date() } }] };
     const { apiToken, roleBinding, tenant } = clientOf(tx);
-    const where = { role: 'admin' };
+    const where = { role: 'admin', OR: [{ expiresAt: null }, { expiresAt: { gt: new Date() } }] };
     return (
-      (await apiToken.count({ where: { ...where, ...inForce } })) > 0 ||
+      (await apiToken.count({ where: { ...where, revokedAt: null } })) > 0 ||
       (await roleBinding.count({ where })) > 0 ||
       (await tenant.count({ where: { id: tx.tenantId, adminRevokedAt: { not: null } } })) > 0
     );
   }
 
-  /** Whether a role binding, or an API token that works now, has the role. A login does not count, because it soon ends. */
-  async hasLastingHolder(tx: TenantTx, role: TokenRole): Promise<boolean> {
+  /** Whether a role binding or an API token that works now has the role. A login does not count, because it soon ends. */
+  async hasHolder(tx: TenantTx, role: TokenRole, kind: 'lasting' | 'any'): Promise<boolean> {
+    const counts = Prisma.sql`role = ${role} AND (expires_at IS NULL OR (${kind === 'any'} AND expires_at > now()))`;
     const [{ found }] = await clientOf(tx).$queryRaw<[{ found: boolean }]>`
-      SELECT EXISTS (SELECT FROM role_bindings WHERE role = ${role}) OR EXISTS (
-        SELECT FROM api_tokens WHERE role = ${role} AND subject IS NULL AND revoked_at IS NULL
-          AND (valid_from IS NULL OR valid_from <= now()) AND (expires_at IS NULL OR expires_at > now())) AS found`;
+      SELECT EXISTS (SELECT FROM role_bindings WHERE ${counts}) OR EXISTS (
+        SELECT FROM api_tokens WHERE ${counts} AND subject IS NULL AND revoked_at IS NULL
+          AND (valid_from IS NULL OR valid_from <= now())) AS found`;
     return found;
   }
 
@@ -180,7 +180,12 @@ export class TokenRepository {
   }
 
   /** The token gets a new ID, as in `reissue`. It keeps its current secret, but not one from before a rotation. */
-  async setRole(tx: TenantTx, id: string, { role, clusters }: ScopedRole): Promise<TokenRow> {
+  async setRole(
+    tx: TenantTx,
+    former: TokenRow,
+    { role, clusters, expiresAt }: GrantTerms,
+  ): Promise<TokenRow> {
+    const now = new Date();
     const named = clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull;
     const data = {
       id: newId(),
@@ -188,9 +193,10 @@ export class TokenRepository {
       clusters: named,
       formerHash: null,
       formerUntil: null,
-      rotatedAt: new Date(),
+      rotatedAt: now,
+      ...(expiresAt?.getTime() !== former.expiresAt?.getTime() && { expiresAt, reissuedAt: now }),
     };
-    return (await clientOf(tx).apiToken.update({ where: { id }, data })) as unknown as TokenRow;
+    return (await clientOf(tx).apiToken.update({ where: { id: former.id }, data })) as unknown as TokenRow;
   }
 
   /** Returns the token's ID, even if it was already revoked; undefined if no token has that name. */

@@ -7,17 +7,18 @@ import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../.
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
 import { REMOVAL_RESPONSES } from './access-entry.schemas';
+import { GrantedClusters, GrantTerms, RoleChangeBody } from './grant.schemas';
 import type { TokenRow } from './token.repository';
 
 const fields = {
   id: z.string(),
   name: z.string(),
   role: z.enum(TOKEN_ROLES),
-  clusters: z
+  clusters: GrantedClusters,
+  clusterIds: z
     .array(z.string())
     .nullable()
-    .describe('Clusters in scope; null means the whole tenant. Excludes later clusters that reuse a name.'),
-  clusterIds: z.array(z.string()).nullable().describe('The IDs of those clusters, in the same order.'),
+    .describe('The IDs of those clusters, in the same order. A prefix has the nil UUID.'),
   deletedClusters: z
     .array(z.string())
     .optional()
@@ -66,7 +67,8 @@ export const whoAmI = declareRoute({
       clusters: z
         .array(z.string())
         .nullable()
-        .describe('Clusters the token can access; null means the whole tenant.'),
+        .describe('Clusters and prefixes that the token can access; null means the whole tenant.'),
+      expiresAt: Time.nullable().describe('When the token or login ends.'),
       support: z
         .strictObject({
           session: z.string(),
@@ -83,7 +85,15 @@ export const whoAmI = declareRoute({
 export function presentCaller(caller: Principal): ResponseOf<typeof whoAmI> {
   const { name, role, tenantName: tenant, support } = caller;
   const clusters = caller.clusters?.map((cluster) => cluster.name) ?? null;
-  return { name, role, tenant, clusters, support: support === undefined ? null : presentGrant(support) };
+  const expiresAt = optionalTimeOf(caller.expiresAt ?? null);
+  return {
+    name,
+    role,
+    tenant,
+    clusters,
+    expiresAt,
+    support: support === undefined ? null : presentGrant(support),
+  };
 }
 
 const presentGrant = (grant: SupportGrant): NonNullable<ResponseOf<typeof whoAmI>['support']> => ({
@@ -119,17 +129,6 @@ export const getToken = declareRoute({
   response: TokenView,
 });
 
-const TokenTerms = {
-  role: z.enum(TOKEN_ROLES),
-  clusters: z
-    .array(PathName)
-    .min(1)
-    .max(50)
-    .optional()
-    .describe('Limits access to these clusters; viewer and operator roles only. Omit for the whole tenant.'),
-  ttlSeconds: z.int().min(60).max(31_536_000).optional().describe('Omit for no expiry.'),
-};
-
 export const createToken = declareRoute({
   id: 'createToken',
   method: 'POST',
@@ -140,7 +139,7 @@ export const createToken = declareRoute({
   params: TenantParams,
   body: z.strictObject({
     name: Name,
-    ...TokenTerms,
+    ...GrantTerms,
     recovery: z
       .string()
       .min(10)
@@ -185,22 +184,9 @@ export const reissueToken = declareRoute({
     'The token keeps only its name. The previous secret ends at once, with its browser sessions, kubeconfigs and talosconfigs. A revoked token cannot be reissued, and the last admin cannot be demoted.',
   access: { resource: 'token', verb: 'reissue' },
   params: TokenParams,
-  body: z.strictObject(TokenTerms),
+  body: z.strictObject(GrantTerms),
   secret: true,
   response: CreatedToken,
-});
-
-export const RoleChangeBody = z.strictObject({
-  role: z.enum(TOKEN_ROLES).optional(),
-  clusters: z
-    .array(PathName)
-    .min(1)
-    .max(50)
-    .nullable()
-    .optional()
-    .describe(
-      'Limits access to these clusters; viewer and operator roles only. Null means the whole tenant.',
-    ),
 });
 
 export const updateToken = declareRoute({
@@ -208,7 +194,7 @@ export const updateToken = declareRoute({
   method: 'PATCH',
   path: 'tenants/{tenant}/tokens/{name}',
   tag: 'Tenancy',
-  summary: "Changes an API token's role or scope, and keeps its secret",
+  summary: "Changes an API token's role, scope or expiry, and keeps its secret",
   description:
     "Whatever the request omits stays. The token's browser sessions, kubeconfigs, talosconfigs and open connections end, and after a demotion its open invitations. The last admin cannot be demoted.",
   access: { resource: 'token', verb: 'update' },

@@ -2,14 +2,14 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
 import type { TokenMaker } from '../../domain/access/admit-token';
-import { isSameGrant } from '../../domain/access/change-role';
+import { hasExpired, isSameGrant } from '../../domain/access/change-role';
 import { DomainError } from '../../domain/shared/errors';
 import type { Invocation } from '../../platform/http/invocation';
 import { AccessChanges } from './access-changes';
 import { auditedRole, RoleChanges, type RoleChange } from './role-changes';
 import { TokenRepository, type TokenRow } from './token.repository';
 
-/** Changes an API token's role or scope, and keeps its secret. Whatever the token has opened ends. */
+/** Changes an API token's role, scope or expiry, and keeps its secret. Whatever the token has opened ends. */
 export class UpdateToken extends Command<TokenRow> {
   constructor(
     readonly invocation: Invocation,
@@ -42,11 +42,17 @@ export class UpdateTokenHandler implements ICommandHandler<UpdateToken> {
           help: "Change the member's role instead: quorate member set-role ISSUER:GROUP ROLE.",
         });
       }
-      const wanted = await this.roles.resolve(tx, maker, former, change);
+      // Nobody may have revoked a leaked secret that had already expired.
+      if (change.ttlSeconds !== undefined && hasExpired(former, new Date())) {
+        throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `the token ${name} has expired`, {
+          help: 'An expired secret cannot become valid again. Create a new token: quorate token create NAME --role ROLE.',
+        });
+      }
+      const wanted = await this.roles.resolve(tx, maker, 'token', former, change);
       if (isSameGrant(former, wanted)) {
         return former;
       }
-      const row = await this.tokens.setRole(tx, former.id, wanted);
+      const row = await this.tokens.setRole(tx, former, wanted);
       await this.roles.refuseLastAdmin(tx, former, row);
       await this.outbox.append(tx, { kind: 'Token', objectId: former.id, change: 'deleted' });
       await this.outbox.append(tx, { kind: 'Token', objectId: row.id, change: 'created' });

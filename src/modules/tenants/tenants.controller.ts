@@ -18,6 +18,7 @@ import {
   getTenant,
   listTenants,
   presentTenant,
+  visibleTenant,
   resumeTenant,
   setExportPolicy,
   suspendTenant,
@@ -41,7 +42,7 @@ export class TenantsController {
       call.query,
     );
     const page = await this.queries.execute(new ListTenants(call.principal, paging.request, deleted));
-    return paging.answer(page, presentTenant);
+    return paging.answer(page, (tenant) => presentTenant(visibleTenant(tenant, call.principal)));
   }
 
   @Route(createTenant)
@@ -102,7 +103,9 @@ export class TenantsController {
   @Route(getTenant)
   async get(@Checked() call: Call<typeof getTenant>): Promise<ResponseOf<typeof getTenant>> {
     const withAdmin = makerOf(call.principal, call.tenant) === 'visitor';
-    return presentTenant(await this.queries.execute(new GetTenant(call.tenant.name, withAdmin)));
+    return presentTenant(
+      visibleTenant(await this.queries.execute(new GetTenant(call.tenant.name, withAdmin)), call.principal),
+    );
   }
 
   @Route(listPermissions)

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isGuest, type AccessRole } from '../../domain/access/roles';
 import { EXPORT_POLICIES } from '../../domain/exports/export-policy';
 import { Count, Name, TenantParams, Time, timeOf, optionalTimeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
@@ -46,6 +47,10 @@ export const TenantView = z
       ),
   })
   .meta({ id: 'Tenant' });
+
+/** A tenant's labels can hold billing data, which is none of a guest's business. */
+export const visibleTenant = (tenant: ListedTenant, { role }: { readonly role: AccessRole }): ListedTenant =>
+  isGuest(role) ? { ...tenant, labels: {} } : tenant;
 
 export function presentTenant(tenant: ListedTenant): z.output<typeof TenantView> {
   const { name, displayName, suspension, deletedAt, hasAdmin, clusters } = tenant;

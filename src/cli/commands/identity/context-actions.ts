@@ -123,6 +123,8 @@ export async function whoami(session: Session): Promise<void> {
     endpoint,
     tenant,
     role: caller.role,
+    clusters: caller.clusters,
+    expiresAt: caller.expiresAt,
     token: { name: caller.name, tenant: caller.tenant },
     support,
     source,
@@ -131,6 +133,8 @@ export async function whoami(session: Session): Promise<void> {
     `endpoint  ${endpoint}`,
     `tenant    ${tenant}`,
     `role      ${caller.role} (token ${caller.name} of tenant ${caller.tenant})`,
+    ...(caller.clusters ? [`clusters  ${caller.clusters.join(', ')}`] : []),
+    ...(caller.expiresAt ? [`expires   ${caller.expiresAt}`] : []),
     ...(support === null ? [] : [`support   ${supportText(support)}`]),
     `from      ${source}`,
   ];

@@ -5,10 +5,12 @@ import { EXIT } from '../../exit-codes';
 import { printList, printOne } from '../../output/print-result';
 import { roleBindingShape } from '../../output/shapes';
 import { printRemoval } from '../access/print-removal';
-import { namesFlag, type Session } from '../session';
+import { namesFlag, secondsFlag, type Session } from '../session';
 
 const read = async ({ api }: Session): Promise<readonly RoleBinding[]> =>
   (await api.get('role-bindings')).items;
+
+const ttlFlag = (text: string): number => secondsFlag('--ttl', text, '365d');
 
 export async function list(session: Session): Promise<void> {
   await printList(session, await read(session), roleBindingShape(session.now));
@@ -17,7 +19,7 @@ export async function list(session: Session): Promise<void> {
 export async function add(
   session: Session,
   member: string,
-  flags: { readonly role: string; readonly cluster?: string },
+  flags: { readonly role: string; readonly cluster?: string; readonly ttl?: string },
 ): Promise<void> {
   const at = member.indexOf(':');
   if (at < 1 || at === member.length - 1) {
@@ -26,12 +28,13 @@ export async function add(
       'use a value such as corp:developers or corp:user:bob@example.com',
     );
   }
-  const { role, cluster } = flags;
+  const { role, cluster, ttl } = flags;
   const body = {
     issuer: member.slice(0, at),
     group: member.slice(at + 1),
     role,
     ...(cluster !== undefined && { clusters: namesFlag(cluster) }),
+    ...(ttl !== undefined && { ttlSeconds: ttlFlag(ttl) }),
   };
   const created = await session.api.post('role-bindings', { body });
   await printOne(session, created, roleBindingShape(session.now));
@@ -78,16 +81,19 @@ async function find(session: Session, member: string): Promise<RoleBinding> {
 export interface ScopeFlags {
   readonly cluster?: string;
   readonly allClusters?: boolean;
+  /** False for `--no-ttl`. */
+  readonly ttl?: string | false;
 }
 
-/** Without a flag, the scope stays. */
+/** Without a flag, the scope and the end stay. */
 export const roleChangeOf = (
   role: string,
-  { cluster, allClusters }: ScopeFlags,
-): { role: string; clusters?: string[] | null } => ({
+  { cluster, allClusters, ttl }: ScopeFlags,
+): { role: string; clusters?: string[] | null; ttlSeconds?: number | null } => ({
   role,
   ...(cluster !== undefined && { clusters: namesFlag(cluster) }),
   ...(allClusters === true && { clusters: null }),
+  ...(ttl !== undefined && { ttlSeconds: ttl === false ? null : ttlFlag(ttl) }),
 });
 
 export async function setRole(
@@ -102,11 +108,20 @@ export async function setRole(
     body: roleChangeOf(role, flags),
   });
   await printOne(session, changed, roleBindingShape(session.now));
-  session.terminal.err(
-    isDeepStrictEqual(changed, former)
-      ? 'They already had this role, so nothing has changed.\n'
-      : 'Their logins have the new role now. The kubeconfigs and talosconfigs of the former role have ended.\n',
-  );
+  session.terminal.err(`${describeChange(former, changed, session.now)}\n`);
+}
+
+function describeChange(former: RoleBinding, changed: RoleBinding, now: number): string {
+  const { expiresAt } = changed;
+  if (expiresAt !== null && Date.parse(expiresAt) <= now) {
+    return `The role ended at ${expiresAt}. To extend it, add --ttl or --no-ttl.`;
+  }
+  if (isDeepStrictEqual(changed, former)) {
+    return 'They already had this role, so nothing has changed.';
+  }
+  return isDeepStrictEqual({ ...changed, expiresAt: former.expiresAt }, former)
+    ? `The role ${expiresAt === null ? 'has no end' : `ends at ${expiresAt}`}. An earlier end applies to their logins now, and a later one from the next login.`
+    : 'Their logins have the new role now. The kubeconfigs and talosconfigs of the former role have ended.';
 }
 
 export async function remove(session: Session, member: string): Promise<void> {

@@ -3,7 +3,7 @@ import type { CreatedInvitation, Invitation } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { configPath, readConfigFile } from '../../config/config-file';
 import { printList, printOne, type ListShape } from '../../output/print-result';
-import { secondsFlag, type Session } from '../session';
+import { namesFlag, secondsFlag, type Session } from '../session';
 import { saveContext } from '../identity/context-actions';
 import { verifyServer } from '../identity/verify-server';
 
@@ -15,6 +15,7 @@ const SHAPE: ListShape<Invitation> = {
     { title: 'ID', cell: (i) => i.id },
     { title: 'NAME', cell: (i) => i.name },
     { title: 'ROLE', cell: (i) => i.role },
+    { title: 'CLUSTERS', cell: (i) => i.clusters?.join(',') ?? 'all' },
     { title: 'METHOD', cell: (i) => i.method },
     { title: 'STATE', cell: (i) => i.state },
     { title: 'EXPIRES', cell: (i) => i.expiresAt },
@@ -28,6 +29,8 @@ export async function list(session: Session): Promise<void> {
 
 export interface CreateFlags {
   readonly role: string;
+  readonly cluster?: string;
+  readonly accessTtl?: string;
   readonly method?: string;
   readonly ttl: string;
 }
@@ -36,6 +39,10 @@ export async function create(session: Session, name: string, flags: CreateFlags)
   const body = {
     name,
     role: flags.role,
+    ...(flags.cluster !== undefined && { clusters: namesFlag(flags.cluster) }),
+    ...(flags.accessTtl !== undefined && {
+      accessTtlSeconds: secondsFlag('--access-ttl', flags.accessTtl, '365d'),
+    }),
     method: flags.method,
     ttlSeconds: secondsFlag('--ttl', flags.ttl, '30d'),
   };

@@ -30,7 +30,8 @@ const UPDATES: readonly (readonly [table: string, statement: string])[] = [
   revoke('api_tokens', SAME_TOKEN),
   [
     'role_bindings',
-    `UPDATE role_bindings t SET role = o.role, clusters = o.clusters, changed_at = o.changed_at FROM ${otherRows('role_bindings')}
+    `UPDATE role_bindings t SET role = o.role, clusters = o.clusters, expires_at = o.expires_at, changed_at = o.changed_at
+     FROM ${otherRows('role_bindings')}
      WHERE t.id = o.id AND o.changed_at > coalesce(t.changed_at, '-infinity')`,
   ],
   // A lost name or binding would be free for the next holder of the address.

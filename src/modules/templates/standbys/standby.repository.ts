@@ -2,11 +2,13 @@ import { Injectable, Logger } from '@nestjs/common';
 import type { ClusterSpec } from '../../../domain/clusters/cluster-spec';
 import type { PoolTarget, ProviderLoad } from '../../../domain/standbys/plan-pools';
 import { STANDBY_TENANT_ID, type Standby } from '../../../domain/standbys/standby';
+import { currentReach } from '../../../database/cluster-reach';
 import { json } from '../../../database/statements/json-columns';
 import { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { afterCommit, clientOf } from '../../../database/prisma/prisma-tenant-unit-of-work';
 import { OPEN } from '../../../database/statements/machine-request-statements';
 import { INSERT_OUTBOX } from '../../../database/statements/write-outbox';
+import { Prisma } from '../../../generated/prisma/client';
 import { newId } from '../../../platform/ids';
 import type { TenantTx } from '../../../database/tenant-unit-of-work';
 
@@ -138,8 +140,10 @@ export class StandbyRepository {
 
   /** Moves one of the candidates to the transaction's tenant, and returns its ID. Undefined if all are taken. */
   async claim(tx: TenantTx, candidates: readonly string[], name: string): Promise<string | undefined> {
+    const claim =
+      currentReach() === undefined ? Prisma.sql`claim_standby` : Prisma.sql`claim_standby_by_name`;
     const [row] = await clientOf(tx).$queryRaw<{ id: string | null }[]>`
-      SELECT claim_standby(${[...candidates]}::uuid[], ${name})::text AS id`;
+      SELECT ${claim}(${[...candidates]}::uuid[], ${name})::text AS id`;
     return row?.id ?? undefined;
   }
 }

@@ -105,7 +105,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   TOKEN_ROLE_INVALID: {
     status: 422,
     title: 'The role does not exist in this tenant',
-    help: 'Tenant roles are viewer, operator and admin; platform roles are platform-support, platform-admin and platform-auditor.',
+    help: 'Tenant roles are guest, viewer, operator and admin; platform roles are platform-support, platform-admin and platform-auditor.',
   },
 
   TENANT_HAS_ADMIN: {
@@ -212,7 +212,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   LAST_ADMIN: {
     status: 409,
     title: 'The last admin cannot be demoted or removed',
-    help: 'First give the role to another member or API token. quorate access list shows who has which role.',
+    help: 'First give the role to another member or API token, without an end. quorate access list shows who has which role.',
   },
 
   // Support session errors.
