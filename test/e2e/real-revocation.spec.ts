@@ -12,7 +12,7 @@ import { startGateway } from './support/start-gateway';
 
 jest.setTimeout(STEP_MS);
 
-const PEOPLE = ['removed', 'demoted', 'leaver', 'late', 'offboarded', 'mover'];
+const PEOPLE = ['removed', 'demoted', 'leaver', 'late', 'offboarded', 'mover', 'contractor'];
 const UNAUTHORIZED = /You must be logged in|Unauthorized/;
 
 let issuer: TestIssuer;
@@ -55,9 +55,9 @@ afterAll(async () => {
 
 const newToken = (name: string): Promise<string> => sh(`quorate token create ${name} --role admin`);
 
-/** Makes the person's group an admin, and returns the token of a login. */
-async function logIn(name: string): Promise<string> {
-  await sh(`quorate member add corp:${name} --role admin`);
+/** Gives the person's group a role, and returns the token of a login. */
+async function logIn(name: string, terms = '--role admin'): Promise<string> {
+  await sh(`quorate member add corp:${name} ${terms}`);
   const login = await getLoginCode(installation.quickstart.url, name);
   const { body } = await installation.api('/auth/token', {
     method: 'POST',
@@ -186,6 +186,60 @@ test.each([
     }
   },
 );
+
+describe('a guest', () => {
+  let token: string;
+  const asGuest = (command: string): Promise<string> =>
+    sh(`export ${as(token)} KUBECONFIG=guest XDG_CACHE_HOME=$(mktemp -d -p .); ${command}`);
+
+  async function expectOneNamespace(name: string): Promise<void> {
+    expect(await asGuest(`kubectl auth whoami -o 'jsonpath={..groups}'`)).toBe(
+      '["quorate:group:corp:contractor","system:authenticated"]',
+    );
+    expect(await asGuest(`kubectl create configmap ${name}`)).toContain('created');
+    for (const read of ['configmaps -n payroll', 'configmaps -A', 'namespaces', 'nodes']) {
+      await expect(asGuest(`kubectl get ${read}`)).rejects.toThrow(/Forbidden/);
+    }
+  }
+
+  test('works in one namespace and reads no other', async () => {
+    token = await logIn('contractor', '--role guest --cluster shop --ttl 1d');
+    await sh(`kubectl create namespace payroll
+      kubectl create rolebinding contractor --clusterrole edit --group quorate:group:corp:contractor`);
+    expect(await asGuest('quorate cluster list')).toContain('shop');
+    await asGuest('quorate cluster kubeconfig shop --merge');
+    await expectOneNamespace('first');
+    await expect(asGuest('quorate cluster talosconfig shop')).rejects.toThrow(/may not create talosconfig/);
+  });
+
+  test("has the same rights while the cluster's bindings are missing", async () => {
+    await sh(`quorate cluster pause shop --reason test
+      kubectl delete clusterrolebinding quorate:viewers quorate:cluster-admins`);
+    await installation.sql(`UPDATE clusters SET manifests = manifests - 'quorate:access'`);
+    expect(await sh('rm -rf .cache/quorate; kubectl auth whoami')).toContain('system:masters');
+    await expectOneNamespace('second');
+    await sh('quorate cluster resume shop');
+  });
+
+  test('is cut off at the end of the grant', async () => {
+    const { expiresAt } = JSON.parse(
+      await sh('quorate member set-role corp:contractor guest --ttl 60s -o json'),
+    );
+    const kubeconfigs = await fetchKubeconfigs('contractor', token);
+    const watches = await Promise.all(kubeconfigs.map(watch));
+
+    await Promise.all(watches.map((child) => once(child, 'exit')));
+
+    const delay = Date.now() - Date.parse(expiresAt);
+    // A certificate's end is rounded down to a second.
+    expect(delay).toBeGreaterThan(-2_000);
+    delays.set("the end of a guest's grant", Math.max(0, delay));
+    for (const kubeconfig of kubeconfigs) {
+      await expect(sh(`kubectl --kubeconfig ${kubeconfig} get configmaps`)).rejects.toThrow(UNAUTHORIZED);
+    }
+    await expect(asGuest('kubectl get configmaps')).rejects.toThrow(/token is not valid/);
+  });
+});
 
 test("a suspension ends every kubeconfig of the tenant, and leaves Quorate's reads", async () => {
   const ends = Promise.all(bystanders.map((child) => once(child, 'exit'))).then(() => performance.now());

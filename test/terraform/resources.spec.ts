@@ -208,6 +208,22 @@ describe("a tenant's other resources", () => {
     await other.expectNoChanges();
   });
 
+  test("a guest's role for a prefix is not granted again after its end, and gets a removed end back", async () => {
+    const other = await configured(
+      'resource "quorate_member" "a" {\n issuer = "corp"\n group = "temps"\n role = "guest"\n clusters = ["pr-*"]\n ttl_seconds = 3600\n}',
+    );
+    await other.succeed(APPLY);
+    expect(other.attributes('quorate_member.a')).toMatchObject({ expires_at: expect.any(String) });
+    const setEnd = (end: string) =>
+      installation.sql(`UPDATE role_bindings SET expires_at = ${end} WHERE "group" = 'temps'`);
+    await setEnd(`now() - interval '1 minute'`);
+    const output = await other.succeed(APPLY);
+    expect(output).toContain('The role of corp:temps has ended');
+    expect(output).toContain('0 added, 0 changed, 0 destroyed');
+    await setEnd('NULL');
+    expect(await other.succeed(APPLY)).toContain('1 added, 0 changed, 1 destroyed');
+  });
+
   test('a destroy removes them, even if a token was revoked meanwhile or its name is taken', async () => {
     tenant.write('spare.tf', 'resource "quorate_token" "spare" {\n name = "spare"\n role = "viewer"\n}');
     tenant.edit('main.tf', '  auth_header = "X-Key: s3cret"\n', '');

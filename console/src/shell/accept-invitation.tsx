@@ -10,6 +10,7 @@ import { Notice } from '../ui/notice';
 import { Loading } from '../ui/page';
 import { ProblemNotice } from '../ui/problem-notice';
 import { ROLE_TEXTS } from '../ui/roles';
+import { formatDuration } from '../ui/time';
 import { Mark } from './mark';
 import classes from './sign-in.module.css';
 
@@ -57,6 +58,9 @@ export function AcceptInvitation({ code }: { code: string }) {
             <p>
               You are invited to <strong>{data.displayName}</strong> with the role{' '}
               <strong>{data.role}</strong>. {ROLE_TEXTS[data.role]}
+              {data.clusters !== null && ` It is limited to ${data.clusters.join(', ')}.`}
+              {data.accessTtlSeconds !== null &&
+                ` It ends ${formatDuration(data.accessTtlSeconds * 1000)} after you accept.`}
             </p>
             {data.method === 'token' ? <WithToken code={code} /> : <WithLogin code={code} role={data.role} />}
           </>

@@ -17,9 +17,11 @@ interface FrameProps {
   readonly account: string;
   readonly destinations: Destinations;
   readonly banner?: ReactNode;
+  /** Shown at every address, in place of the routes and of the platform's notices. */
+  readonly onlyPage?: ReactNode;
 }
 
-export function Frame({ account, destinations: all, banner }: FrameProps) {
+export function Frame({ account, destinations: all, banner, onlyPage }: FrameProps) {
   const { isKnown, isOffered } = useOffered(account);
   const destinations = all
     .map(({ title, entries }) => ({ title, entries: entries.filter(({ needs }) => isOffered(needs)) }))
@@ -74,11 +76,9 @@ export function Frame({ account, destinations: all, banner }: FrameProps) {
       </Sidebar>
       <main id="main" ref={main} tabIndex={-1} className={classes.main} data-path={pathname}>
         {banner}
-        <FreezeNotice isOperator={account === PLATFORM} />
+        {onlyPage === undefined && <FreezeNotice isOperator={account === PLATFORM} />}
         <LiveNotice />
-        <Suspense fallback={<Loading />}>
-          <Outlet />
-        </Suspense>
+        <Suspense fallback={<Loading />}>{onlyPage ?? <Outlet />}</Suspense>
       </main>
       {isSearching && (
         <Palette

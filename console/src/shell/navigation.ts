@@ -44,6 +44,10 @@ interface DestinationGroup {
 }
 export type Destinations = readonly DestinationGroup[];
 
+export const guestDestinations = (tenant: string): Destinations => [
+  { entries: [{ label: 'Clusters', to: `/t/${tenant}`, icon: IconTopologyStar3 }] },
+];
+
 export const tenantDestinations = (tenant: string): Destinations => {
   const to = (path: string): string => `/t/${tenant}${path}`;
   return [

@@ -1,7 +1,8 @@
 /** The route table. Pages load lazily, except for the cluster list. */
-import type { ComponentType } from 'react';
+import { lazy, type ComponentType } from 'react';
 import { usePrefetchQuery } from '@tanstack/react-query';
 import { Link, Navigate, useParams, type RouteObject } from 'react-router';
+import { isGuest } from '../../../src/domain/access/roles';
 import { permissionsQuery, useRefusals, type Needs } from '../api/permissions';
 import { PLATFORM } from '../api/platform';
 import { Live } from '../live/live';
@@ -9,7 +10,7 @@ import { ClustersPage } from '../pages/clusters/clusters-page';
 import { loadChunk } from '../ui/load-chunk';
 import { Empty, Loading, Page } from '../ui/page';
 import { Frame } from './frame';
-import { platformDestinations, tenantDestinations } from './navigation';
+import { guestDestinations, platformDestinations, tenantDestinations } from './navigation';
 import { RouteError } from './route-error';
 import { usePrincipal } from './session-gate';
 import { SupportBanner } from './support-banner';
@@ -369,10 +370,24 @@ function Start() {
   return <Navigate to={role.startsWith('platform-') ? home : `/t/${tenant}`} replace />;
 }
 
+const GuestPage = lazy(() =>
+  loadChunk(import('../pages/clusters/guest-page').then((m) => ({ default: m.GuestPage }))),
+);
+
 function TenantFrame() {
   const { tenant = '' } = useParams();
   // Almost every page needs the permissions.
   usePrefetchQuery(permissionsQuery(tenant));
+  if (isGuest(usePrincipal().role)) {
+    return (
+      <Frame
+        account={tenant}
+        destinations={guestDestinations(tenant)}
+        banner={<SuspensionNotice tenant={tenant} />}
+        onlyPage={<GuestPage />}
+      />
+    );
+  }
   return (
     <Live key={tenant} tenant={tenant}>
       <Frame

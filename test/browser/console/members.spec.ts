@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { logInAs, startCorp, type TestIssuer } from '../../support/oidc-browser';
 import { isOnFirstScreen, visit } from '../support/browser';
-import { browser, installation, order, startConsole, visitors } from './fixture';
+import { browser, enter, goTo, installation, order, startConsole, visitors } from './fixture';
 
 let issuer: TestIssuer;
 
@@ -71,4 +71,34 @@ test("the address of a token's creator leaves the actions of the access list in 
   const revoke = page.getByRole('row', { name: /pipeline/ }).getByRole('button', { name: /Revoke/ });
   await revoke.waitFor();
   expect(await isOnFirstScreen(revoke)).toBe(true);
+});
+
+test('a guest gets one page with its clusters and their kubeconfigs, and no request is refused', async () => {
+  await order('pr-1');
+  await order('hidden');
+  const grant = async (role: string): Promise<string> => {
+    const terms = { name: role, role, clusters: ['pr-*'], ttlSeconds: 3600 };
+    const { body } = await installation.api('/tenants/demo/tokens', {
+      method: 'POST',
+      body: JSON.stringify(terms),
+    });
+    return (body as { token: string }).token;
+  };
+  const page = await enter(await grant('guest'));
+  await page
+    .getByRole('row', { name: /pr-1/ })
+    .getByRole('button', { name: /^Kubeconfig/ })
+    .waitFor();
+  await page.getByText('Your sign-in ends at').waitFor();
+  expect(await page.getByText('hidden', { exact: true }).count()).toBe(0);
+  expect(await page.getByRole('navigation', { name: 'Pages' }).getByRole('link').allTextContents()).toEqual([
+    'Clusters',
+  ]);
+
+  const operator = await enter(await grant('operator'));
+  await goTo(operator, 'Clusters');
+  await operator.getByRole('link', { name: 'New cluster' }).click();
+  await operator.getByRole('button', { name: 'Create pr-new', exact: true }).click();
+  await operator.getByRole('heading', { name: /pr-new/ }).waitFor();
+  expect(visitors.flatMap(({ complaints }) => complaints)).toEqual([]);
 });

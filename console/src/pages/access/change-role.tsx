@@ -1,15 +1,24 @@
+import { NativeSelect } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { namesIn } from '../../ui/forms/fields';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import type { Role } from '../../ui/roles';
 import { GrantFields } from './grant';
+import { LIFETIMES, secondsOf } from './lifetimes';
+
+const UNCHANGED = 'unchanged';
+const ENDS = [{ label: 'Unchanged', value: UNCHANGED }, ...LIFETIMES];
 
 interface ChangeRoleProps {
   readonly tenant: string;
   readonly name: string;
   readonly current: { readonly role: Role; readonly clusters: readonly string[] | null };
   readonly refused: string | undefined;
-  readonly change: (body: { role: Role; clusters?: string[] | null }) => Promise<unknown>;
+  readonly change: (body: {
+    role: Role;
+    clusters?: string[] | null;
+    ttlSeconds?: number | null;
+  }) => Promise<unknown>;
   /** The consequence. */
   readonly children: ReactNode;
 }
@@ -23,17 +32,22 @@ export function ChangeRole({ tenant, name, current, refused, change, children }:
       refused={refused}
       title={`Change the role of ${name}`}
       label="Save"
-      initial={{ role: current.role, clusters: scope }}
-      act={({ values: { role, clusters } }) => {
+      initial={{ role: current.role, clusters: scope, ttlSeconds: UNCHANGED }}
+      act={({ values: { role, clusters, ttlSeconds } }) => {
         const named = namesIn(clusters);
         // An unchanged scope is not sent, because one of its names may now belong to another cluster.
-        return change({ role, ...(clusters !== scope && { clusters: named.length > 0 ? named : null }) });
+        return change({
+          role,
+          ...(clusters !== scope && { clusters: named.length > 0 ? named : null }),
+          ...(ttlSeconds !== UNCHANGED && { ttlSeconds: secondsOf(ttlSeconds) ?? null }),
+        });
       }}
     >
       {({ field, values }) => (
         <>
           <p>{children}</p>
           <GrantFields tenant={tenant} field={field} values={values} />
+          <NativeSelect label="Ends after" data={ENDS} {...field('ttlSeconds')} />
         </>
       )}
     </ConfirmButton>

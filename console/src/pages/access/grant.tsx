@@ -8,21 +8,25 @@ import { ROLE_TEXTS, type Role } from '../../ui/roles';
 const rolesIn = (tenant: string): readonly [Role, ...Role[]] =>
   tenant === PLATFORM
     ? ['platform-auditor', 'platform-support', 'platform-admin']
-    : ['viewer', 'operator', 'admin'];
+    : ['guest', 'viewer', 'operator', 'admin'];
 
 interface Grant {
   readonly role: Role;
   /** Names separated by commas or spaces. */
   readonly clusters: string;
 }
-export const leastIn = (tenant: string): Grant => ({ role: rolesIn(tenant)[0], clusters: '' });
+/** A form begins with the role that only reads. */
+export const readerIn = (tenant: string): Grant => ({
+  role: tenant === PLATFORM ? 'platform-auditor' : 'viewer',
+  clusters: '',
+});
 
 export function grantOf({ role, clusters }: Grant): { role: Role; clusters?: string[] } {
   const named = namesIn(clusters);
   return { role, ...(named.length > 0 && { clusters: named }) };
 }
 
-export const RoleField = ({ tenant, values, field }: Fields<Pick<Grant, 'role'>> & { tenant: string }) => (
+const RoleField = ({ tenant, values, field }: Fields<Pick<Grant, 'role'>> & { tenant: string }) => (
   <NativeSelect
     label="Role"
     description={ROLE_TEXTS[values.role]}
@@ -37,7 +41,7 @@ export const GrantFields = ({ tenant, ...fields }: Fields<Grant> & { tenant: str
     {tenant !== PLATFORM && (
       <TextInput
         label="Limit to clusters"
-        description="Comma-separated names. Leave empty for all clusters."
+        description="Comma-separated names, or prefixes such as pr-*. Leave empty for all clusters."
         {...fields.field('clusters')}
       />
     )}

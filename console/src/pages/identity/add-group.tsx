@@ -3,7 +3,8 @@ import { api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Empty } from '../../ui/page';
-import { GrantFields, grantOf, leastIn } from '../access/grant';
+import { GrantFields, grantOf, readerIn } from '../access/grant';
+import { LIFETIMES, secondsOf } from '../access/lifetimes';
 import { useIssuers } from './use-issuers';
 
 const PATH = '/api/v1/tenants/{tenant}/role-bindings';
@@ -18,9 +19,12 @@ export function AddGroup({ tenant }: { tenant: string }) {
       refused={useRefusals(tenant)('role-binding', 'create')}
       title="Add group"
       label="Add"
-      initial={{ issuer: issuers[0] ?? '', group: '', ...leastIn(tenant) }}
-      act={({ values: { issuer, group, ...grant } }) =>
-        api.POST(PATH, { params: { path: { tenant } }, body: { issuer, group, ...grantOf(grant) } })
+      initial={{ issuer: issuers[0] ?? '', group: '', ttlSeconds: '', ...readerIn(tenant) }}
+      act={({ values: { issuer, group, ttlSeconds, ...grant } }) =>
+        api.POST(PATH, {
+          params: { path: { tenant } },
+          body: { issuer, group, ...grantOf(grant), ttlSeconds: secondsOf(ttlSeconds) },
+        })
       }
       instead={
         issuers.length > 0 ? undefined : (
@@ -45,6 +49,7 @@ export function AddGroup({ tenant }: { tenant: string }) {
             {...field('group')}
           />
           <GrantFields tenant={tenant} field={field} values={values} />
+          <NativeSelect label="Role ends after" data={LIFETIMES} {...field('ttlSeconds')} />
         </>
       )}
     </ConfirmButton>

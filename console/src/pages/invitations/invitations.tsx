@@ -11,7 +11,8 @@ import { ListTable } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Moment } from '../../ui/time';
-import { leastIn, RoleField } from '../access/grant';
+import { GrantFields, grantOf, readerIn } from '../access/grant';
+import { LIFETIMES, secondsOf } from '../access/lifetimes';
 import { useIssuers } from '../identity/use-issuers';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
@@ -60,18 +61,30 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
   const hasIssuer = (useIssuers(tenant) ?? []).length > 0;
   return (
     <>
-      <ConfirmButton<Pick<Created, 'name' | 'role' | 'method'>>
+      <ConfirmButton<
+        Pick<Created, 'name' | 'role' | 'method'> & { clusters: string; accessTtlSeconds: string }
+      >
         look={isFirstAdmin ? 'section' : 'primary'}
         text={isFirstAdmin ? 'Invite the first admin' : 'Invite'}
         refused={useRefusals(tenant)('invitation', 'create')}
         title="New invitation"
         label="Create link"
-        initial={{ name: '', role: isFirstAdmin ? 'admin' : leastIn(tenant).role, method: 'oidc' }}
-        act={({ values: { method, ...body } }) =>
-          unwrap(
-            api.POST(PATH, { params: { path: { tenant } }, body: { ...body, ...(hasIssuer && { method }) } }),
-          ).then(setCreated)
-        }
+        initial={{
+          name: '',
+          role: isFirstAdmin ? 'admin' : readerIn(tenant).role,
+          clusters: '',
+          accessTtlSeconds: '',
+          method: 'oidc',
+        }}
+        act={({ values: { name, method, accessTtlSeconds, ...grant } }) => {
+          const body = {
+            name,
+            ...grantOf(grant),
+            accessTtlSeconds: secondsOf(accessTtlSeconds),
+            ...(hasIssuer && { method }),
+          };
+          return unwrap(api.POST(PATH, { params: { path: { tenant } }, body })).then(setCreated);
+        }}
       >
         {({ field, values }) => (
           <>
@@ -82,7 +95,12 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
               description={`Who it is for, such as alice. Use ${NAME_RULE}.`}
               {...field('name')}
             />
-            {!isFirstAdmin && <RoleField tenant={tenant} field={field} values={values} />}
+            {!isFirstAdmin && (
+              <>
+                <GrantFields tenant={tenant} field={field} values={values} />
+                <NativeSelect label="Access ends after" data={LIFETIMES} {...field('accessTtlSeconds')} />
+              </>
+            )}
             {hasIssuer && <NativeSelect label="Signs in with" data={METHODS} {...field('method')} />}
           </>
         )}

@@ -5,10 +5,11 @@ import { Link, useNavigate, useParams } from 'react-router';
 import { ORIGIN, type Origin } from '../../api/backups';
 import type { Schemas } from '../../api/client';
 import { rowsOf } from '../../api/paging';
-import { useRefusals } from '../../api/permissions';
+import { useMay, useRefusals } from '../../api/permissions';
 import type { Violation } from '../../api/problem';
 import { optionsQuery, type Draft, classesQuery } from '../../api/templates';
 import { quotaQuery } from '../../api/tenant';
+import { usePrincipal } from '../../shell/session-gate';
 import { Command } from '../../ui/copy';
 import { Notice } from '../../ui/notice';
 import { Loading, Page } from '../../ui/page';
@@ -51,9 +52,15 @@ const withVersions = (text: string, versions: Versions | undefined): string =>
         minorName(versions.kubernetesVersion),
       );
 
-/** Names the cluster after its tenant, and turns metrics-server on where it can run. */
-function withDefaults(text: string, tenant: string, options: Schemas['Options'] | undefined): string {
-  const name = (readField(text, NAME) ?? '').replace(/^demo(?=-|$)/, tenant.slice(0, 30).replace(/-+$/, ''));
+/** The beginning of a new cluster's name: its tenant's, or one that the caller's prefix allows. */
+function useNameStem(tenant: string): string {
+  const prefix = usePrincipal().clusters?.find((one) => one.endsWith('*'));
+  return prefix?.replace('*', 'new') ?? tenant.slice(0, 30).replace(/-+$/, '');
+}
+
+/** Names the cluster, and turns metrics-server on where it can run. */
+function withDefaults(text: string, stem: string, options: Schemas['Options'] | undefined): string {
+  const name = (readField(text, NAME) ?? '').replace(/^demo(?=-|$)/, stem);
   const named = writeField(text, NAME, name);
   const hasMetrics = readField(text, MANAGED) === 'true' && options?.metricsServerNotice === undefined;
   return withVersions(hasMetrics ? writeValue(named, METRICS_SERVER, true) : named, options?.defaultVersions);
@@ -72,7 +79,7 @@ const taken = (name: string): Violation => ({
 
 export function CreatePage() {
   const { tenant = '' } = useParams();
-  const refused = useRefusals(tenant)('template', 'sync');
+  const refused = useRefusals(tenant)('cluster', 'create');
   // Roles that cannot create clusters cannot load the form's options either.
   return refused === undefined ? (
     <CreateWithDefaults tenant={tenant} />
@@ -106,8 +113,9 @@ function withWorkers(text: string, found: Schemas['MachineClass'] | undefined): 
 /** The first draft is written once, so it waits for the default versions and the machine classes. */
 function CreateWithDefaults({ tenant }: { tenant: string }) {
   const { data: options, isFetched } = useQuery(optionsQuery);
-  const machineClasses = useQuery({ ...classesQuery(tenant), staleTime: 0 });
-  return isFetched && machineClasses.isFetchedAfterMount ? (
+  const mayList = useMay(tenant, 'machine-class', 'list');
+  const machineClasses = useQuery({ ...classesQuery(tenant), staleTime: 0, enabled: mayList });
+  return isFetched && (machineClasses.isFetchedAfterMount || !mayList) ? (
     <CreateCluster
       tenant={tenant}
       options={options}
@@ -153,13 +161,14 @@ function useCreateOnEnter(
 
 function CreateCluster({ tenant, options, workerClass }: CreateProps) {
   const navigate = useNavigate();
+  const stem = useNameStem(tenant);
   const [{ template: chosen, ...url }, choose] = useUrlState(['template', ...ORIGIN]);
   const starter = STARTERS.find(({ name }) => name === chosen) ?? STARTERS[0];
   const [begun, setBegun] = useState<Draft>(() => ({
     template: isOrigin(url)
       ? beginFrom(starter?.text ?? '', url)
       : withWorkers(
-          withDefaults(starter?.text ?? '', tenant, options),
+          withDefaults(starter?.text ?? '', stem, options),
           chosen === undefined ? workerClass : undefined,
         ),
     files: {},
@@ -175,7 +184,7 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
   const { preview } = answered;
   const name = preview?.cluster ?? '';
   const create = useSync(tenant, draft, () => navigate(`/t/${tenant}/clusters/${name}`));
-  const { data: quota } = useQuery(quotaQuery(tenant));
+  const { data: quota } = useQuery({ ...quotaQuery(tenant), enabled: useMay(tenant, 'quota', 'get') });
   const exists = preview?.exists === true && !create.isPending && !create.isSuccess;
   // If the default name is taken and the draft is unedited, try the next name.
   if (exists && draft === begun && create.isIdle) {
@@ -232,7 +241,7 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
                     ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
                     template: one.name,
                   });
-                  begin(withDefaults(one.text, tenant, options));
+                  begin(withDefaults(one.text, stem, options));
                   scrollTo({ top: 0 });
                 }}
               >

@@ -34,7 +34,7 @@ interface FieldsProps {
 
 export function WorkerFields(props: FieldsProps) {
   const { tenant, text, setText } = props;
-  const { data } = useQuery(classesQuery(tenant));
+  const { data } = useQuery({ ...classesQuery(tenant), enabled: useMay(tenant, 'machine-class', 'list') });
   const hint = useClassHint();
   const first = defaultClassOf(rowsOf(data))?.name;
   const names = poolNames(text);

@@ -4,16 +4,9 @@ import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ShownOnce } from '../../ui/forms/shown-once';
-import { GrantFields, grantOf, leastIn } from '../access/grant';
+import { GrantFields, grantOf, readerIn } from '../access/grant';
+import { LIFETIMES, secondsOf, THIRTY_DAYS } from '../access/lifetimes';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
-
-const DAY = 86_400;
-const LIFETIMES = [
-  { label: '1 day', value: String(DAY) },
-  { label: '30 days', value: String(30 * DAY) },
-  { label: '1 year', value: String(365 * DAY) },
-  { label: 'Never', value: '' },
-];
 
 export function NewToken({ tenant }: { tenant: string }) {
   const [created, setCreated] = useState<Schemas['CreatedToken']>();
@@ -25,12 +18,12 @@ export function NewToken({ tenant }: { tenant: string }) {
         refused={useRefusals(tenant)('token', 'create')}
         title="New token"
         label="Create"
-        initial={{ name: '', ttlSeconds: String(30 * DAY), ...leastIn(tenant) }}
+        initial={{ name: '', ttlSeconds: THIRTY_DAYS, ...readerIn(tenant) }}
         act={async ({ values: { name, ttlSeconds, ...grant } }) => {
           const body = {
             name,
             ...grantOf(grant),
-            ...(ttlSeconds !== '' && { ttlSeconds: Number(ttlSeconds) }),
+            ttlSeconds: secondsOf(ttlSeconds),
           };
           setCreated(
             await unwrap(api.POST('/api/v1/tenants/{tenant}/tokens', { params: { path: { tenant } }, body })),

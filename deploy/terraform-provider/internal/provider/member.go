@@ -2,8 +2,12 @@ package provider
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 
@@ -11,11 +15,13 @@ import (
 )
 
 type memberModel struct {
-	ID       *string  `tfsdk:"id"`
-	Issuer   *string  `tfsdk:"issuer"`
-	Group    *string  `tfsdk:"group"`
-	Role     *string  `tfsdk:"role"`
-	Clusters []string `tfsdk:"clusters"`
+	ID         *string  `tfsdk:"id"`
+	Issuer     *string  `tfsdk:"issuer"`
+	Group      *string  `tfsdk:"group"`
+	Role       *string  `tfsdk:"role"`
+	Clusters   []string `tfsdk:"clusters"`
+	TTLSeconds *int     `tfsdk:"ttl_seconds"`
+	ExpiresAt  *string  `tfsdk:"expires_at"`
 }
 
 func (s *session) member() resource.Resource {
@@ -24,23 +30,27 @@ func (s *session) member() resource.Resource {
 		kind:        "member",
 		description: "A role binding, which gives an identity provider's group or one of its users a role in the tenant.",
 		attributes: map[string]schema.Attribute{
-			"id":       schema.StringAttribute{Computed: true},
-			"issuer":   schema.StringAttribute{Required: true, Description: "The name of the identity provider."},
-			"group":    schema.StringAttribute{Required: true, Description: "A group, or `user:ADDRESS` for one person."},
-			"role":     schema.StringAttribute{Required: true},
-			"clusters": clusterScope,
+			"id":          schema.StringAttribute{Computed: true},
+			"issuer":      schema.StringAttribute{Required: true, Description: "The name of the identity provider."},
+			"group":       schema.StringAttribute{Required: true, Description: "A group, or `user:ADDRESS` for one person."},
+			"role":        schema.StringAttribute{Required: true},
+			"clusters":    clusterScope,
+			"ttl_seconds": schema.Int64Attribute{Optional: true, Description: "Ends the role this long after its creation. Omit for no end."},
+			"expires_at":  schema.StringAttribute{Computed: true},
 		},
-		key:      "id",
-		notFound: []string{"ROLE_BINDING_NOT_FOUND"},
+		key:        "id",
+		unreported: []string{"ttl_seconds"},
+		checkPlan:  s.warnOfEnd,
+		notFound:   []string{"ROLE_BINDING_NOT_FOUND"},
 		create: func(ctx context.Context, m *memberModel) error {
 			created, err := s.api.CreateRoleBindingWithResponse(ctx, s.tenant,
 				&api.CreateRoleBindingParams{IdempotencyKey: api.NewIdempotencyKey()},
 				api.CreateRoleBindingJSONRequestBody{
 					Issuer: *m.Issuer, Group: *m.Group,
-					Role: api.CreateRoleBindingJSONBodyRole(*m.Role), Clusters: listOrOmit(m.Clusters),
+					Role: api.CreateRoleBindingJSONBodyRole(*m.Role), Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds,
 				})
 			if err == nil {
-				m.ID = &created.JSON201.Id
+				m.ID, m.ExpiresAt = &created.JSON201.Id, timestamp(created.JSON201.ExpiresAt)
 			}
 			return err
 		},
@@ -51,6 +61,10 @@ func (s *session) member() resource.Resource {
 			}
 			b := found.JSON200
 			m.Issuer, m.Role, m.Clusters = &b.Issuer, new(string(b.Role)), orZero(b.Clusters)
+			// If somebody has removed the role's end, the plan must give it one again.
+			if m.ExpiresAt = timestamp(b.ExpiresAt); m.ExpiresAt == nil {
+				m.TTLSeconds = nil
+			}
 			// A person's first login replaces the address with their name, which must not replace the role.
 			if m.Group == nil {
 				m.Group = &b.Group
@@ -71,4 +85,17 @@ func (s *session) member() resource.Resource {
 			return err
 		},
 	}
+}
+
+// warnOfEnd only warns, because granting the role again in every plan after its end would undo that end.
+func (s *session) warnOfEnd(ctx context.Context, id string, replaced path.Paths, diags *diag.Diagnostics) error {
+	found, err := s.api.GetRoleBindingWithResponse(ctx, s.tenant, id, nil)
+	if err != nil {
+		return err
+	}
+	if b := found.JSON200; len(replaced) == 0 && b.ExpiresAt != nil && b.ExpiresAt.Before(time.Now()) {
+		warn(diags, fmt.Sprintf("The role of %s:%s has ended", b.Issuer, b.Group),
+			fmt.Sprintf("It ended at %s. Remove the resource, or change ttl_seconds to grant the role again.", *timestamp(b.ExpiresAt)))
+	}
+	return nil
 }

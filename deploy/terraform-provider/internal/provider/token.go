@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -24,7 +25,7 @@ type tokenModel struct {
 	Token      *string  `tfsdk:"token"`
 }
 
-var clusterScope = schema.SetAttribute{Optional: true, ElementType: types.StringType, Description: "Limits access to these clusters. Omit for the whole tenant."}
+var clusterScope = schema.SetAttribute{Optional: true, ElementType: types.StringType, Description: "Limits access to these clusters, or to prefixes such as `pr-*`. Omit for the whole tenant."}
 
 func (s *session) token() resource.Resource {
 	return object[tokenModel]{
@@ -96,6 +97,9 @@ func (s *session) hasRecreatedCluster(ctx context.Context, name string) (bool, e
 		return false, err
 	}
 	for _, cluster := range orZero(token.JSON200.Clusters) {
+		if strings.HasSuffix(cluster, "*") {
+			continue
+		}
 		found, err := s.api.GetClusterWithResponse(ctx, s.tenant, cluster, nil)
 		switch {
 		case api.HasCode(err, "CLUSTER_NOT_FOUND"):
