@@ -151,7 +151,7 @@ describe('row-level security', () => {
         relname,
         relrowsecurity: true,
         relforcerowsecurity: true,
-        policies: policiesOf(relname),
+        policies: policiesOf(relname).sort(),
       })),
     );
   });
