@@ -78,6 +78,7 @@ const described = {
     },
     ['version'],
   ),
+  ttl: typed('string', 'A lifetime from 1m to 365d, such as 4h, after which the cluster is deleted.'),
   features: fromTable(fields.FEATURE_FIELDS, features),
   upgradeOrder: {
     enum: ['early', 'normal', 'late'],

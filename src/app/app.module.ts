@@ -5,6 +5,7 @@ import { drillMode } from '../platform/drill-mode';
 import type { Metrics } from '../platform/metrics/metrics';
 import type * as api from './api.module';
 import type * as discovery from './discovery.module';
+import type * as expiry from './expiry-worker.module';
 import type * as fleetUpgrades from './fleet-upgrade-worker.module';
 import type * as kubeGateway from './kube-gateway.module';
 import type * as link from './link.module';
@@ -21,6 +22,7 @@ const ROLE_MODULES: Readonly<Record<Role, () => Type[]>> = {
   worker: () => [
     (require('./worker.module') as typeof worker).WorkerModule,
     (require('./fleet-upgrade-worker.module') as typeof fleetUpgrades).FleetUpgradeWorkerModule,
+    (require('./expiry-worker.module') as typeof expiry).ExpiryWorkerModule,
     (require('./standby-worker.module') as typeof standbys).StandbyWorkerModule,
   ],
   'kube-gateway': () => [(require('./kube-gateway.module') as typeof kubeGateway).KubeGatewayModule],

@@ -32,6 +32,8 @@ export const CLUSTER = {
   createdAt: '2026-06-01T11:00:00.000Z',
   deleteRequestedAt: null,
   deletionProtection: false,
+  expiresAt: null,
+  expiryBlocker: null,
   pause: null,
   verdict: { status: 'unknown', reason: 'NotProbed' },
   runningVersions: { talos: ['1.13.9'], kubernetes: ['1.36.0'] },

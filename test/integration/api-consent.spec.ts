@@ -187,7 +187,7 @@ describe('the routes that change a cluster', () => {
       startConversion overrideMaintenanceWindow startMaintenance releaseRemediationBreakers`,
     'holds or continues work that has its consent': `pauseCluster resumeCluster pauseUpgrade resumeUpgrade abortUpgrade
       retryUpgrade postponeMaintenance releaseMaintenance pauseFleetUpgrade abortFleetUpgrade freezePlatform unfreezePlatform keepMachine
-      unkeepMachine lockMachine unlockMachine protectCluster unprotectCluster withdrawProviderLoss cancelRestore`,
+      unkeepMachine lockMachine unlockMachine extendCluster protectCluster unprotectCluster withdrawProviderLoss cancelRestore`,
     'changes neither the template nor data': `rebootMachine powerCycleMachine restartKubelet defragmentEtcd backUpCluster
       prepareExport exportBackup createBackupDownload putBackupBucket deleteBackupBucket createKubeconfig createTalosconfig
       startClusterCheck advanceClusterCheck deleteClusterCheck closeFailureDomain reopenFailureDomain createOfferedClass

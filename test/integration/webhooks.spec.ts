@@ -229,6 +229,26 @@ describe('storage', () => {
     expect([await logOf('platform'), await logOf('acme')]).toEqual([[], []]);
   });
 
+  test('cluster.ready goes with the ID of the cluster to the webhooks of its tenant and the platform that list it', async () => {
+    const events = ['cluster.ready'];
+    await Promise.all(
+      (['platform', 'acme', 'globex'] as const).map((as) => register(as, 'ready', { events })),
+    );
+    await register('acme');
+    const cluster = { id: clusterIds.acme, tenantId: api.tenantIds.acme };
+    await recordEvent(api.app.get(SystemPrisma), cluster, {
+      type: 'Normal',
+      reason: 'FirstReady',
+      message: 'ready',
+    });
+    await api.publish();
+    await queueNotifications(repository());
+    const data = { tenant: 'acme', cluster: 'shop', clusterId: cluster.id };
+    const sent = [{ notification: { type: 'cluster.ready', data } }];
+    expect([await logOf('platform', 'ready'), await logOf('acme', 'ready')]).toMatchObject([sent, sent]);
+    expect([await logOf('globex', 'ready'), await logOf('acme')]).toEqual([[], []]);
+  });
+
   const fill = (name: string, state: string, count: number) =>
     api.sql.query(
       `INSERT INTO webhook_deliveries (id, tenant_id, webhook_id, notification, state)

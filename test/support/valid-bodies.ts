@@ -39,6 +39,7 @@ const FIXED_BODIES: Readonly<Record<string, Body>> = {
   lockMachine: { reason },
   openBrowserSession: { token: name },
   overrideMaintenanceWindow: { reason },
+  extendCluster: { ttlSeconds: 3600 },
   pauseCluster: { reason },
   pauseUpgrade: { reason },
   planUpgrade: { kubernetesVersion: '1.36.3' },

@@ -94,6 +94,7 @@ module.exports = [
   'modules/capacity/closures/closure.repository.ts',
   'modules/capacity/provider-alert.repository.ts',
   'modules/clusters/backup-store.repository.ts',
+  'modules/clusters/expiry/expiry.repository.ts',
   'modules/fleet-upgrades/config-upgrade.repository.ts',
   'modules/fleet-upgrades/fleet-upgrade-run.repository.ts',
   'modules/fleet/fleet.repository.ts',

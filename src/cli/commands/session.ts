@@ -4,6 +4,7 @@ import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import { usageError } from '../cli-error';
 import { formatOf, type Format } from '../output/print-result';
 import type { Terminal } from '../terminal/terminal';
+import { TTL_SECONDS } from '../../domain/shared/cluster-expiry';
 
 interface SessionFlags extends TargetFlags {
   readonly output?: string;
@@ -42,6 +43,15 @@ export const namesFlag = (text: string): string[] =>
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '');
+
+/** Parses the length of a cluster's lifetime into seconds. */
+export function lifetimeFlag(flag: string, text: string): number {
+  const seconds = Math.ceil(durationFlag(flag, text, '30m, 4h or 7d') / 1000);
+  if (seconds < TTL_SECONDS.min || seconds > TTL_SECONDS.max) {
+    throw usageError(`${flag} ${text} is out of range`, 'use a value from 1m to 365d');
+  }
+  return seconds;
+}
 
 /** Parses a duration flag into seconds. `longest` is the server's maximum, in the same syntax. */
 export function secondsFlag(flag: string, text: string, longest?: string): number {

@@ -5,6 +5,7 @@ import type { ListShape, Shape } from './print-result';
 import { bytes, duration, relativeAge } from './relative-age';
 import { labelsText } from './labels';
 import { healthCell, workersCell } from './verdict-text';
+import { expirySuffix } from './expiry-text';
 
 const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
@@ -32,12 +33,13 @@ export const clusterShape = (now: number): ListShape<api.Cluster> => ({
     { title: 'CONTROL PLANE', cell: (c) => (c.managed ? `managed ${c.size ?? ''}` : 'own machines') },
     { title: 'TALOS', cell: (c) => versionText(c, 'talos') },
     { title: 'KUBERNETES', cell: (c) => versionText(c, 'kubernetes') },
-    { title: 'AGE', cell: (c) => relativeAge(c.createdAt, now) },
+    { title: 'AGE', cell: (c) => `${relativeAge(c.createdAt, now)}${expirySuffix(c, now)}` },
     { title: 'STATE', cell: (c) => c.state, wide: true },
     { title: 'LAST BACKUP', cell: (c) => relativeAge(c.backup.newestAt, now), wide: true },
     { title: 'ENDPOINT', cell: (c) => c.endpoint, wide: true },
     { title: 'UNMET CONDITIONS', cell: (c) => notTrue(c.conditions), wide: true },
     { title: 'WORKERS', cell: workersCell },
+    { title: 'LABELS', cell: (c) => labelsText(c.labels), wide: true },
   ],
 });
 

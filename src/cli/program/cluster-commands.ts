@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type * as actions from '../commands/clusters/cluster-actions';
-import { group, leaf, WATCH } from './declare-leaf';
+import { group, leaf, SELECTOR, WATCH } from './declare-leaf';
 import { declareTimelineCommand } from './operation-commands';
 import { declareMonitoringCommands } from './monitoring-commands';
 import { declareCredentialCommands } from './credential-commands';
@@ -25,8 +25,8 @@ export function declareClusterCommands(program: Command): void {
   leaf(cluster, {
     usage: 'list',
     about: 'List the clusters',
-    examples: ['quorate cluster list', 'quorate cluster list --watch'],
-    options: [WATCH()],
+    examples: ['quorate cluster list', 'quorate cluster list --selector team=payments --watch'],
+    options: [SELECTOR(), WATCH()],
     run: () => load().list,
   }).alias('ls');
   leaf(cluster, {

@@ -34,6 +34,14 @@ export function declareClusterControlCommands(cluster: Command): void {
     run: () => load().resume,
   });
   leaf(cluster, {
+    usage: 'extend <name>',
+    about: "Extend a cluster's lifetime; no sync of the same template undoes that",
+    summary: "Extend a cluster's lifetime",
+    examples: ['quorate cluster extend pr-17 --ttl 4h'],
+    options: [required('--ttl <duration>', 'keep the cluster at least this long from now, from 1m to 365d')],
+    run: () => load().extend,
+  });
+  leaf(cluster, {
     usage: 'protect <name>',
     about: 'Protect a cluster from deletion',
     examples: ['quorate cluster protect shop'],

@@ -98,6 +98,9 @@ export const SERVER: readonly Option[] = [
 
 export const WATCH = (): Option => option('-w, --watch', 'watch for changes');
 
+export const SELECTOR = (): Option =>
+  option('-l, --selector <labels>', 'filter by labels, such as team=shop,stage!=prod');
+
 export const examplesText = (examples: readonly string[]): string =>
   `Examples:\n${examples.map((line) => `  ${line}\n`).join('')}`;
 

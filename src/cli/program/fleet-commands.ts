@@ -7,7 +7,7 @@ import type * as upgrades from '../commands/fleet-upgrades/fleet-upgrade-actions
 import type * as convertAction from '../commands/fleet-upgrades/convert-action';
 import type * as moveAction from '../commands/moves/move-action';
 import type * as retirement from '../commands/moves/retirement-actions';
-import { group, leaf, option, required } from './declare-leaf';
+import { group, leaf, option, required, SELECTOR } from './declare-leaf';
 import { declareFleetMetricsCommand, declareUsageCommand } from './monitoring-commands';
 import { WAIT } from './template-commands';
 
@@ -59,6 +59,7 @@ export function declareFleetCommands(program: Command): void {
       ),
       option('--kubernetes <version>', 'the same for Kubernetes'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),
+      SELECTOR(),
       option('--provider <name>', 'only clusters with a machine on this provider of the platform'),
       option('--failure-domain <name>', 'only clusters with such a machine on this host, or in this zone'),
       option(

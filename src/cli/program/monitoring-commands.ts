@@ -65,7 +65,11 @@ export function declareUsageCommand(parent: Command, scope: 'tenant' | 'fleet'):
   leaf(parent, {
     usage: 'usage',
     about: 'Report control-plane hours by cluster and size',
-    examples: [command, `${command} --from 2026-03-01 --to 2026-04-01 --totals --csv`],
+    examples: [
+      command,
+      `${command} --from 2026-03-01 --to 2026-04-01 --totals --csv`,
+      `${command} --totals --cluster-labels team`,
+    ],
     options: [
       option('--from <date>', 'start of the period, in UTC (default: start of the month)'),
       option('--to <date>', 'end of the period, exclusive (default: now)'),
@@ -77,6 +81,10 @@ export function declareUsageCommand(parent: Command, scope: 'tenant' | 'fleet'):
       ).conflicts('workers'),
       option('--csv', 'print CSV').conflicts('output'),
       option('--labels <names>', 'with --csv, add a column for each of these tenant labels'),
+      option(
+        '--cluster-labels <names>',
+        'add a column for each of these cluster labels, and split the totals by them',
+      ),
     ],
     asOperator: () => scope === 'fleet',
     run: () => usage().report(scope === 'fleet' ? '/fleet/usage' : 'usage'),

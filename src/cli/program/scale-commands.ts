@@ -26,6 +26,7 @@ export function declareScaleCommands(cluster: Command): void {
     examples: [
       'quorate cluster create shop --recommended --workers 2 --wait',
       'quorate cluster create shop --size m --workers 3 --class small',
+      'quorate cluster create pr-17 --ttl 4h --label team=payments',
     ],
     options: [
       option(
@@ -37,6 +38,8 @@ export function declareScaleCommands(cluster: Command): void {
       option('--class <name>', "the workers' machine class (default: the smallest that the platform offers)"),
       option('--talos <version>', "Talos version (default: the starter templates')"),
       option('--kubernetes <version>', "Kubernetes version (default: the installation's)"),
+      option('--label <labels>', 'labels as KEY=VALUE, separated by commas'),
+      option('--ttl <duration>', 'delete the cluster after this time, from 1m to 365d'),
       option('--dry-run', 'show the changes without applying them'),
       ...WAIT(),
     ],

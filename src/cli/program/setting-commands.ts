@@ -25,6 +25,15 @@ export function declareSettingCommands(cluster: Command): void {
     run: () => load().labels,
   });
   leaf(set, {
+    usage: 'ttl <cluster> <duration|off>',
+    about:
+      'Set or remove the lifetime, after which the cluster is deleted. A new one counts from now, and a changed one moves the end by the difference.',
+    summary: 'Set or remove the lifetime',
+    examples: ['quorate cluster set ttl pr-17 8h', 'quorate cluster set ttl pr-17 off'],
+    options: SETTING(),
+    run: () => load().ttl,
+  });
+  leaf(set, {
     usage: 'backups <cluster>',
     about: 'Set how often etcd is backed up',
     examples: [

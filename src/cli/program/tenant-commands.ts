@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
 import type * as quotas from '../commands/quota/quota-actions';
 import type * as actions from '../commands/tenancy/tenant-actions';
-import { group, leaf, option, required } from './declare-leaf';
+import { group, leaf, option, required, SELECTOR } from './declare-leaf';
 import { METHOD } from './invitation-commands';
 import { CLUSTERS, SCOPE } from './member-commands';
 
@@ -30,7 +30,7 @@ export function declareTenantCommands(program: Command): void {
     usage: 'list',
     about: 'List the tenants that the token may see',
     examples: ['quorate tenant list'],
-    options: [option('--deleted', 'operators only: list the deleted tenants')],
+    options: [SELECTOR(), option('--deleted', 'operators only: list the deleted tenants')],
     asOperator: (flags) => 'deleted' in flags,
     run: () => load().list,
   }).alias('ls');

@@ -127,6 +127,7 @@ function clusterOf(records: ClusterRecords): ClusterRow {
     maintenance: maintenanceOf(r),
     createdWithTalos: r.createdWithTalos,
     unprotectedUpgrade: records.operations.some(({ waivesBackup }) => waivesBackup),
+    ...(r.awaitsReady === true && { awaitsReady: true }),
     generation: r.generation,
     observedGeneration: r.observedGeneration,
     spec: r.spec as unknown as ClusterSpec,

@@ -275,8 +275,8 @@ async function endOperations(
 }
 
 /**
- * Deletes the cluster's remaining rows and completes its delete operation. Events and audit rows stay, and its spec stays
- * with its backups. Its machines and their requests must already be deleted. Its entry in the reconcile queue is deleted last.
+ * Deletes the cluster's remaining rows and completes its delete operation. Events, audit rows and labels stay, and its
+ * spec stays with its backups. Its machines and their requests must already be deleted. Its entry in the reconcile queue is deleted last.
  */
 export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string): Promise<void> {
   const { tenantId, id: clusterId } = cluster;
@@ -314,6 +314,9 @@ export async function deleteClusterRows(tx: Tx, cluster: ClusterRow, key: string
   await tx.$executeRaw`
     UPDATE backup_schedules s SET deleted_cluster = jsonb_build_object('spec', c.spec, 'createdWithTalos', c.created_with_talos)
     FROM clusters c WHERE c.id = ${clusterId}::uuid AND s.cluster_id = c.id`;
+  await tx.$executeRaw`
+    INSERT INTO deleted_cluster_labels (cluster_id, tenant_id, labels)
+    SELECT id, tenant_id, coalesce(spec -> 'labels', '{}') FROM clusters WHERE id = ${clusterId}::uuid ON CONFLICT DO NOTHING`;
   await tx.cluster.delete({ where: { id: clusterId } });
   await writeOutbox(tx, tenantId, [...entries, { kind: 'Cluster', objectId: clusterId, change: 'deleted' }]);
   await tx.reconcileKey.deleteMany({ where: { key } });

@@ -138,6 +138,7 @@ export const ACCESS_MATRIX = [
   { resource: 'cluster', verb: 'delete', reach: clusterOperators },
   // Only while the tenant is suspended, when its members cannot delete a cluster.
   { resource: 'cluster', verb: 'terminate', reach: { 'platform-admin': 'any' } },
+  { resource: 'cluster', verb: 'extend', reach: clusterOperators },
   { resource: 'cluster', verb: 'protect', reach: clusterOperators },
   { resource: 'cluster', verb: 'unprotect', reach: clusterOperators },
   { resource: 'cluster-machine', verb: 'list', reach: readers },

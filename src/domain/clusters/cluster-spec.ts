@@ -137,6 +137,8 @@ export interface ClusterSpec {
   readonly maintenanceWindow?: MaintenanceWindow;
   /** Absent for `normal`. */
   readonly upgradeOrder?: 'early' | 'late';
+  /** The length of its lifetime. The end is stored beside the spec; see `lifetime.ts`. */
+  readonly ttlSeconds?: number;
   readonly features: ClusterFeatures;
   /**
    * The template names an interval that the spec could also have by default: 1h, or 0 on the tenant's machines (see

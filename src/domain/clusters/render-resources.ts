@@ -52,6 +52,7 @@ function clusterResource(spec: ClusterSpec): RenderedResource {
       follows,
       maintenanceWindow,
       upgradeOrder,
+      ttlSeconds: spec.ttlSeconds,
       labels,
       annotations,
       features,

@@ -15,6 +15,7 @@ import type { Effect } from '../shared/effect';
 import type { MachineStorage } from '../storage/local-volumes';
 import { describeReverts } from '../templates/writers/describe-reverts';
 import type { FieldEdit } from '../templates/writers/writer-record';
+import { lifetimeEffects } from '../preview/describe-lifetime';
 
 export interface TemplateChange {
   readonly before: ClusterSpec;
@@ -35,6 +36,7 @@ export function listEffects(change: TemplateChange): Effect[] {
   const losses = [...machineLosses(change), ...others.filter(({ destructive }) => destructive)];
   return [
     ...losses.map(({ what }): Effect => ({ kind: 'destroy', what })),
+    ...lifetimeEffects(before, after),
     ...describeReverts(after.name, reverts),
     ...opening(before.features.authorizedNetworks, after.features.authorizedNetworks),
     ...minorUpgrades(before, after).map((what): Effect => ({ kind: 'minor', what })),

@@ -16,6 +16,7 @@ import { RENEWAL_ANNOUNCED } from '../maintenance/planned-renewal';
 import { SIZE_ADVISED } from '../monitoring/advise-size';
 import { VERDICT_EVENTS, WORKER_EVENTS } from '../planner/status/verdict/record-verdict';
 import { PROVIDER_EVENTS } from '../providers/provider-alerts';
+import { EXPIRY_EVENTS } from '../clusters/plan-expiry';
 
 /** A support session is no cluster event, so its outbox entry is given this reason. */
 export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
@@ -23,6 +24,9 @@ export const SUPPORT_SESSION_OPENED = 'SupportSessionOpened';
 /** The creation and the deletion of a cluster are no events either. */
 export const CLUSTER_CREATED = 'ClusterCreated';
 export const CLUSTER_DELETED = 'ClusterDeleted';
+
+/** A new cluster has become Ready for the first time. */
+export const CLUSTER_READY = 'FirstReady';
 
 export const CLUSTER_EXPORTED = 'ClusterExported';
 
@@ -139,6 +143,9 @@ export const NOTIFICATION_TABLE: readonly NotificationRow[] = [
   { reason: 'VersionSupportEnding', subject: 'cluster', type: 'version.support_ending', summary: 'runs a version whose support is ending' },
   { reason: 'MaintenanceWindowOverridden', subject: 'cluster', type: 'maintenance_window.overridden', summary: 'had its maintenance window overridden' },
   { reason: CLUSTER_CREATED, subject: 'cluster', type: 'cluster.created', summary: 'was created' },
+  { reason: CLUSTER_READY, subject: 'cluster', type: 'cluster.ready', summary: 'is ready' },
+  { reason: EXPIRY_EVENTS.notice, subject: 'cluster', type: 'cluster.expiring', summary: 'expires soon, and is then deleted' },
+  { reason: EXPIRY_EVENTS.blocked, subject: 'cluster', type: 'cluster.expiry_blocked', summary: 'has reached the end of its lifetime, but cannot be deleted' },
   { reason: CLUSTER_DELETED, subject: 'cluster', type: 'cluster.deleted', summary: 'was deleted' },
   { reason: SUPPORT_SESSION_OPENED, subject: 'tenant', type: 'support_session.opened', summary: 'has a new support session' },
   { reason: TOKEN_EXPIRING, subject: 'tenant', type: 'token.expiring', summary: 'has an API token that expires soon', only: 'tenant' },

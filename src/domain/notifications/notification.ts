@@ -12,6 +12,8 @@ export const TENANT_NOTIFICATION_TYPES = [
   'cluster.keys_exposed',
   'cluster.signing_key_switched',
   'cluster.undersized',
+  'cluster.expiring',
+  'cluster.expiry_blocked',
   'machine.replaced',
   'workers.lost',
   'workers.recovered',
@@ -36,10 +38,11 @@ export const TENANT_NOTIFICATION_TYPES = [
   'support_session.opened',
   'token.expiring',
   'member.bound',
+  'cluster.ready',
 ] as const;
 
 /** Only a webhook that lists these receives them, so that one for alerts gets no routine events. */
-export const OPT_IN_NOTIFICATION_TYPES = ['cluster.created', 'cluster.deleted'] as const;
+export const OPT_IN_NOTIFICATION_TYPES = ['cluster.created', 'cluster.ready', 'cluster.deleted'] as const;
 
 /** Only the platform's own webhooks receive these. */
 export const PLATFORM_NOTIFICATION_TYPES = [
@@ -49,7 +52,8 @@ export const PLATFORM_NOTIFICATION_TYPES = [
   'provider.offline',
   'provider.lacks_capacity',
   'provider.recovered',
-  ...OPT_IN_NOTIFICATION_TYPES,
+  'cluster.created',
+  'cluster.deleted',
 ] as const;
 
 /** The types that a webhook can subscribe to. */
@@ -85,7 +89,7 @@ export interface Notification {
   readonly data: {
     readonly tenant: string;
     readonly cluster: string | null;
-    /** Only for a cluster's creation and deletion. */
+    /** Only when a cluster is created, first Ready, or deleted. */
     readonly clusterId?: string;
     readonly incident?: ClusterIncident;
     readonly summary: string;

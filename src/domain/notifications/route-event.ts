@@ -15,7 +15,7 @@ export interface PublishedEvent {
   readonly tenant: string;
   readonly tenantKind: string;
   readonly cluster: string | null;
-  /** Only for a cluster's creation and deletion. */
+  /** Only when a cluster is created, first Ready, or deleted. */
   readonly clusterId: string | null;
   readonly reason: string;
   readonly message: string;

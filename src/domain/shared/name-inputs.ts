@@ -13,6 +13,8 @@ interface Located {
 
 export const TEMPLATE_PATHS = {
   name: 'Cluster.name',
+  labels: 'Cluster.labels',
+  ttl: 'Cluster.ttl',
   talos: 'Cluster.talos',
   kubernetes: 'Cluster.kubernetes.version',
   size: 'ControlPlane.managed.size',

@@ -11,6 +11,7 @@ const MAY_DIFFER: readonly string[] = [
   'follows',
   'maintenanceWindow',
   'upgradeOrder',
+  'ttlSeconds',
   'annotations',
   'controlPlane.labels',
   'controlPlane.annotations',

@@ -53,6 +53,7 @@ export const SPEC_FIELDS: AllFields<ClusterSpec> = {
   talosVersion: VERSION,
   kubernetesVersion: VERSION,
   follows: WORD,
+  ttlSeconds: VALUE,
   upgradeOrder: WORD,
   maintenanceWindow: {
     days: WORD,

@@ -5,6 +5,7 @@ import type { Place } from '../yaml/yaml-tree';
 import { memberPath } from './member-path';
 import { checkAutoscale, warnOfSmallControlPlane } from '../autoscaling/check-autoscale';
 import { CONTROL_PLANE_COUNTS } from '../shared/display-labels';
+import { refuseProtectedLifetime } from '../clusters/lifetime';
 
 /** A set or machine of the spec with the path and place of its document. */
 export interface Placed<T> {
@@ -29,6 +30,9 @@ export function checkTemplate(
   checkMachines(spec, report);
   checkKernelArgs(spec, report);
   checkAutoscale(spec).forEach((found) => report.refuse(report.locate(found.path), found));
+  refuseProtectedLifetime(undefined, spec).forEach((found) =>
+    report.refuse(report.locate(found.path), found),
+  );
   warnOfSmallControlPlane(spec).forEach((found) => report.warn(report.locate(found.path), found));
   // Skip the count warning if other errors may have caused the count.
   if (controlPlane !== undefined && report.violations.length === 0) {

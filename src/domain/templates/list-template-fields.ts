@@ -39,6 +39,7 @@ function ofCluster(cluster: ClusterState): FieldValues {
   return {
     'kubernetes.version': ofVersion(spec, 'kubernetesVersion'),
     'talos.version': ofVersion(spec, 'talosVersion'),
+    ttl: given(spec.ttlSeconds && printDuration(spec.ttlSeconds)),
     ...ofFeatures(cluster),
     upgradeOrder: orDefault(spec.upgradeOrder, 'normal'),
     maintenanceWindow: spec.maintenanceWindow && ofWindow(spec.maintenanceWindow),

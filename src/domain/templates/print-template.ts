@@ -15,7 +15,7 @@ import type { MaintenanceWindow } from '../clusters/maintenance-window';
 import { assertNever } from '../shared/assert-never';
 import { namedVersion } from '../versions/resolve-versions';
 import { namesBackupInterval } from './read/read-features';
-import { printInterval, printSeconds } from './read/read-seconds';
+import { printDuration, printInterval, printSeconds } from './read/read-seconds';
 import { printWithComments } from './carry-comments';
 import { ContentFiles } from './content-files';
 import { pickFeatures } from './feature-table';
@@ -67,6 +67,7 @@ function clusterDocument(spec: ClusterSpec, files: ContentFiles): Fields {
     kind: 'Cluster',
     name: spec.name,
     ...metadata(spec),
+    ttl: spec.ttlSeconds && printDuration(spec.ttlSeconds),
     kubernetes: withoutAbsent({
       version: `v${namedVersion(spec, 'kubernetesVersion')}`,
       manifests: unlessEmpty(spec.manifests.map((manifest) => printManifest(manifest, files))),

@@ -22,6 +22,7 @@ export const CLUSTER_FIELDS: Known = {
     ...METADATA,
     'kubernetes',
     'talos',
+    'ttl',
     'features',
     'upgradeOrder',
     'maintenanceWindow',
@@ -31,6 +32,7 @@ export const CLUSTER_FIELDS: Known = {
     ...KUBERNETES_HINTS,
     locked: LOCK_HINT,
     managed: 'Move managed to the ControlPlane document.',
+    expiresAt: 'Use ttl, with a duration such as 4h.',
     Kind: 'Keys are case-sensitive: use kind.',
   },
 };

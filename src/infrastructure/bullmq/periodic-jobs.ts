@@ -33,6 +33,7 @@ export class JobIntervals {
   usage = 3_600_000;
   sizeAdvice = 300_000;
   standbys = 10_000;
+  expiries = 5_000;
   auditDelivery = 15_000;
   auditCleanup = 60_000;
   providerAlerts = 15_000;

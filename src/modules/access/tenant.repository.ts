@@ -15,6 +15,9 @@ import type { QuotaLimits } from '../../domain/quota/change-quota';
 import { lockQuota } from '../../database/quota-lock';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { createFirstQuota } from '../../database/statements/first-quota';
+import { matchesLabels } from '../../database/statements/matches-labels';
+import { restartNotices } from '../../database/statements/restart-notices';
+import type { LabelSelector } from '../../domain/shared/label-selector';
 
 export type TenantLabels = Readonly<Record<string, string>>;
 
@@ -39,6 +42,12 @@ export interface TenantRow {
   readonly deletedAt: Date | null;
 }
 
+export interface TenantFilter {
+  readonly deleted: boolean;
+  readonly labelSelector?: LabelSelector | undefined;
+  readonly name?: string;
+}
+
 export interface ClusterCounts {
   readonly total: number;
   readonly atRisk: number;
@@ -57,17 +66,18 @@ export class TenantRepository {
     return ((await this.prisma.tenant.findUnique({ where })) as TenantRow | null) ?? undefined;
   }
 
-  async list({ size, after }: PageRequest, deleted: boolean): Promise<Page<TenantRow>> {
-    const rows = await this.prisma.tenant.findMany({
-      where: {
-        kind: 'tenant',
-        deletedAt: deleted ? { not: null } : null,
-        ...(after === undefined ? {} : { name: { gt: after[0] ?? '' } }),
-      },
-      orderBy: { name: 'asc' },
-      take: size + 1,
-    });
-    return cutPage(rows as TenantRow[], size, (row) => [row.name]);
+  async list(
+    { size, after }: PageRequest,
+    { deleted, labelSelector, name }: TenantFilter,
+  ): Promise<Page<TenantRow>> {
+    const rows = await this.prisma.$queryRaw<TenantRow[]>`
+      SELECT id::text, name, display_name AS "displayName", labels, kind, profile, created_at AS "createdAt", suspension,
+             export_policy AS "exportPolicy", deleted_at AS "deletedAt"
+      FROM tenants
+      WHERE kind = 'tenant' AND (deleted_at IS NOT NULL) = ${deleted} AND name = coalesce(${name ?? null}, name)
+        AND name > ${after?.[0] ?? ''} AND ${matchesLabels(Prisma.sql`labels`, labelSelector)}
+      ORDER BY name LIMIT ${size + 1}`;
+    return cutPage(rows, size, (row) => [row.name]);
   }
 
   /** Counts each tenant's clusters by their verdict. Tenants without clusters are left out. */
@@ -110,9 +120,16 @@ export class TenantRepository {
     return this.own(tx);
   }
 
-  async setSuspension(tx: TenantTx, suspension: Suspension | null): Promise<void> {
-    const data = { suspension: suspension === null ? Prisma.DbNull : { ...suspension } };
-    await clientOf(tx).tenant.updateMany({ where: { id: tx.tenantId }, data });
+  async suspend(tx: TenantTx, suspension: Suspension): Promise<void> {
+    await clientOf(tx).tenant.updateMany({
+      where: { id: tx.tenantId },
+      data: { suspension: { ...suspension } },
+    });
+  }
+
+  async endSuspension(tx: TenantTx): Promise<void> {
+    await clientOf(tx).tenant.updateMany({ where: { id: tx.tenantId }, data: { suspension: Prisma.DbNull } });
+    await restartNotices(clientOf(tx));
   }
 
   async setDetails(tx: TenantTx, displayName: string, labels: TenantLabels): Promise<void> {

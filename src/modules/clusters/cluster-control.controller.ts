@@ -6,6 +6,7 @@ import { operationResponse } from '../operations/operation-response';
 import { invocationOf } from '../../platform/http/invocation-of';
 import { callerOf } from './machines/admit-to-machine';
 import {
+  extendCluster,
   pauseCluster,
   protectCluster,
   resumeCluster,
@@ -14,6 +15,7 @@ import {
   unprotectCluster,
 } from './cluster-control.schemas';
 import { presentCluster } from './clusters.schemas';
+import { ExtendCluster } from './commands/extend-cluster.command';
 import { RotateCa } from './commands/rotate-ca.command';
 import { SetClusterPause } from './commands/set-cluster-pause.command';
 import { SetDeletionProtection } from './commands/set-deletion-protection.command';
@@ -47,6 +49,12 @@ export class ClusterControlController {
       return presentDryRun(await this.queries.execute(query));
     }
     const command = new SetClusterPause(invocationOf(call), callerOf(call), call.params.cluster, undefined);
+    return presentCluster(await this.commands.execute(command), call);
+  }
+
+  @Route(extendCluster)
+  async extend(@Checked() call: Call<typeof extendCluster>): Promise<ResponseOf<typeof extendCluster>> {
+    const command = new ExtendCluster(invocationOf(call), call.params.cluster, call.body.ttlSeconds);
     return presentCluster(await this.commands.execute(command), call);
   }
 

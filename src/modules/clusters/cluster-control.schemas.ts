@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { declareRoute } from '../../platform/http/route';
-import { ClusterParams, ClusterView, DELETION_WAIVER } from './clusters.schemas';
+import { ClusterParams, ClusterView, DELETION_WAIVER, TtlSeconds } from './clusters.schemas';
 import { OperationView } from '../operations/operations.schemas';
 import { DryRun, DryRunView } from './dry-run.schemas';
 import { WithReason, Reason } from '../../platform/http/reason.schemas';
@@ -68,6 +68,21 @@ export const resumeCluster = declareRoute({
   params: ClusterParams,
   query: DryRun,
   response: z.union([ClusterView, DryRunView]),
+});
+
+export const extendCluster = declareRoute({
+  id: 'extendCluster',
+  method: 'POST',
+  path: 'tenants/{tenant}/clusters/{cluster}:extend',
+  tag: 'Clusters',
+  summary: "Extends a cluster's lifetime",
+  description: 'It never shortens the lifetime, and leaves the template as it is.',
+  access: { resource: 'cluster', verb: 'extend' },
+  params: ClusterParams,
+  body: z.strictObject({
+    ttlSeconds: TtlSeconds.describe('The cluster is kept at least this long from now.'),
+  }),
+  response: ClusterView,
 });
 
 export const protectCluster = declareRoute({

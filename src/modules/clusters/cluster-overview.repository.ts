@@ -8,6 +8,7 @@ import { partOfName } from '../../database/prisma/part-of-name';
 import { readRows } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { runsVersions } from '../../database/statements/runs-versions';
 import { currentVerdict, VERDICT_STATUS } from '../../database/statements/verdict-status';
+import { matchesLabels } from '../../database/statements/matches-labels';
 
 const { sql } = Prisma;
 
@@ -17,6 +18,7 @@ const OVERVIEW = sql`
            version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
            upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
            ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
+           expires_at AS "expiresAt", expiry,
            ${currentVerdict()} AS verdict, running_versions AS "runningVersions",
            converted_at AS "convertedAt", created_at AS "createdAt", updated_at AS "updatedAt",
            (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",
@@ -43,6 +45,7 @@ async function select(reader: TenantReader, clauses: Prisma.Sql): Promise<Cluste
       createdAt: new Date(row.createdAt),
       updatedAt: new Date(row.updatedAt),
       bootstrappedAt: row.bootstrappedAt && new Date(row.bootstrappedAt),
+      expiresAt: row.expiresAt && new Date(row.expiresAt),
       deleteRequestedAt: row.deleteRequestedAt && new Date(row.deleteRequestedAt),
     };
   });
@@ -70,14 +73,16 @@ export async function findOverviews(
 export async function listOverviews(
   reader: TenantReader,
   { size, after }: PageRequest,
-  { order = 'name', search, states, verdicts, talosVersion, kubernetesVersion, ...running }: ClusterFilter,
+  input: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
+  const { order = 'name', search, states, verdicts, talosVersion, kubernetesVersion } = input;
   // Cluster IDs are time-ordered, so sorting by ID also sorts by creation time.
   const key = order.endsWith('name') ? 'name' : 'id';
   const column = Prisma.raw(key);
   const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];
   const filters = [
-    runsVersions(sql`running_versions`, running),
+    runsVersions(sql`running_versions`, input),
+    matchesLabels(sql`spec -> 'labels'`, input.labelSelector),
     after !== undefined && sql`${column} ${follows} ${after[0] ?? ''}`,
     search !== undefined && sql`name ILIKE ${`%${partOfName(search).contains}%`}`,
     states !== undefined &&

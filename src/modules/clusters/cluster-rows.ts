@@ -13,9 +13,11 @@ import type { RunningFilter, RunningVersions } from '../../domain/versions/runni
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import type { ConfigFeatures } from '../../domain/templates/config-features';
 import type { VersionSpan } from '../../domain/versions/version-verdict';
+import type { LifetimeColumns } from '../../domain/clusters/lifetime';
+import type { LabelSelector } from '../../domain/shared/label-selector';
 
 /** What the API shows of a cluster. It omits the template, patches and manifests, which can take megabytes. */
-export interface ClusterOverview {
+export interface ClusterOverview extends LifetimeColumns {
   readonly id: string;
   readonly name: string;
   readonly spec: Pick<ClusterSpec, 'talosVersion' | 'kubernetesVersion' | 'follows' | 'labels'> &
@@ -50,6 +52,8 @@ export interface ClusterOverview {
 export interface ClusterRow extends ClusterOverview {
   readonly spec: ClusterSpec;
   readonly templateText: string;
+  /** Set while it is on hold after a platform restore. */
+  readonly recovery?: object | null;
   readonly takesBackSince?: Date | null;
   readonly writers?: WriterRecord | null;
   /** The reconciler's records, by manifest name. One with a hash has been applied. */
@@ -134,6 +138,7 @@ export interface ClusterFilter extends RunningFilter {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
   /** A substring of the cluster name. */
   readonly search?: string | undefined;
+  readonly labelSelector?: LabelSelector | undefined;
   readonly states?: readonly string[] | undefined;
   readonly verdicts?: readonly string[] | undefined;
   readonly talosVersion?: string | undefined;

@@ -36,6 +36,8 @@ import { readNullable } from '../../database/statements/json-columns';
 import { dropRestore } from '../../database/statements/write-restore';
 import { RestoreView } from '../../domain/planner/model/stored/backups';
 import { beginTakingBack } from '../../database/statements/begin-taking-back';
+import { restartNotices } from '../../database/statements/restart-notices';
+import type { LifetimeColumns } from '../../domain/clusters/lifetime';
 
 export interface SpecWrite {
   readonly spec: ClusterSpec;
@@ -48,6 +50,10 @@ export interface SpecWrite {
   /** Whether the cluster uses embedded discovery. Once enabled, it stays enabled. */
   readonly embeddedDiscovery?: boolean;
   readonly deletionProtection?: boolean;
+  /** If absent, a cluster keeps its own, and a new one has none. */
+  readonly lifetime?: LifetimeColumns | undefined;
+  /** The cluster is new to its tenant, who is told when it is Ready. */
+  readonly awaitsReady?: boolean;
   /** The revision of the config fixes. If absent, a cluster keeps its own, and a new one has none. */
   readonly configRevision?: number;
 }
@@ -140,6 +146,7 @@ export class ClusterRepository {
       konnectivityDefault,
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection && { deletionProtection: true }),
+      ...commonColumns(write),
       createdWithTalos: spec.talosVersion,
       configRevision: write.configRevision ?? 0,
       goodConfigRevision: write.configRevision ?? 0,
@@ -174,6 +181,7 @@ export class ClusterRepository {
       ...(write.embeddedDiscovery && { embeddedDiscovery: true }),
       ...(write.deletionProtection !== undefined && { deletionProtection: write.deletionProtection }),
       ...(write.configRevision !== undefined && { configRevision: write.configRevision }),
+      ...commonColumns(write),
       upgradeHold: asNullableJson(write.upgradeHold),
       ...(write.maintenance && { maintenance: asJson(write.maintenance) }),
       generation: { increment: 1 },
@@ -275,6 +283,10 @@ export class ClusterRepository {
     return updateRow(tx, id, { deletionProtection });
   }
 
+  setLifetime(tx: TenantTx, id: string, lifetime: LifetimeColumns): Promise<ClusterRow> {
+    return updateRow(tx, id, lifetimeColumns(lifetime));
+  }
+
   requestDefragmentation(tx: TenantTx, id: string, request: StoredHold): Promise<ClusterRow> {
     return updateRow(tx, id, { defragmentRequest: asNullableJson(request) });
   }
@@ -283,7 +295,8 @@ export class ClusterRepository {
     return updateRow(tx, id, { move: asNullableJson(move) });
   }
 
-  setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {
+  async setPause(tx: TenantTx, id: string, pause: StoredHold | null): Promise<ClusterRow> {
+    await restartNotices(clientOf(tx), id);
     return updateRow(tx, id, { pause: asNullableJson(pause) });
   }
 
@@ -313,6 +326,19 @@ const asJson = (value: ClusterSpec | MaintenanceRecord | WriterRecord): object =
 /** Null clears the column. */
 const asNullableJson = (hold: StoredHold | null): Prisma.InputJsonObject | typeof Prisma.DbNull =>
   hold === null ? Prisma.DbNull : { ...hold };
+
+type SharedColumns = Pick<Prisma.ClusterCreateInput, 'expiresAt' | 'expiry' | 'awaitsReady'>;
+
+const lifetimeColumns = ({ expiresAt, expiry }: LifetimeColumns): SharedColumns => ({
+  expiresAt,
+  expiry: expiry === null ? Prisma.DbNull : { ...expiry },
+});
+
+/** A new cluster is either created, or an update of a claimed standby. */
+const commonColumns = ({ lifetime, awaitsReady }: SpecWrite): SharedColumns => ({
+  ...(lifetime && lifetimeColumns(lifetime)),
+  ...(awaitsReady === true && { awaitsReady }),
+});
 
 /** Writes the values and increments the row's version. */
 async function updateRow(tx: TenantTx, id: string, values: Prisma.ClusterUpdateInput): Promise<ClusterRow> {

@@ -45,6 +45,10 @@ import { BackupStoreRepository } from './backup-store.repository';
 import { RestoreChecks } from './restore-checks';
 import { WindowOverrides } from './window-overrides';
 import { CancelRestoreHandler } from './commands/cancel-restore.command';
+import { ClusterDeletions } from './cluster-deletions';
+import { ExtendClusterHandler } from './commands/extend-cluster.command';
+import { ClusterExpiries } from './expiry/cluster-expiries';
+import { ExpiryRepository } from './expiry/expiry.repository';
 
 @Module({
   imports: [EventsModule, OperationsModule],
@@ -63,7 +67,11 @@ import { CancelRestoreHandler } from './commands/cancel-restore.command';
     ClusterRepository,
     ClusterMachineRepository,
     ClusterOperations,
+    ClusterDeletions,
+    ClusterExpiries,
+    ExpiryRepository,
     DeleteClusterHandler,
+    ExtendClusterHandler,
     IssueKubeconfigHandler,
     RotateCaHandler,
     PreviewRotationHandler,
@@ -96,6 +104,7 @@ import { CancelRestoreHandler } from './commands/cancel-restore.command';
   ],
   exports: [
     BackupAvailability,
+    ClusterExpiries,
     ClusterOperations,
     ClusterRepository,
     ClusterMachineRepository,

@@ -26,6 +26,8 @@ import { presentVerdict, StateFilter, VerdictFilter, VerdictView } from './verdi
 import { withReadableSpec } from './with-readable-spec';
 import type { RunningVersions } from '../../domain/versions/running-versions';
 import { visibleMachine, visibleOverview } from './visible-rows';
+import { EXPIRY_BLOCKERS, TTL_SECONDS } from '../../domain/shared/cluster-expiry';
+import { LabelSelectorQuery } from '../../platform/http/labels.schemas';
 
 export const ConditionView = z
   .strictObject({
@@ -149,6 +151,15 @@ export const ClusterView = z
     updatedAt: Time,
     deleteRequestedAt: Time.nullable(),
     deletionProtection: z.boolean().describe('Requests to delete the cluster are refused.'),
+    expiresAt: Time.nullable().describe(
+      'The end of its lifetime, after which it is deleted. Null if it has none.',
+    ),
+    expiryBlocker: z
+      .enum(EXPIRY_BLOCKERS)
+      .nullable()
+      .describe(
+        'Why it is not deleted although its lifetime has ended. A new notice begins when that changes.',
+      ),
     pause: HoldView.nullable().describe('No actions are taken until the cluster is resumed.'),
     backup: ClusterBackupView,
     ...actionsOf(CLUSTER_ACTIONS),
@@ -205,6 +216,8 @@ export function presentCluster(stored: ClusterOverview, viewer: Viewer): Cluster
     updatedAt: timeOf(row.updatedAt),
     deleteRequestedAt: optionalTimeOf(row.deleteRequestedAt),
     deletionProtection: row.deletionProtection,
+    expiresAt: optionalTimeOf(row.expiresAt),
+    expiryBlocker: row.expiry?.blocker ?? null,
     pause: presentHold(row.pause),
     backup: presentBackupState(row),
     ...evaluateClusterActions(row, viewer),
@@ -270,6 +283,8 @@ export function presentClusterMachine(
   };
 }
 
+export const TtlSeconds = z.int().min(TTL_SECONDS.min).max(TTL_SECONDS.max);
+
 export const ClusterParams = z.strictObject({ tenant: PathName, cluster: PathName });
 
 const VersionFilter = z.string().max(128).optional();
@@ -296,6 +311,7 @@ export const listClusters = declareRoute({
     ...PageQuery,
     order: z.enum(CLUSTER_ORDERS).default('name').describe('Prefix with - to reverse the order.'),
     search: z.string().max(253).optional().describe('Case-insensitive substring of the name.'),
+    labelSelector: LabelSelectorQuery,
     state: StateFilter,
     verdict: VerdictFilter,
     ...VersionFilters,

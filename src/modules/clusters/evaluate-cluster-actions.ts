@@ -129,6 +129,21 @@ export function refuseDeletion({ name, deletionProtection }: ClusterOverview): R
     : undefined;
 }
 
+export function refuseProtection(cluster: ClusterOverview): Refusal | undefined {
+  const reason = `cluster ${cluster.name} has a lifetime, so it cannot be protected from deletion`;
+  return (
+    refuseWhileDeleting(cluster) ??
+    (cluster.expiresAt === null ? undefined : { code: 'CLUSTER_EXPIRES', reason })
+  );
+}
+
+export function refuseExtension(cluster: ClusterOverview): Refusal | undefined {
+  const reason = `cluster ${cluster.name} has no lifetime`;
+  return (
+    refuseWhileDeleting(cluster) ?? (cluster.expiresAt === null ? { code: 'NO_LIFETIME', reason } : undefined)
+  );
+}
+
 /** The reasons, by condition, for which some machine would not take a rotation's configs until a person acts. */
 const KEEP_FROM_ROTATING: Readonly<Partial<Record<ConditionType, readonly ConditionReason[]>>> = {
   ConfigUpToDate: [...CONFIG_HALTS, 'Locked', 'Paused'],
@@ -189,7 +204,8 @@ const ofCluster = {
   'abort-upgrade': (row: ClusterOverview) => refuseUpgradeHold(row, 'aborted'),
   'retry-upgrade': refuseUpgradeRetry,
   delete: refuseDeletion,
-  protect: refuseWhileDeleting,
+  extend: refuseExtension,
+  protect: refuseProtection,
   unprotect: () => undefined,
   check: refuseKubeconfig,
 } as const;

@@ -35,7 +35,7 @@ export class EventRepository {
   }
 
   /** Adds an event to a cluster's timeline. Repeated events share one row with a count. */
-  record(tx: TenantTx, id: string, event: Omit<EventWithTopic, 'type'>): Promise<void> {
+  record(tx: TenantTx, id: string, event: EventWithTopic | Omit<EventWithTopic, 'type'>): Promise<void> {
     return recordEvent(clientOf(tx), { tenantId: tx.tenantId, id }, { type: 'Normal', ...event });
   }
 

@@ -18,6 +18,8 @@ import { BULK_WAITS_SINCE, URGENT_WAITS_SINCE } from '../../database/statements/
 import type { OperationOutcome } from '../../domain/operator-view/operations';
 import type { Condition } from '../../domain/shared/condition';
 import type { StoredStuck } from '../clusters/cluster-rows';
+import { matchesLabels } from '../../database/statements/matches-labels';
+import type { LabelSelector } from '../../domain/shared/label-selector';
 
 /** A JSON path filter for the stuck objects that do not wait for their tenant. */
 const CONCERNS_OPERATOR = [
@@ -116,6 +118,7 @@ export interface FleetFilter extends RunningFilter {
   readonly order: (typeof FLEET_ORDERS)[number];
   /** A substring of the tenant or cluster name. */
   readonly search?: string | undefined;
+  readonly labelSelector?: LabelSelector | undefined;
   readonly states?: readonly string[] | undefined;
   readonly verdicts?: readonly string[] | undefined;
   readonly waitsFor?: string | undefined;
@@ -341,11 +344,17 @@ function placedAt({ provider, failureDomain }: FleetFilter): Prisma.Sql {
           AND (${failureDomain ?? null}::text IS NULL OR "failureDomain" = ${failureDomain ?? null}))`;
 }
 
+const labelled = ({ labelSelector }: FleetFilter): Prisma.Sql =>
+  labelSelector === undefined
+    ? Prisma.sql`true`
+    : Prisma.sql`id IN (SELECT id FROM clusters WHERE ${matchesLabels(Prisma.sql`spec -> 'labels'`, labelSelector)})`;
+
 function wanted(input: FleetFilter): Prisma.Sql {
   const { search, states, verdicts, waitsFor, signal, talosVersion, kubernetesVersion } = input;
   return Prisma.join(
     [
       placedAt(input),
+      labelled(input),
       runsVersions(Prisma.sql`"runningVersions"`, input),
       ...(search === undefined
         ? []

@@ -18,6 +18,7 @@ import { conditionForOperators } from '../../domain/operator-view/conditions';
 import { stuckForOperators } from '../../domain/operator-view/explanation';
 import { outcomeForOperators } from '../../domain/operator-view/operations';
 import { isRetryable } from '../../domain/planner/status/operator-retry';
+import { LabelSelectorQuery } from '../../platform/http/labels.schemas';
 
 const access = { resource: 'fleet', verb: 'get' } as const;
 const Seconds = z.number().min(0);
@@ -194,6 +195,7 @@ export const listFleetClusters = declareRoute({
       .default('waitsSince')
       .describe('waitsSince: longest waiting first. Prefix with - to reverse the order.'),
     search: z.string().max(253).optional().describe('Substring of TENANT/CLUSTER.'),
+    labelSelector: LabelSelectorQuery,
     state: StateFilter,
     verdict: VerdictFilter,
     waitsFor: z.string().max(100).optional(),

@@ -50,7 +50,8 @@ export class UnfreezePlatformHandler implements ICommandHandler<UnfreezePlatform
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation }: UnfreezePlatform): Promise<void> {
+  async execute({ invocation }: UnfreezePlatform): Promise<void> {
+    await this.repository.restartNotices();
     return this.work.run(invocation.tenantId, async (tx) => {
       if (await this.repository.end(tx)) {
         await this.audit.allowed(tx, invocation, 'platform.unfreeze', 'platform');

@@ -5,6 +5,7 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { readDatabaseStanding } from '../../database/statements/read-database-standing';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { restartNotices } from '../../database/statements/restart-notices';
 
 /** The installation's change freeze. All tenants read it; only the platform writes it. */
 @Injectable()
@@ -28,6 +29,13 @@ export class FreezeRepository {
       create: { tenantId, ...data },
       update: data,
     });
+  }
+
+  /** Call it before the freeze ends. It writes the clusters of all tenants, so it cannot be part of that transaction. */
+  async restartNotices(): Promise<void> {
+    if ((await this.current()) !== undefined) {
+      await restartNotices(this.prisma);
+    }
   }
 
   /** Ends the freeze. Returns false if there was none. */

@@ -3,6 +3,7 @@ import type { Notification } from '../../domain/notifications/notification';
 import {
   CLUSTER_CREATED,
   CLUSTER_DELETED,
+  CLUSTER_READY,
   SUPPORT_SESSION_OPENED,
 } from '../../domain/notifications/notification-table';
 import type { PublishedEvent, RoutedNotification, Subscriber } from '../../domain/notifications/route-event';
@@ -77,7 +78,8 @@ export class NotificationRepository {
                GROUP BY e.reason ORDER BY max(e.last_at)
              ) AS "earlierReasons"
       FROM outbox o JOIN tenants t ON t.id = o.tenant_id, LATERAL (
-        SELECT named.cluster, NULL::text AS "clusterId", e.reason, e.message, e.topic,
+        SELECT named.cluster, CASE e.reason WHEN ${CLUSTER_READY} THEN e.cluster_id::text END AS "clusterId",
+               e.reason, e.message, e.topic,
                e.cluster_id IS NOT NULL AND (c.id IS NULL OR c.delete_requested_at IS NOT NULL) AS "isDeleting"
         FROM events e LEFT JOIN clusters c ON c.id = e.cluster_id, LATERAL (
           SELECT coalesce(

@@ -34,7 +34,7 @@ const Events = z
   .array(z.enum(NOTIFICATION_TYPES))
   .max(100)
   .describe(
-    'The notification types to send. An empty list means all of them, including future ones, except cluster.created and cluster.deleted.',
+    'The notification types to send. An empty list means all of them, including future ones, except cluster.created, cluster.ready and cluster.deleted.',
   );
 
 const Enabled = z.boolean().describe('A disabled webhook gets no new notifications, except for tests.');
@@ -85,7 +85,10 @@ const NotificationView = z
     data: z.strictObject({
       tenant: z.string(),
       cluster: z.string().nullable(),
-      clusterId: z.string().optional().describe('Only in cluster.created and cluster.deleted.'),
+      clusterId: z
+        .string()
+        .optional()
+        .describe('Only in cluster.created, cluster.ready and cluster.deleted.'),
       incident: z
         .enum(CLUSTER_INCIDENTS)
         .optional()

@@ -77,6 +77,8 @@ export const CLUSTER: FieldsOf<typeof presentCluster> = {
   labels: mapOf(NAME, NAME),
   hiddenNodes: VALUE,
   deletionProtection: VALUE,
+  expiresAt: VALUE,
+  expiryBlocker: WORD,
 };
 
 export const EXPLAIN: FieldsOf<typeof presentExplain> = {

@@ -16,6 +16,7 @@ const TERMS = { allowUnprotected: false };
 
 const inputsOf = (order: ClusterOrder): NamedInput[] => [
   [TEMPLATE_PATHS.name, 'name', order.name],
+  [TEMPLATE_PATHS.labels, 'labels', order.labels],
   [TEMPLATE_PATHS.size, 'size', order.size],
   [TEMPLATE_PATHS.talos, 'talosVersion', order.talosVersion],
   [TEMPLATE_PATHS.kubernetes, 'kubernetesVersion', order.kubernetesVersion],

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { Name, TenantParams } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { PreviewToken, PreviewView, SyncedView } from './templates.schemas';
+import { TtlSeconds } from '../clusters/clusters.schemas';
 
 const Version = z.string().min(1).max(40).optional();
 
@@ -38,6 +39,11 @@ export const createCluster = declareRoute({
     kubernetesVersion: Version.describe(
       'Defaults to `defaultVersions` of the options, if the Talos version runs it.',
     ),
+    labels: z
+      .record(z.string().max(1000), z.string().max(16_384))
+      .optional()
+      .describe("The cluster's labels, by the rules of a template."),
+    ttlSeconds: TtlSeconds.optional().describe('A lifetime, after which the cluster is deleted.'),
     recommended: z
       .boolean()
       .default(false)

@@ -53,6 +53,7 @@ import type { SyncPlan } from './sync-plan';
 import { warnOfHolds, warnOfMaintenance, warnOfWebhooks } from './warn-of-holds';
 import { releaseInForce } from '../../domain/planner/observe/changes/release-in-force';
 import type { ReleaseInForce } from '../../domain/versions/version-verdict';
+import { refusePastEnd, refuseProtectedLifetime } from '../../domain/clusters/lifetime';
 
 export interface SyncOptions extends ChangeTerms {
   readonly lock: boolean;
@@ -318,14 +319,17 @@ export class SyncPlanner {
     });
     // A field that could not be read would look like a change.
     const isWhole = errors.length === 0;
-    const immutable = isWhole ? await this.refuseImmutable(tx, existing, spec) : [];
+    const impossible = isWhole ? await this.refuseImpossible(tx, existing, spec) : [];
     const allowUnprotected =
       terms.allowUnprotected || (await this.installation.expectsBackup(existing, spec));
     const unavailable =
       isWhole && versions.violations.length === 0
         ? refuseUnavailableChange({ before, after: spec, allowUnprotected })
         : [];
-    const refused = placed(compiled, independent(immutable, versions.violations, review.images, unavailable));
+    const refused = placed(
+      compiled,
+      independent(impossible, versions.violations, review.images, unavailable),
+    );
     return {
       violations: [...refused, ...despiteVersions(review.configs, versions.violations)],
       warnings: versions.warnings,
@@ -342,7 +346,7 @@ export class SyncPlanner {
     return inspected && releaseInForce(inspected.snapshot);
   }
 
-  private async refuseImmutable(
+  private async refuseImpossible(
     tx: TenantTx,
     existing: ClusterRow,
     after: ClusterSpec,
@@ -353,7 +357,11 @@ export class SyncPlanner {
     const sources = [...before.workers, ...after.workers].map(({ source }): FormerSource => source);
     const classNames = [...sources, ...removedPools.values()].flatMap(({ className }) => className ?? []);
     const ownClasses = await this.references.knownClasses(tx, classNames);
-    return refuseImmutableChange({ before, after, occupiedSets, removedPools, ownClasses });
+    return [
+      ...refuseImmutableChange({ before, after, occupiedSets, removedPools, ownClasses }),
+      ...refuseProtectedLifetime(existing, after),
+      ...refusePastEnd(existing, after, new Date()),
+    ];
   }
 
   /** Repeats the checks that depend on the tenant's other syncs, which then wait. Call it once the plan is written. */

@@ -23,6 +23,7 @@ import type { TemplateReview } from './ports/template-compiler';
 import type { SyncPlan } from './sync-plan';
 import { warnOfHolds } from './warn-of-holds';
 import type { Consequence } from '../../domain/shared/consequence';
+import { describeLifetime } from '../../domain/preview/describe-lifetime';
 
 export interface SyncPreview {
   /** What the template sync would do; absent if it would be refused. */
@@ -79,6 +80,7 @@ export function previewSync(
       ...renewalFirst(change, actions.groups),
       ...listConsequences(before, spec, groups, machines, traits),
       ...objects,
+      ...describeLifetime(existing?.spec, spec),
       ...describeOrderChange(before, spec),
       ...(refused ? [] : outcome.addresses.consequences),
       ...(existing && warnOfHolds(existing).length === 0

@@ -81,7 +81,7 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
       return this.update(tx, tenant, change);
     }
     if (change.verb === 'suspend') {
-      await this.tenants.setSuspension(tx, {
+      await this.tenants.suspend(tx, {
         by,
         at: tenant.suspension?.at ?? at.toISOString(),
         reason: change.reason,
@@ -89,7 +89,9 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
       return tenant.suspension?.reason !== change.reason;
     }
     if (change.verb === 'resume') {
-      await this.tenants.setSuspension(tx, null);
+      if (tenant.suspension !== null) {
+        await this.tenants.endSuspension(tx);
+      }
       return tenant.suspension !== null;
     }
     if (change.verb === 'configure') {

@@ -36,12 +36,16 @@ export class TenantsController {
 
   @Route(listTenants)
   async list(@Checked() call: Call<typeof listTenants>): Promise<ResponseOf<typeof listTenants>> {
-    const deleted = call.query.deleted === 'true';
+    const input = { deleted: call.query.deleted === 'true', labelSelector: call.query.labelSelector };
     const paging = this.pages.open(
-      [call.principal.tenantId, deleted ? 'deleted-tenants' : 'tenants'],
+      [
+        call.principal.tenantId,
+        input.deleted ? 'deleted-tenants' : 'tenants',
+        ...(input.labelSelector ?? []),
+      ],
       call.query,
     );
-    const page = await this.queries.execute(new ListTenants(call.principal, paging.request, deleted));
+    const page = await this.queries.execute(new ListTenants(call.principal, paging.request, input));
     return paging.answer(page, (tenant) => presentTenant(visibleTenant(tenant, call.principal)));
   }
 

@@ -4,7 +4,12 @@ import { decideAccess } from '../../domain/access/decide-access';
 import type { Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import type { Page, PageRequest } from '../../platform/http/paging';
-import { TenantRepository, type ClusterCounts, type TenantRow } from '../access/tenant.repository';
+import {
+  TenantRepository,
+  type ClusterCounts,
+  type TenantFilter,
+  type TenantRow,
+} from '../access/tenant.repository';
 import { TokenRepository } from '../tenancy/token.repository';
 
 export interface ListedTenant extends TenantRow {
@@ -19,7 +24,7 @@ export class ListTenants extends Query<Page<ListedTenant>> {
   constructor(
     readonly principal: Principal,
     readonly page: PageRequest,
-    readonly deleted: boolean,
+    readonly input: Omit<TenantFilter, 'name'>,
   ) {
     super();
   }
@@ -29,9 +34,9 @@ export class ListTenants extends Query<Page<ListedTenant>> {
 export class ListTenantsHandler implements IQueryHandler<ListTenants> {
   constructor(private readonly tenants: TenantRepository) {}
 
-  async execute({ principal, page, deleted }: ListTenants): Promise<Page<ListedTenant>> {
+  async execute({ principal, page, input }: ListTenants): Promise<Page<ListedTenant>> {
     if (principal.isPlatform) {
-      const found = await this.tenants.list(page, deleted);
+      const found = await this.tenants.list(page, input);
       const access = { resource: 'fleet', verb: 'get' } as const;
       if (decideAccess({ role: principal.role, ownTenant: true, access }) !== 'allowed') {
         return found;
@@ -42,8 +47,7 @@ export class ListTenantsHandler implements IQueryHandler<ListTenants> {
         items: found.items.map((one) => ({ ...one, clusters: counts.get(one.id) ?? NO_CLUSTERS })),
       };
     }
-    const own = await this.tenants.find(principal.tenantName);
-    return { items: own === undefined || deleted ? [] : [own] };
+    return this.tenants.list(page, { ...input, name: principal.tenantName });
   }
 }
 

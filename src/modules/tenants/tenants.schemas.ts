@@ -6,7 +6,7 @@ import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { ListedTenant } from './tenants.query';
 import { CreatedInvitationView, InvitationTerms } from '../invitations/invitations.schemas';
-import { labelsOf, LabelsView, LabelValue } from '../../platform/http/labels.schemas';
+import { LabelSelectorQuery, labelsOf, LabelsView, LabelValue } from '../../platform/http/labels.schemas';
 import { FirstQuota } from '../quota/quota.schemas';
 
 const Line = z
@@ -79,6 +79,7 @@ export const listTenants = declareRoute({
   query: z.strictObject({
     ...PageQuery,
     deleted: z.enum(['true', 'false']).default('false').describe('Lists the deleted tenants instead.'),
+    labelSelector: LabelSelectorQuery,
   }),
   response: pageOf(TenantView),
 });

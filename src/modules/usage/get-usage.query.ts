@@ -2,13 +2,13 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { TenantRef } from '../../domain/access/principal';
 import { timeOf } from '../../platform/http/names';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { UsageRepository, type ReportPeriod } from './usage.repository';
+import { UsageRepository, type UsageRequest, type UsageRow } from './usage.repository';
 import type { UsageReport } from './usage.schemas';
 
 export class GetUsage extends Query<UsageReport> {
   constructor(
     readonly scope: TenantRef | 'fleet',
-    readonly period: ReportPeriod,
+    readonly period: UsageRequest,
   ) {
     super();
   }
@@ -30,16 +30,23 @@ export class GetUsageHandler implements IQueryHandler<GetUsage> {
       to: timeOf(period.to),
       tenants,
       items,
-      totals: addUp(items.map(({ tenant, tier, hours }) => ({ tenant, tier, hours }))),
+      totals: addUp(items.map((row) => ({ ...shareOf(row), tier: row.tier }))),
       workers,
-      workerTotals: addUp(
-        workers.map(({ tenant, machineClass, hours }) => ({ tenant, machineClass, hours })),
-      ),
+      workerTotals: addUp(workers.map((row) => ({ ...shareOf(row), machineClass: row.machineClass }))),
       serviceAddresses,
-      serviceAddressTotals: addUp(serviceAddresses.map(({ tenant, hours }) => ({ tenant, hours }))),
+      serviceAddressTotals: addUp(serviceAddresses.map(shareOf)),
     };
   }
 }
+
+type Share = Pick<UsageRow, 'tenant' | 'hours' | 'clusterLabels'>;
+
+/** The totals are split by the requested labels. PostgreSQL gives their keys in one order. */
+const shareOf = ({ tenant, hours, clusterLabels }: Share): Share => ({
+  tenant,
+  hours,
+  ...(clusterLabels && { clusterLabels }),
+});
 
 /** Merges the rows that differ only in their hours. */
 function addUp<T extends { readonly hours: number }>(rows: readonly T[]): T[] {

@@ -9,15 +9,15 @@ import {
   exportUsage,
   getFleetUsage,
   getUsage,
-  periodOf,
+  requestOf,
   type UsageReport,
 } from './usage.schemas';
 
 const asCsv = (
   report: UsageReport,
-  { of, labels }: Call<typeof exportUsage>['query'],
+  { of, labels, clusterLabels = [] }: Call<typeof exportUsage>['query'],
 ): HttpResponse<string> =>
-  new HttpResponse(usageCsv(report, of, labels?.split(',') ?? []), {
+  new HttpResponse(usageCsv(report, of, { tenant: labels?.split(',') ?? [], cluster: clusterLabels }), {
     headers: {
       'content-type': 'text/csv',
       'content-disposition': `attachment; filename="${EXPORTS[of].fileName}-${report.from.slice(0, 10)}.csv"`,
@@ -30,21 +30,21 @@ export class UsageController {
 
   @Route(getUsage)
   get(@Checked() call: Call<typeof getUsage>): Promise<UsageReport> {
-    return this.queries.execute(new GetUsage(call.tenant, periodOf(call.query)));
+    return this.queries.execute(new GetUsage(call.tenant, requestOf(call.query)));
   }
 
   @Route(exportUsage)
   async export(@Checked() call: Call<typeof exportUsage>): Promise<HttpResponse<string>> {
-    return asCsv(await this.queries.execute(new GetUsage(call.tenant, periodOf(call.query))), call.query);
+    return asCsv(await this.queries.execute(new GetUsage(call.tenant, requestOf(call.query))), call.query);
   }
 
   @Route(getFleetUsage)
   getFleet(@Checked() call: Call<typeof getFleetUsage>): Promise<UsageReport> {
-    return this.queries.execute(new GetUsage('fleet', periodOf(call.query)));
+    return this.queries.execute(new GetUsage('fleet', requestOf(call.query)));
   }
 
   @Route(exportFleetUsage)
   async exportFleet(@Checked() call: Call<typeof exportFleetUsage>): Promise<HttpResponse<string>> {
-    return asCsv(await this.queries.execute(new GetUsage('fleet', periodOf(call.query))), call.query);
+    return asCsv(await this.queries.execute(new GetUsage('fleet', requestOf(call.query))), call.query);
   }
 }

@@ -5,11 +5,18 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 
-export interface ReportPeriod {
+interface ReportPeriod {
   readonly from: Date;
   /** The end of the period, exclusive. */
   readonly to: Date;
 }
+
+export interface UsageRequest extends ReportPeriod {
+  /** The keys of the cluster labels to report. */
+  readonly clusterLabels?: readonly string[] | undefined;
+}
+
+type Labels = Record<string, string>;
 
 /** The time that one cluster ran at one tier within a period. */
 export interface UsageRow {
@@ -19,6 +26,8 @@ export interface UsageRow {
   readonly tier: string;
   readonly hours: number;
   readonly deleted: boolean;
+  /** Those of the requested labels that the cluster has, or had when it was deleted. */
+  readonly clusterLabels?: Labels;
 }
 
 /** The time that one cluster's workers of one offered class existed within a period, added up. */
@@ -35,7 +44,7 @@ export interface AddressUsageRow extends Omit<UsageRow, 'tier'> {
 export interface UsageTenant {
   readonly name: string;
   readonly displayName: string;
-  readonly labels: Record<string, string>;
+  readonly labels: Labels;
 }
 
 export interface UsageRows {
@@ -63,11 +72,38 @@ const PERIODS = {
                       FROM service_addresses WHERE cluster_name IS NOT NULL`,
 };
 
-async function read(client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPeriod): Promise<UsageRows> {
-  const select = async <Row>(key: keyof typeof PERIODS): Promise<Row[]> =>
-    (await client.$queryRaw<{ item: string; deletion: Deletion }[]>(hoursIn(PERIODS[key], period))).map(
+type Client = Pick<SystemPrisma, '$queryRaw'>;
+
+/** Only the requested keys leave the database, because operators may not read a tenant's template. */
+async function withLabels<Row extends Pick<UsageRow, 'clusterId'>>(
+  client: Client,
+  rows: Row[],
+  keys: readonly string[] | undefined,
+): Promise<Row[]> {
+  if (keys === undefined) {
+    return rows;
+  }
+  const ids = [...new Set(rows.map(({ clusterId }) => clusterId))];
+  const found = await client.$queryRaw<{ id: string; labels: Labels }[]>`
+    SELECT id::text, jsonb_object_agg(key, labels -> key) AS labels
+    FROM (SELECT id, spec -> 'labels' AS labels FROM clusters WHERE id = ANY (${ids}::uuid[])
+          UNION ALL SELECT cluster_id, labels FROM deleted_cluster_labels WHERE cluster_id = ANY (${ids}::uuid[])
+          OFFSET 0) labelled, unnest(${keys}::text[]) AS key
+    WHERE labels -> key IS NOT NULL GROUP BY id`;
+  const byCluster = new Map(found.map(({ id, labels }) => [id, labels]));
+  return rows.map((row) => ({ ...row, clusterLabels: byCluster.get(row.clusterId) ?? {} }));
+}
+
+async function read(client: Client, period: UsageRequest): Promise<UsageRows> {
+  const select = async <Row extends Omit<UsageRow, 'tier'>>(key: keyof typeof PERIODS): Promise<Row[]> => {
+    const found = await client.$queryRaw<{ item: string; deletion: Deletion }[]>(
+      hoursIn(PERIODS[key], period),
+    );
+    const rows = found.map(
       ({ item, deletion, ...row }) => ({ ...row, [key]: item, deleted: countsAsDeleted(deletion) }) as Row,
     );
+    return withLabels(client, rows, period.clusterLabels);
+  };
   const items = await select<UsageRow>('tier');
   const workers = await select<WorkerUsageRow>('machineClass');
   const serviceAddresses = await select<AddressUsageRow>('address');
@@ -82,12 +118,12 @@ async function read(client: Pick<SystemPrisma, '$queryRaw'>, period: ReportPerio
 export class UsageRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
-  ofTenant(tx: TenantTx, period: ReportPeriod): Promise<UsageRows> {
+  ofTenant(tx: TenantTx, period: UsageRequest): Promise<UsageRows> {
     return read(clientOf(tx), period);
   }
 
   /** Returns the usage of all tenants, for platform operators. */
-  ofFleet(period: ReportPeriod): Promise<UsageRows> {
+  ofFleet(period: UsageRequest): Promise<UsageRows> {
     return read(this.prisma, period);
   }
 }

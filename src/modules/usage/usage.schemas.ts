@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { TenantParams, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { LabelKey, LabelsView, MAX_LABELS } from '../../platform/http/labels.schemas';
-import type { ReportPeriod } from './usage.repository';
+import type { UsageRequest } from './usage.repository';
 
 const Instant = z
   .union(
@@ -11,21 +11,38 @@ const Instant = z
   )
   .refine((text) => text >= '1970' && text < '9999', 'must be between 1970 and 9998');
 
-const PeriodQuery = z
+/** A template allows more keys than Kubernetes does. */
+const ClusterLabelKeys = z
+  .string()
+  .max(1000)
+  .transform((text) => text.split(',').map((key) => key.trim()))
+  .refine(
+    (keys) => keys.length <= MAX_LABELS && keys.every((key) => /^[^=\p{Cc}\p{Cs}]+$/u.test(key)),
+    `must be up to ${MAX_LABELS} label keys, separated by commas`,
+  );
+
+const UsageQuery = z
   .strictObject({
     from: Instant.optional().describe('Defaults to the start of the UTC month in which the period ends.'),
     to: Instant.optional().describe('Exclusive. Defaults to now.'),
+    clusterLabels: ClusterLabelKeys.optional().describe(
+      'Keys of cluster labels, separated by commas. Each row gets these labels, and the totals are split by them. In CSV, each adds a column `cluster_label:KEY` at the end.',
+    ),
   })
   .refine(({ from, to }) => !(Date.parse(from ?? '') >= (to === undefined ? Date.now() : Date.parse(to))), {
     path: ['from'],
     error: 'must be before the end of the period',
   });
 
-export function periodOf(query: z.output<typeof PeriodQuery>): ReportPeriod {
+export function requestOf(query: z.output<typeof UsageQuery>): UsageRequest {
   const to = new Date(query.to ?? Date.now());
   const month = new Date(to.getTime() - 1).toISOString().slice(0, 7);
-  return { from: new Date(query.from ?? month), to };
+  return { from: new Date(query.from ?? month), to, clusterLabels: query.clusterLabels };
 }
+
+const ClusterLabels = LabelsView.optional().describe(
+  'Only with clusterLabels: those of them that the cluster has now, or had when it was deleted.',
+);
 
 const UsageView = z
   .strictObject({
@@ -42,9 +59,17 @@ const UsageView = z
         tier: z.string().describe('A size tier, or self-hosted.'),
         hours: z.number(),
         deleted: z.boolean(),
+        clusterLabels: ClusterLabels,
       }),
     ),
-    totals: z.array(z.strictObject({ tenant: z.string(), tier: z.string(), hours: z.number() })),
+    totals: z.array(
+      z.strictObject({
+        tenant: z.string(),
+        tier: z.string(),
+        hours: z.number(),
+        clusterLabels: ClusterLabels,
+      }),
+    ),
     workers: z
       .array(
         z.strictObject({
@@ -54,11 +79,17 @@ const UsageView = z
           machineClass: z.string(),
           hours: z.number(),
           deleted: z.boolean(),
+          clusterLabels: ClusterLabels,
         }),
       )
       .describe('Machine hours of the classes that the platform offers.'),
     workerTotals: z.array(
-      z.strictObject({ tenant: z.string(), machineClass: z.string(), hours: z.number() }),
+      z.strictObject({
+        tenant: z.string(),
+        machineClass: z.string(),
+        hours: z.number(),
+        clusterLabels: ClusterLabels,
+      }),
     ),
     serviceAddresses: z
       .array(
@@ -69,23 +100,26 @@ const UsageView = z
           address: z.string(),
           hours: z.number(),
           deleted: z.boolean(),
+          clusterLabels: ClusterLabels,
         }),
       )
       .describe('The hours of each service address, from its assignment to its release.'),
-    serviceAddressTotals: z.array(z.strictObject({ tenant: z.string(), hours: z.number() })),
+    serviceAddressTotals: z.array(
+      z.strictObject({ tenant: z.string(), hours: z.number(), clusterLabels: ClusterLabels }),
+    ),
   })
   .meta({ id: 'Usage' });
 export type UsageReport = z.output<typeof UsageView>;
 
 const LabelKeys = z.array(LabelKey).max(MAX_LABELS);
 
-const common = { method: 'GET', tag: 'Usage', query: PeriodQuery, status: 200 } as const;
+const common = { method: 'GET', tag: 'Usage', query: UsageQuery, status: 200 } as const;
 const ofTenant = { ...common, access: { resource: 'usage', verb: 'get' }, params: TenantParams } as const;
 const ofFleet = { ...common, access: { resource: 'fleet', verb: 'get' } } as const;
 const csv = {
   contentType: 'text/csv',
   response: z.string(),
-  query: PeriodQuery.safeExtend({
+  query: UsageQuery.safeExtend({
     of: z
       .enum(['control-planes', 'workers', 'service-addresses', 'totals'])
       .default('control-planes')

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { parseLabelSelector } from '../../domain/shared/label-selector';
 
 export const MAX_LABELS = 64;
 
@@ -15,3 +16,18 @@ export const labelsOf = <V extends z.ZodType>(value: V): z.ZodRecord<typeof Labe
     .refine((labels) => Object.keys(labels).length <= MAX_LABELS, `must have at most ${MAX_LABELS} labels`);
 
 export const LabelsView = z.record(z.string(), z.string());
+
+const SELECTOR_EXAMPLE = 'team=shop,stage!=prod,tier in (a,b),owner,!legacy';
+
+export const LabelSelectorQuery = z
+  .string()
+  .max(1000)
+  .transform((text, context) => {
+    const selector = parseLabelSelector(text);
+    if (selector === undefined) {
+      context.addIssue({ code: 'custom', message: `must be a label selector, such as ${SELECTOR_EXAMPLE}` });
+    }
+    return selector;
+  })
+  .optional()
+  .describe(`Only those whose labels match every part, as in Kubernetes: ${SELECTOR_EXAMPLE}.`);

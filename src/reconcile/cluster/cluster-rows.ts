@@ -64,6 +64,8 @@ export interface ClusterRow extends StoredCluster {
   /** The Talos version that the cluster was created with, without the `v` prefix. */
   readonly createdWithTalos: string;
   readonly unprotectedUpgrade: boolean;
+  /** It is new, and has not been Ready for its tenant yet. */
+  readonly awaitsReady?: true;
   readonly freeze: Hold | undefined;
   /** The Talos version that new machines get instead of the template's. Set by `withWorkingRelease`. */
   readonly workingRelease: string | undefined;

@@ -82,6 +82,8 @@ export interface StatusWrite {
   readonly settledChanges: number;
   readonly reachedTalos?: string | undefined;
   readonly provenTalos?: string | undefined;
+  /** Its events tell the tenant that the new cluster is Ready, which happens once. */
+  readonly isFirstReady?: boolean;
   readonly machines: { readonly put: readonly ProjectionRow[]; readonly remove: readonly string[] };
   readonly operations: readonly (OperationRow & {
     readonly error?: { readonly code: string; readonly message: string };

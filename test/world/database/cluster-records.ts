@@ -124,6 +124,7 @@ export const writeClusterStatus: typeof Statements.writeClusterStatus = (given, 
         settledChanges,
         reachedTalos,
         provenTalos,
+        ...(status.isFirstReady === true && { awaitsReady: null }),
         ...shown,
       },
     });

@@ -8,6 +8,7 @@ import type { Prisma } from '../../../src/generated/prisma/client';
 import type { Row } from './match-row';
 import type { Table } from './table';
 import { countMachines } from './count-machines';
+import type { ExpiryRecord } from '../../../src/domain/clusters/lifetime';
 
 export interface Session {
   table(name: string): Table;
@@ -38,16 +39,30 @@ const fitsPower = (session: Session, row: Row, fragment: Sql): boolean =>
       session.table('provider').find({ where: { id: row['providerId'], supportsPower: true } }).length ===
         0));
 
+function restartNotices(session: Session, _statement: Sql, only: string | null): number {
+  const clusters = session.table('cluster');
+  const found = clusters
+    .find({ where: only === null ? {} : { id: only } })
+    .filter(({ expiry }) => expiry !== null);
+  for (const { id, expiry } of found) {
+    const { noticeLeftMs: _, ...kept } = expiry as ExpiryRecord;
+    clusters.change({ id }, { expiry: kept });
+  }
+  return found.length;
+}
+
 const STATEMENTS: readonly (readonly [string, Statement])[] = [
   ["SELECT set_config('app.tenant_id'", (session, tenantId: string) => (session.tenantId = tenantId)],
   // Transactions are serial here, so locks do nothing.
   ['SELECT pg_advisory_xact_lock', NOTHING],
   ['SELECT id FROM clusters WHERE name = ? FOR UPDATE', NOTHING],
   ['WITH running AS', countMachines],
+  ['? AND id = coalesce(?::uuid, id)', restartNotices],
   // Only a command's response has this verdict.
   ['SELECT ? AS verdict FROM clusters', () => []],
   // No step depends on usage periods.
   ['SELECT clock_timestamp() AS now, json_build_object(', () => []],
+  ['INSERT INTO deleted_cluster_labels', NOTHING],
   // Only exports read a deleted cluster's spec.
   ['UPDATE backup_schedules s SET deleted_cluster', NOTHING],
   [

@@ -43,6 +43,8 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'upgrade.halted': 'Upgrade halted',
   'drain.blocked': 'Disruption budget blocks maintenance',
   'drain.timed_out': 'Drain timed out',
+  'cluster.expiring': 'Cluster expires soon',
+  'cluster.expiry_blocked': 'Expired cluster cannot be deleted',
   'workers.stranded': 'A leaving worker is down with its data',
   'version.support_ending': 'Support for a version is ending',
   'maintenance_window.overridden': 'Maintenance window was overridden',
@@ -56,6 +58,7 @@ const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
   'provider.lacks_capacity': 'Provider lacks capacity',
   'provider.recovered': 'Provider has recovered',
   'cluster.created': 'Cluster was created',
+  'cluster.ready': 'New cluster is ready',
   'cluster.deleted': 'Cluster was deleted',
 };
 

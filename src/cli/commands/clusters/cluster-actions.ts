@@ -14,9 +14,15 @@ import { finishOperation, type WaitFlags } from '../operations/finish-operation'
 import { durationFlag, type Session } from '../session';
 import { termsQuery, type TermFlags } from '../templates/template-views';
 
-export async function list(session: Session, flags: WatchFlags): Promise<void> {
-  const read = () => session.api.list('clusters');
-  await showList(session, { kinds: ['Cluster'], read, shape: clusterShape }, flags);
+export async function list(
+  session: Session,
+  flags: WatchFlags & { readonly selector?: string },
+): Promise<void> {
+  const { selector: labelSelector } = flags;
+  const read = () => session.api.list('clusters', { query: { labelSelector } });
+  const none = labelSelector === undefined ? {} : { none: 'No cluster matches the selector.' };
+  const shape: typeof clusterShape = (now) => ({ ...clusterShape(now), ...none });
+  await showList(session, { kinds: ['Cluster'], read, shape }, flags);
 }
 
 export async function get(session: Session, name: string, flags: WatchFlags): Promise<void> {

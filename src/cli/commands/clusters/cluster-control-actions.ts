@@ -3,9 +3,10 @@ import { clusterShape } from '../../output/shapes';
 import { confirmName, shouldAsk, type Confirmation } from '../../terminal/confirm';
 import { holdText, upgradeRunText } from './cluster-texts';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
-import { durationFlag, secondsFlag, type Session } from '../session';
+import { durationFlag, lifetimeFlag, secondsFlag, type Session } from '../session';
 import { printDryRun, refuseIfBlocked, showRisks } from './check-request';
 import { type DryRunFlags, printForeseen } from '../templates/run-change';
+import { expiryLines } from '../../output/expiry-text';
 
 export interface ReasonFlags {
   readonly reason: string;
@@ -63,6 +64,17 @@ export async function terminate(
     }),
     flags,
   );
+}
+
+export async function extend(
+  session: Session,
+  name: string,
+  { ttl }: { readonly ttl: string },
+): Promise<void> {
+  const body = { ttlSeconds: lifetimeFlag('--ttl', ttl) };
+  const cluster = await session.api.post('clusters/{cluster}:extend', { cluster: name, body });
+  const text = `${expiryLines(cluster, session.terminal.now()).join('')}\n`;
+  await printOne(session, cluster, clusterShape(session.now), () => text);
 }
 
 export const setProtection =

@@ -21,6 +21,7 @@ import { versionText } from '../../output/shapes';
 import { maintenanceLines } from '../maintenance/maintenance-actions';
 import { labelsText } from '../../output/labels';
 import { healthLines, incidentOf, verdictOf } from '../../output/verdict-text';
+import { expiryLines } from '../../output/expiry-text';
 
 export interface ClusterStatus extends Cluster {
   readonly machines: readonly ClusterMachine[];
@@ -107,6 +108,7 @@ export function detailsText(cluster: Cluster, now: number): string {
     `Worker pools: ${poolTexts.join(', ') || 'none'}`,
     `Labels: ${labelsText(labels) || 'none'}`,
     `Deletion protection: ${cluster.deletionProtection ? 'on' : 'off'}`,
+    ...expiryLines(cluster, now),
     `Created: ${relativeAge(cluster.createdAt, now)} ago`,
   ];
   return `${lines.map(plain).join('\n')}\n`;
@@ -117,6 +119,7 @@ export function clusterStatusText(status: ClusterStatus, now: number): string {
   const lines = [
     ...healthLines(status, name, now),
     ...(pause === null ? [] : [`Paused ${holdText(pause, now)}`]),
+    ...expiryLines(status, now),
     ...backupLines(status, now),
     'Conditions',
     ...conditionLines(detailsOf(status).filter(({ type }) => type !== 'Paused')),

@@ -86,6 +86,7 @@ const clusterShape = (now: number): ListShape<FleetCluster> => ({
 });
 
 interface ClusterFlags {
+  readonly selector?: string;
   readonly signal?: string;
   readonly needsAttention?: boolean;
   readonly state?: string;
@@ -107,6 +108,7 @@ export async function clusters(session: Session, flags: ClusterFlags): Promise<v
       signal,
       state,
       verdict: flags.health,
+      labelSelector: flags.selector,
       waitsFor,
       search,
       provider,

@@ -1,10 +1,11 @@
 import { usageError } from '../../cli-error';
 import { addPoolCommand, type ChangeFlags, runChange } from './run-change';
-import { countFlag, namesFlag, type Session } from '../session';
+import { countFlag, lifetimeFlag, namesFlag, type Session } from '../session';
 import { isTable, printList } from '../../output/print-result';
 import { poolSizeText } from '../clusters/cluster-texts';
 import { classPath, TEMPLATE_PATHS, type NamedInput } from '../../../domain/shared/name-inputs';
 import { versionInputs } from './in-flag-terms';
+import { parseLabels } from '../../output/labels';
 
 export async function scale(
   session: Session,
@@ -154,6 +155,8 @@ export function removePool(
 export interface CreateFlags extends ChangeFlags {
   readonly size: string;
   readonly recommended?: true;
+  readonly label?: string;
+  readonly ttl?: string;
   readonly workers?: string;
   readonly class?: string;
   readonly talos?: string;
@@ -164,9 +167,21 @@ export async function create(session: Session, name: string, flags: CreateFlags)
   const { recommended } = flags;
   const workers = flags.workers === undefined ? undefined : countFlag('--workers', flags.workers);
   const versions = { talosVersion: flags.talos, kubernetesVersion: flags.kubernetes };
-  const body = { name, size: flags.size, workers, machineClass: flags.class, recommended, ...versions };
+  const labels = flags.label === undefined ? undefined : parseLabels([flags.label]);
+  const ttlSeconds = flags.ttl === undefined ? undefined : lifetimeFlag('--ttl', flags.ttl);
+  const body = {
+    name,
+    size: flags.size,
+    workers,
+    machineClass: flags.class,
+    recommended,
+    labels,
+    ttlSeconds,
+    ...versions,
+  };
   await runChange(session, 'clusters', { body }, flags, [
     [TEMPLATE_PATHS.name, 'the name', name],
+    [TEMPLATE_PATHS.labels, '--label', labels],
     [TEMPLATE_PATHS.size, '--size', flags.size],
     ...versionInputs(flags),
     ...poolInputs('workers', flags),

@@ -1,10 +1,11 @@
 /** Cluster settings as edits of the template. The server checks the values. */
 import type { Document } from 'yaml';
-import { type Session, countFlag, namesFlag, durationFlag } from '../session';
+import { type Session, countFlag, namesFlag, durationFlag, lifetimeFlag } from '../session';
 import type { ChangeFlags } from './run-change';
 import { parseLabelChanges } from '../../output/labels';
 import { type Edit, editTemplate } from './edit-template';
 import { usageError } from '../../cli-error';
+import { printDuration } from '../../../domain/templates/read/read-seconds';
 
 export async function labels(
   session: Session,
@@ -18,6 +19,16 @@ export async function labels(
     `label ${key}`,
   ]);
   return editTemplate(session, cluster, () => edits, flags);
+}
+
+export async function ttl(
+  session: Session,
+  cluster: string,
+  length: string,
+  flags: ChangeFlags,
+): Promise<void> {
+  const value = length === 'off' ? null : printDuration(lifetimeFlag('the lifetime', length));
+  return editTemplate(session, cluster, () => [[['ttl'], value, 'the lifetime']], flags);
 }
 
 export async function backups(

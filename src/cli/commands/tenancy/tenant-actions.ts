@@ -11,9 +11,16 @@ import { printRemoval } from '../access/print-removal';
 import { roleChangeOf, type ScopeFlags } from '../identity/member-actions';
 import { quotaLine, readFirstQuota, type QuotaFlags } from '../quota/quota-actions';
 
-export async function list(session: Session, flags: { readonly deleted?: boolean }): Promise<void> {
-  const query = flags.deleted === true ? { deleted: 'true' } : {};
-  await printList(session, await session.api.list('/tenants', { query }), tenantShape(session.now));
+export async function list(
+  session: Session,
+  { deleted, selector: labelSelector }: { readonly deleted?: boolean; readonly selector?: string },
+): Promise<void> {
+  const query = { labelSelector, ...(deleted === true && { deleted: 'true' }) };
+  const none = labelSelector === undefined ? {} : { none: 'No tenant matches the selector.' };
+  await printList(session, await session.api.list('/tenants', { query }), {
+    ...tenantShape(session.now),
+    ...none,
+  });
 }
 
 interface TenantFlags {

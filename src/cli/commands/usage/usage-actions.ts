@@ -2,13 +2,14 @@ import type { Usage } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { type ListShape, printForPrograms, printList } from '../../output/print-result';
 import type { Column } from '../../output/render-table';
-import type { Session } from '../session';
+import { namesFlag, type Session } from '../session';
 
 export interface UsageFlags {
   readonly from?: string;
   readonly to?: string;
   readonly csv?: boolean;
   readonly labels?: string;
+  readonly clusterLabels?: string;
   readonly workers?: boolean;
   readonly serviceAddresses?: boolean;
   readonly totals?: boolean;
@@ -44,10 +45,11 @@ const ADDRESS_ROW: ListShape<Usage['serviceAddresses'][number]> = {
   columns: hourColumns({ title: 'ADDRESS', cell: (row) => row.address }),
 };
 
-interface Total {
+type Labelled = Pick<Usage['totals'][number], 'hours' | 'clusterLabels'>;
+
+interface Total extends Labelled {
   readonly tenant: string;
   readonly resource: string;
-  readonly hours: number;
 }
 
 const TOTAL_ROW: ListShape<Total> = {
@@ -68,11 +70,19 @@ const totalsOf = ({ totals, workerTotals, serviceAddressTotals }: Usage): Total[
     ...serviceAddressTotals.map((total) => ({ ...total, resource: 'service addresses' })),
   ].sort((a, b) => a.tenant.localeCompare(b.tenant, 'en'));
 
+function withLabelColumns<T extends Labelled>(shape: ListShape<T>, keys: string = ''): ListShape<T> {
+  const columns = namesFlag(keys).map((key): Column<T> => ({
+    title: key.toUpperCase(),
+    cell: ({ clusterLabels = {} }) => new Map(Object.entries(clusterLabels)).get(key),
+  }));
+  return { ...shape, columns: [...shape.columns, ...columns] };
+}
+
 export const report =
   (route: 'usage' | '/fleet/usage') =>
   async (session: Session, flags: UsageFlags): Promise<void> => {
     const { terminal, api, format } = session;
-    const query = { from: flags.from, to: flags.to };
+    const query = { from: flags.from, to: flags.to, clusterLabels: flags.clusterLabels };
     if (flags.labels !== undefined && flags.csv !== true) {
       throw usageError('--labels needs --csv', 'add --csv, or use -o json, which has all labels');
     }
@@ -91,15 +101,12 @@ export const report =
       return printForPrograms(session, usage);
     }
     if (flags.totals === true) {
-      await printList(session, totalsOf(usage), TOTAL_ROW);
+      await printList(session, totalsOf(usage), withLabelColumns(TOTAL_ROW, flags.clusterLabels));
       terminal.err(`From ${usage.from} to ${usage.to}\n`);
       return;
     }
-    const print = async <T extends { hours: number }>(
-      rows: readonly T[],
-      shape: ListShape<T>,
-    ): Promise<void> => {
-      await printList(session, rows, shape);
+    const print = async <T extends Labelled>(rows: readonly T[], shape: ListShape<T>): Promise<void> => {
+      await printList(session, rows, withLabelColumns(shape, flags.clusterLabels));
       const hours = rows.reduce((sum, row) => sum + row.hours, 0);
       terminal.err(`${hours.toFixed(2)} hours from ${usage.from} to ${usage.to}\n`);
     };

@@ -15,11 +15,14 @@ import { suggestVersion, type VersionKey } from './suggest-version';
 import type { TemplateContext } from '../template-context';
 import { CLUSTER_FIELDS } from '../template-fields';
 import type { ManifestSpec } from '../../manifest/manifest-spec';
+import { TTL_SECONDS } from '../../shared/cluster-expiry';
+import { TYPED_UNITS } from '../../shared/parse-duration';
 
 export interface ClusterDocument extends Metadata, Overrides {
   readonly name: string;
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
+  readonly ttlSeconds?: number;
   readonly features: ClusterFeatures;
   readonly explicitBackupInterval?: true;
   readonly upgradeOrder?: ClusterSpec['upgradeOrder'];
@@ -49,6 +52,7 @@ export function readCluster(spot: Spot, context: TemplateContext): ClusterDocume
     talosVersion: talosVersion ?? '',
     kubernetesVersion: kubernetesVersion ?? '',
     ...readMetadata(fields),
+    ...readTtl(fields),
     ...readOverrides(fields),
     ...readFeatures(fields, talosVersion, context),
     ...readUpgradeOrder(fields),
@@ -57,6 +61,11 @@ export function readCluster(spot: Spot, context: TemplateContext): ClusterDocume
     manifests: kubernetes === undefined ? [] : readManifests(kubernetes, context),
     healthChecks: kubernetes === undefined ? [] : readHealthChecks(kubernetes, context),
   };
+}
+
+function readTtl(fields: Fields): Pick<ClusterDocument, 'ttlSeconds'> {
+  const seconds = readSeconds(fields, 'ttl', { ...TTL_SECONDS, default: 0, units: TYPED_UNITS });
+  return seconds === 0 ? {} : { ttlSeconds: Math.round(seconds) };
 }
 
 export function readName(fields: Fields, remedy: string): string | undefined {

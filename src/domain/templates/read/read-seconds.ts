@@ -8,6 +8,8 @@ export interface SecondsBounds {
   readonly default: number;
   /** Allows 0, meaning off, although it is below `min`. */
   readonly zeroIsOff?: boolean;
+  /** Defaults to Go's units, which lack days. */
+  readonly units?: typeof TYPED_UNITS;
 }
 
 export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds): number {
@@ -15,7 +17,7 @@ export function readSeconds(fields: Fields, key: string, bounds: SecondsBounds):
   if (written === undefined) {
     return bounds.default;
   }
-  const seconds = parseDuration(written);
+  const seconds = parseDuration(written, bounds.units);
   const range = `${printInterval(bounds.min)} to ${printSeconds(bounds.max)}`;
   const orOff = bounds.zeroIsOff === true ? ', or 0 to disable it' : '';
   if (seconds === undefined) {

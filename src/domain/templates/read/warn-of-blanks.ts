@@ -15,6 +15,7 @@ const MEANINGS: Readonly<Record<string, string | null>> = {
   'backupConfiguration.interval': FEATURES.backupIntervalSeconds.whenBlank,
   upgradeOrder: 'the order is normal',
   maintenanceWindow: 'there is no window, and maintenance may start at any time',
+  ttl: 'the cluster does not expire',
   days: 'the window opens every day',
   duration: 'the window lasts 4h',
   excludedDates: 'no date is excluded',

@@ -113,6 +113,7 @@ export function writeClusterStatus(database: Database, lease: Lease, status: Sta
           conditions = it -> 'conditions', explain = it -> 'explain', stuck = it -> 'stuck',
           verdict = it -> 'verdict', change_report = it -> 'changeReport', running_versions = it -> 'runningVersions',
           settled_changes = (it -> 'settledChanges')::int, reached_talos = it ->> 'reachedTalos',
+          awaits_ready = CASE WHEN (it -> 'isFirstReady')::boolean THEN NULL ELSE awaits_ready END,
           proven_talos = it ->> 'provenTalos', updated_at = now(), version = version + 1
       FROM given WHERE c.id = ${lease.id}::uuid
       RETURNING c.tenant_id, c.id, it

@@ -1,6 +1,7 @@
 /** Ends all leases, sessions and cached state of records that are older than the machines, and holds every cluster. */
 import { RECOVERED } from '../../../domain/planner/backups/platform-recovery';
 import { CONSENT_VALID_MS } from '../../../domain/machines/confirm-identity';
+import { RESTART_NOTICES } from '../../../database/statements/restart-notices';
 
 /** Runs one statement in the caller's transaction. */
 export type Execute = (statement: string, values: readonly string[]) => Promise<unknown>;
@@ -51,6 +52,8 @@ const statementsOf = (step: bigint): readonly string[] => [
   `DELETE FROM backup_downloads`,
   `UPDATE support_sessions SET ended_at = now(), ended_by = 'restore' WHERE ended_at IS NULL`,
   `UPDATE clusters SET recovery = jsonb_build_object('at', now(), 'backupAt', $1::text)`,
+  // A lifetime may have been extended or removed since the last record.
+  RESTART_NOTICES,
   // The backup may be of a cluster that was on hold after an earlier restore.
   `UPDATE clusters SET conditions = jsonb_path_query_array(conditions, '$[*] ? (@.type != "${RECOVERED}")')`,
   `UPDATE clusters SET restore = restore || '{"mayHaveEnded": true}' WHERE restore IS NOT NULL`,

@@ -1,10 +1,9 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { refuseOtherVersion } from '../../../platform/http/if-match';
 import { OperationRepository, type OperationRow } from '../../operations/operation.repository';
-import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { BackupAvailability } from '../backup-availability';
+import { ClusterDeletions } from '../cluster-deletions';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseDeletion } from '../evaluate-cluster-actions';
@@ -34,8 +33,7 @@ export class DeleteClusterHandler implements ICommandHandler<DeleteCluster> {
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
     private readonly repository: OperationRepository,
-    private readonly audit: AuditLog,
-    private readonly backups: BackupAvailability,
+    private readonly deletions: ClusterDeletions,
   ) {}
 
   async execute({ invocation, name, terms }: DeleteCluster): Promise<OperationRow> {
@@ -49,12 +47,7 @@ export class DeleteClusterHandler implements ICommandHandler<DeleteCluster> {
       }
       refuse(refuseDeletion(cluster));
       refuseOtherVersion(etag, cluster.version);
-      await this.backups.admitDeletion(cluster, allowUnprotected);
-      const marked = await this.clusters.requestDelete(tx, cluster.id, new Date());
-      const operation = await this.operations.start(tx, marked, 'delete', invocation.actor);
-      const detail = { operation: operation.id, ...(allowUnprotected && { allowUnprotected }) };
-      await this.audit.allowed(tx, invocation, 'cluster.delete', `cluster/${name}`, detail);
-      return operation;
+      return this.deletions.start(tx, invocation, cluster, allowUnprotected);
     });
   }
 }

@@ -5,9 +5,8 @@ import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
-import { refuse } from '../evaluate-cluster-actions';
+import { refuse, refuseProtection } from '../evaluate-cluster-actions';
 import { existing } from '../existing-cluster';
-import { refuseWhileDeleting } from '../../../domain/clusters/refuse-maintenance';
 
 export class SetDeletionProtection extends Command<ClusterRow> {
   constructor(
@@ -34,7 +33,7 @@ export class SetDeletionProtectionHandler implements ICommandHandler<SetDeletion
       if (cluster.deletionProtection === isProtected) {
         return this.clusters.withCurrentVerdict(tx, cluster);
       }
-      refuse(refuseWhileDeleting(cluster));
+      refuse(refuseProtection(cluster));
       const row = await this.clusters.setDeletionProtection(tx, cluster.id, isProtected);
       await this.operations.announce(tx, cluster.id);
       const action = isProtected ? 'cluster.protect' : 'cluster.unprotect';

@@ -44,6 +44,7 @@ import { refuseStalePreview } from '../preview-token';
 import { RestoreAdmission } from '../restore-admission';
 import type { SyncPlan } from '../sync-plan';
 import { takesConfigFixes } from '../../../domain/templates/config-features';
+import { lifetimeAfterSync } from '../../../domain/clusters/lifetime';
 
 export interface SyncedTemplate {
   readonly operation: OperationRow;
@@ -138,6 +139,10 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     if (plan.spec.upgradeOrder !== undefined && plan.spec.upgradeOrder !== plan.existing?.spec.upgradeOrder) {
       await this.otherReleases.refuse('a cluster cannot get an upgrade order');
     }
+    // Any change through a server of 0.8.0 would drop the lifetime.
+    if (plan.spec.ttlSeconds !== undefined && plan.spec.ttlSeconds !== plan.existing?.spec.ttlSeconds) {
+      await this.otherReleases.refuse('a cluster cannot get a lifetime');
+    }
     if (platform?.isReset === true && plan.existing !== undefined) {
       await this.resets.admit(tx, plan.existing, plan);
     }
@@ -178,6 +183,8 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       writers: writersAfter(plan, terms, writerOf(invocation, compiled.source)),
       embeddedDiscovery,
       deletionProtection: protectionAfterSync(existing, spec),
+      lifetime: lifetimeAfterSync(existing, spec, new Date()),
+      awaitsReady: existing === undefined,
       sets: listMachineSets(spec),
       removeFirst: compiled.source.removeFirst,
       patches: listTenantPatches(spec),
@@ -216,6 +223,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
       generation: cluster.generation,
       changed: plan.changes.map((change) => change.path),
       operation: operation.id,
+      ...(write.lifetime?.expiresAt && { expiresAt: write.lifetime.expiresAt.toISOString() }),
       ...(effects.length > 0 && { accepted: kindsOfEffects(effects) }),
       ...(source && { backup: source.id, source: source.clusterName, sourceId: source.clusterId }),
     });

@@ -41,7 +41,7 @@ export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
   ) {}
 
   async execute({ tenantId, order }: DraftTemplate): Promise<TemplateSource> {
-    const { name, size } = order;
+    const { name, size, labels, ttlSeconds } = order;
     if ((await this.work.run(tenantId, (tx) => this.clusters.find(tx, name))) !== undefined) {
       throw new DomainError('already-exists', 'CLUSTER_NAME_TAKEN', `cluster ${name} already exists`);
     }
@@ -56,7 +56,7 @@ export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
     const pool = machineClass === undefined ? undefined : { name: 'workers', machineClass, size: workers };
     const extras = order.recommended ? this.recommended(order, versions) : {};
     return {
-      template: starterTemplate({ name, size, provider, pool, ...versions, ...extras }),
+      template: starterTemplate({ name, size, provider, pool, labels, ttlSeconds, ...versions, ...extras }),
       files: {},
       fileName: `template of ${name}`,
     };

@@ -136,6 +136,16 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The cluster is protected from deletion',
     help: 'To delete it, first run: quorate cluster unprotect NAME.',
   },
+  CLUSTER_EXPIRES: {
+    status: 409,
+    title: 'The cluster has a lifetime',
+    help: 'To protect it, first run: quorate cluster set ttl NAME off.',
+  },
+  NO_LIFETIME: {
+    status: 409,
+    title: 'The cluster does not expire',
+    help: 'To give it a lifetime, run: quorate cluster set ttl NAME DURATION.',
+  },
   BACKUP_REQUIRED: {
     status: 409,
     title: 'The cluster has no backup',

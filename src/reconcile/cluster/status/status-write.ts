@@ -20,6 +20,7 @@ import type { HeldPeriod, StoredVerdict } from '../../../domain/planner/model/ve
 import { announceRenewal, RENEWAL_ANNOUNCED } from '../../../domain/maintenance/planned-renewal';
 import { normal } from '../step-events';
 import type { EventDraft } from '../../../domain/shared/event-draft';
+import { CLUSTER_READY } from '../../../domain/notifications/notification-table';
 
 export function statusWrite(
   { rows, snapshot }: ObservedCluster,
@@ -42,6 +43,8 @@ export function statusWrite(
   const changeReport = reportChange({ ...plan, snapshot, platformConfigId, conditions, verdict, describe });
   const { explain, stuck } = plan;
   const records = { conditions, explain, stuck, verdict, changeReport, runningVersions: running };
+  const isFirstReady = cluster.awaitsReady === true && plan.state === 'Ready';
+  const firstReady = isFirstReady ? [normal(CLUSTER_READY, 'the new cluster is ready')] : [];
   const isUnchanged =
     Object.entries(records).every(([key, value]) =>
       isDeepStrictEqual(value, cluster[key as keyof typeof records]),
@@ -52,7 +55,7 @@ export function statusWrite(
     cluster.state === plan.state &&
     cluster.observedGeneration === cluster.generation &&
     cluster.observedPlatformConfigId === cluster.platformConfigId &&
-    operations.length + machines.put.length + machines.remove.length === 0;
+    firstReady.length + operations.length + machines.put.length + machines.remove.length === 0;
   if (isUnchanged) {
     return undefined;
   }
@@ -64,9 +67,10 @@ export function statusWrite(
     settledChanges,
     reachedTalos,
     provenTalos,
+    isFirstReady,
     machines,
     operations,
-    events: [...events(cluster, plan, conditions), ...alerts],
+    events: [...events(cluster, plan, conditions), ...alerts, ...firstReady],
   };
 }
 
