@@ -280,6 +280,17 @@ describe('labels', () => {
     ]).toEqual(['l-c', 'globex', '', 'acme']);
   });
 
+  test("a guest cannot probe its tenant's labels with a selector", async () => {
+    const body = { name: 'visitor', role: 'guest' };
+    const created = await api.send('POST', 'tenants/acme/tokens', {
+      token: await api.token('acme', 'admin'),
+      body,
+    });
+    expect((await api.send('GET', 'tenants?labelSelector=plan', { token: created.body.token })).status).toBe(
+      403,
+    );
+  });
+
   test('usage is split by the requested labels, also of clusters that this release or 0.8.0 has deleted', async () => {
     await api.sql.query(
       `INSERT INTO usage_periods SELECT id, tenant_id, name, 'xs', '2026-03-01', '2026-03-02' FROM clusters WHERE name LIKE 'l-%'`,

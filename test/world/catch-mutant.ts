@@ -8,6 +8,7 @@ import { REGRESSION_SCENARIOS } from './regression-scenarios';
 import type { Result } from './report';
 import { BAD_CONFIG, BLOCKED_NODES } from './rollouts/rollout-scenarios';
 import { Simulation, type NamedScenario, type Scenario } from './scenario';
+import { expiryAfter } from './expiry/expiry-scenarios';
 
 /** Mutants that show that a particular invariant can fail. Any invariant may catch the others. */
 export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
@@ -44,6 +45,9 @@ export const CAUGHT_BY: Partial<Record<Mutant, string>> = {
   oldKeyDroppedAtOnce: 'acceptsRecentTokens',
   keysNeverOverlap: 'serversAcceptEachOther',
   restoreAlwaysAdvised: 'advisesNoRestoreWhileServing',
+  expiryIgnoresHolds: 'expiresRightly',
+  expiryWithoutBackup: 'expiresRightly',
+  expiryTrustsClock: 'expiresRightly',
   changeAlwaysBlamed: 'oneTenantHaltsNobody',
   tenantAlwaysBlamed: 'haltsInFirstStage',
 };
@@ -56,6 +60,9 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
   oldMachineLeavesAtOnce: FAILING_UPGRADE.scenario,
   changeAlwaysBlamed: BLOCKED_NODES.scenario,
   tenantAlwaysBlamed: BAD_CONFIG.scenario,
+  expiryIgnoresHolds: expiryAfter('longPause'),
+  expiryWithoutBackup: expiryAfter('nothing'),
+  expiryTrustsClock: expiryAfter('clockForward'),
   requestedRebootUnchecked: 'repairAfterFault',
   requestedPowerCycleUnchecked: 'repairAfterFault',
   powerCycleNeverWithdrawn: 'faultAfterPowerCycleOrder',

@@ -23,6 +23,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   RotateCa: ['rotateCa', 'rotateIdentity', 'rotateKeys'],
   DeleteCluster: ['delete'],
   TerminateCluster: ['delete'],
+  ExtendCluster: ['expire'],
   SetClusterPause: ['pause'],
   FreezePlatform: ['freeze'],
   UnfreezePlatform: ['freeze'],

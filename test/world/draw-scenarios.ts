@@ -6,6 +6,7 @@ import { drawAftermath } from './outcomes/later-commands';
 import { PARTIAL_FAULTS, type PartialFault } from './partial-faults';
 import type { NamedScenario, Scenario } from './scenario';
 import { SeededRandom } from './universe/seeded-random';
+import { withExpiry } from './expiry/draw-expiry';
 
 const MINUTE = 60_000;
 const FIRST_SIZES = ['xs', 'm', 'm', 'xl'] as const;
@@ -314,6 +315,7 @@ export function drawScenarios(
     spoiled = false,
     converted = false,
     aged = false,
+    expiring = false,
   } = {},
 ): NamedScenario[] {
   return Array.from({ length: count }, (_, index) => {
@@ -340,7 +342,7 @@ export function drawScenarios(
       scenario = withPatch(scenario);
     }
     scenario = withOverload(withBadChange(withStaffRetry(scenario), spoiled));
-    scenario = withGivingUp(withConversion(scenario, converted));
+    scenario = withExpiry(withGivingUp(withConversion(scenario, converted)), expiring);
     return { name: `seed ${seed}`, scenario: withLeaderCrash(withOldMachines(scenario, aged)) };
   });
 }

@@ -39,6 +39,7 @@ import {
 } from './outcomes/giving-up';
 import { blockControlPlaneNodes, fillEtcd } from './rollouts/tenant-faults';
 import { ageControlPlane } from './lifetimes/age-control-plane';
+import { expire } from './expiry/expire';
 
 type Happening = (simulation: IncidentTarget, luck: number) => void | Promise<void>;
 
@@ -126,6 +127,7 @@ const EPISODES = {
   fullQueue,
   patchByReplacement,
   ageControlPlane: toCluster(ageControlPlane),
+  expire: toCluster(expire),
   badRelease: toCluster(syncBadRelease),
   badPatch: toCluster(syncBadPatch),
   leaderRelease: toCluster(syncLeaderRelease),

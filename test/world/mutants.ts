@@ -58,6 +58,7 @@ import * as signingKey from '../../src/domain/planner/observe/changes/observe-si
 import * as keyDocuments from '../../src/domain/machine-config/render/key-documents';
 import * as blame from '../../src/domain/planner/observe/changes/blame';
 import * as lag from '../../src/domain/shared/worker-lags';
+import { EXPIRY_MUTANTS } from './expiry/expiry-mutants';
 
 interface Change {
   readonly module: object;
@@ -396,6 +397,7 @@ export const MUTANTS = {
   keysNeverOverlap: [{ module: keyDocuments, by: { withKeyDocuments: (documents: unknown) => documents } }],
   changeAlwaysBlamed: [{ module: blame, by: { findCause: () => ({ cause: 'mutant', blame: 'change' }) } }],
   tenantAlwaysBlamed: [{ module: blame, by: { blameOf: () => 'tenant' } }],
+  ...EXPIRY_MUTANTS,
   secondBootstrap: [
     {
       module: bootstrap,

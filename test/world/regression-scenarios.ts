@@ -16,6 +16,7 @@ import { ROLLOUT_REGRESSIONS } from './regressions/rollout-regressions';
 import { REPAIR_REGRESSIONS } from './regressions/repair-regressions';
 import { STAGED_ROLLOUT_SCENARIOS } from './rollouts/rollout-scenarios';
 import { BROKEN_MEMBER_SCENARIOS } from './outcomes/broken-member-scenarios';
+import { EXPIRY_SCENARIOS } from './expiry/expiry-scenarios';
 
 export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...[...ROLLOUT_REGRESSIONS, ...REPAIR_REGRESSIONS, ...RECOVERY_REGRESSIONS].flatMap(({ name, scenarios }) =>
@@ -29,6 +30,7 @@ export const REGRESSION_SCENARIOS: readonly NamedScenario[] = [
   ...PLACEMENT_SCENARIOS,
   ...DEPARTURE_SCENARIOS,
   ...KEY_SCENARIOS,
+  ...EXPIRY_SCENARIOS,
   ...OUTCOME_SCENARIOS,
   ...NEVER_FIXED_SCENARIOS,
   ...BROKEN_MEMBER_SCENARIOS,

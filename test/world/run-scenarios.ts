@@ -14,7 +14,7 @@ import { ALL_REPLACEMENT_SCENARIOS } from './replacements/replacement-scenarios'
 import { drawRollouts } from './rollouts/draw-rollouts';
 import { IDLE_SCENARIOS } from './lifetimes/idle-scenarios';
 
-const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--aged] [--idle] [--rollouts] [--replacements] [--bundles] [--json]
+const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] [--mutants] [--course JSON] [--all] [--autoscaled] [--moved] [--rotated] [--data-disks] [--departures] [--patched] [--spoiled] [--converted] [--aged] [--expiring] [--idle] [--rollouts] [--replacements] [--bundles] [--json]
 
   --seed       the first seed; default: the regression scenarios, then seeds from 1
   --histories  number of runs (default: 1 with --seed, else 300)
@@ -30,6 +30,7 @@ const USAGE = `npm run test:world -- [--seed N] [--histories M] [--mutant NAME] 
   --patched    give every drawn run an upgrade by replacement, not only some
   --converted  give every drawn run a conversion to hidden nodes, not only some
   --aged       give every drawn run a control plane that is due for its renewal, not only some
+  --expiring   give every drawn run a cluster with a lifetime, not only some
   --idle       instead, run the scenarios in which nobody touches the clusters for months
   --rollouts   instead, draw runs with a staged rollout of a config, a patch or versions over two tenants
   --spoiled    give every drawn run a bad release or a bad patch, not only some
@@ -61,6 +62,7 @@ export async function main(words: readonly string[]): Promise<number> {
       spoiled: { type: 'boolean' },
       converted: { type: 'boolean' },
       aged: { type: 'boolean' },
+      expiring: { type: 'boolean' },
       idle: { type: 'boolean' },
       rollouts: { type: 'boolean' },
       replacements: { type: 'boolean' },

@@ -94,6 +94,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'leaderRelease',
   'leaderPatch',
   'ageControlPlane',
+  'expire',
 ];
 /** How often people look at what Quorate advises, once the faults have ended. */
 const ADVICE_EVERY_MS = 20 * MINUTE;

@@ -28,6 +28,7 @@ function overviewForGuests<Row extends ClusterOverview>(row: Row): Row {
     conditions: [],
     verdict: row.verdict && verdictForGuests(row.verdict),
     backup: null,
+    expiry: null,
     pause: null,
     upgradeHold: null,
     restore: null,

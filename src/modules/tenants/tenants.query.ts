@@ -11,6 +11,7 @@ import {
   type TenantRow,
 } from '../access/tenant.repository';
 import { TokenRepository } from '../tenancy/token.repository';
+import { isGuest } from '../../domain/access/roles';
 
 export interface ListedTenant extends TenantRow {
   /** Only for callers who may view the fleet. */
@@ -46,6 +47,9 @@ export class ListTenantsHandler implements IQueryHandler<ListTenants> {
         ...found,
         items: found.items.map((one) => ({ ...one, clusters: counts.get(one.id) ?? NO_CLUSTERS })),
       };
+    }
+    if (isGuest(principal.role) && input.labelSelector !== undefined) {
+      throw new DomainError('forbidden', 'FORBIDDEN', "a guest may not read its tenant's labels");
     }
     return this.tenants.list(page, { ...input, name: principal.tenantName });
   }

@@ -49,6 +49,10 @@ import {
   CancelRestore,
   CancelRestoreHandler,
 } from '../../../src/modules/clusters/commands/cancel-restore.command';
+import {
+  ExtendCluster,
+  ExtendClusterHandler,
+} from '../../../src/modules/clusters/commands/extend-cluster.command';
 
 const WORKERS = { name: 'workers', role: 'worker', patches: [], labels: {}, annotations: {} } as const;
 
@@ -166,6 +170,13 @@ export class Orders {
     return this.on(tenant, name, async (tx, cluster) => {
       const marked = await this.clusters.requestDelete(tx, cluster.id, new Date());
       await this.operations.start(tx, marked, 'delete', 'tenant');
+    });
+  }
+
+  extend(tenant: Tenant, name: string, seconds: number, onAccepted: () => void): Promise<void> {
+    return this.send(tenant, name, 'tenant', 'extend', async (invocation) => {
+      await this.handlers.get(ExtendClusterHandler).execute(new ExtendCluster(invocation, name, seconds));
+      onAccepted();
     });
   }
 
