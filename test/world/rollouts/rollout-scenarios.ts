@@ -28,4 +28,17 @@ export const STAGED_ROLLOUT_SCENARIOS: readonly NamedScenario[] = [
   BLOCKED_NODES,
   troubled('patch', 'fillEtcd', 5_000),
   troubled('versions', 'badPatch', 5_000),
+  {
+    name: 'a canary whose server is suspended before the config with kube-proxy is not done',
+    scenario: {
+      seed: 187,
+      lagMs: 30_000,
+      clusters: [CANARY, CANARY, CANARY],
+      incidents: [
+        { at: 496_203, kind: 'freezes', luck: 0.6488244922365993 },
+        { at: 526_620, kind: 'deaths', luck: 0.3258051231969148 },
+      ],
+      rollout: { kind: 'patch' },
+    },
+  },
 ];

@@ -87,7 +87,7 @@ export const pollsRemoval = (snapshot: ClusterSnapshot, { type, target }: Cluste
   leavingMembers(snapshot).some(({ hostname }) => hostname === target);
 
 /** Talos renders the bootstrap manifests from the config, so they wait with a halted rollout of that, or of Kubernetes. */
-const areManifestsHeld = (conditions: readonly ConditionDraft[]): boolean =>
+export const areManifestsHeld = (conditions: readonly ConditionDraft[]): boolean =>
   hasStopped(conditions, 'KubernetesUpToDate') ||
   conditions.some(({ reason }) => CONFIG_HALTS.includes(reason));
 

@@ -5,6 +5,7 @@ import type { Change } from '../../model/change-report';
 import { findCause } from '../../observe/changes/blame';
 import { isStoppedByKill } from '../../observe/health/observe-controllers';
 import type { VersionPart } from '../../../versions/resolve-versions';
+import { areManifestsHeld } from '../cluster-state';
 import { HALTS, STOPS, TALOS_STOPS, UPGRADES } from '../condition-queries';
 import { isGivenUp, isHeldUpByTenant, stuckMachines, unmet, type ReportedStatus } from './reported-status';
 
@@ -53,8 +54,13 @@ function reportStop(
   return { progress: 'failed', message, fault: { ...findCause(status.snapshot, { kind, failed }), message } };
 }
 
-function reportProgress({ state, describe }: ReportedStatus, unfinished: readonly Condition[]): Progress {
-  const [next] = unfinished;
+function reportProgress(status: ReportedStatus, unfinished: readonly Condition[]): Progress {
+  const { state, describe, conditions } = status;
+  // kube-proxy and CoreDNS are the last part of an upgrade, and follow the conditions of the machines.
+  const manifests = unmet(status, ['BootstrapManifestsUpToDate']).filter(
+    ({ reason }) => reason === 'Outdated' && !areManifestsHeld(conditions),
+  );
+  const [next] = [...unfinished, ...manifests];
   if (next === undefined) {
     return { progress: state === 'Ready' || state === 'Scaling' ? 'done' : 'applying', message: '' };
   }
