@@ -95,7 +95,8 @@ profiles=$(value_of COMPOSE_PROFILES)
 profiles=$(printf '%s' "$profiles" | tr -d ' ')
 case ,$profiles, in *,proxmox,*) ;; *) profiles=${profiles:+$profiles,}proxmox ;; esac
 copy_env_without 'PROXMOX_[A-Z0-9_]*|COMPOSE_PROFILES' .env.proxmox
-printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings" >>.env.proxmox
+# They are sorted, so that a run without a change leaves the file as it is.
+printf 'COMPOSE_PROFILES=%s\n%s\n' "$profiles" "$settings" | LC_ALL=C sort >>.env.proxmox
 mv .env.proxmox .env
 
 # The seed creates the provider workers, with a join token that does not expire.

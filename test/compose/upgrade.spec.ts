@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '../e2e/support/installation';
 import { Checkout, SETTLE_MS } from './support/checkout';
 import { secondsRefused } from './support/refusals';
-import { commandsOf, HOST, ROOT, WAIT_MS } from './support/shell';
+import { commandsOf, HOST, WAIT_MS } from './support/shell';
 import { Site } from './support/site';
 
 jest.setTimeout(2 * WAIT_MS);
@@ -27,8 +27,9 @@ const site = new Site(DISCOVERY_URL);
 
 afterAll(() => Promise.all([site.stop(), host.removeAll()]));
 
+/** Runs the CLI of the release that is serving. */
 const quorate = (token: string, args: string): Promise<string> =>
-  host.run(`node ${ROOT}/bin/quorate.mjs ${args}`, {
+  host.run(`docker compose exec -T -e QUORATE_ENDPOINT -e QUORATE_TOKEN api node bin/quorate.mjs ${args}`, {
     QUORATE_ENDPOINT: 'http://127.0.0.1:8080',
     QUORATE_TOKEN: token,
   });
@@ -79,7 +80,7 @@ test('upgrades in place with the same ports, and its cluster keeps its config an
   const refused = await secondsRefused(await endpointHost(), () => host.run(UPGRADE));
   print(`The upgrade from ${LAST_RELEASE} refused connections to a linked control plane for ${refused} s`);
   await host.waitForDoctor();
-  await quorate(token, 'cluster kubeconfig old --file kubeconfig');
+  await quorate(token, 'cluster kubeconfig old > kubeconfig');
   await until('kubectl works', SETTLE_MS, () =>
     host.run('kubectl --kubeconfig kubeconfig --request-timeout 10s get namespaces'),
   );
