@@ -68,7 +68,7 @@ type ContentOf<Response> = Response extends Json<infer Content> ? Content : unde
 type Answer<Operation, Status> = Operation extends { responses: infer Responses }
   ? ContentOf<Responses[Status & keyof Responses]>
   : never;
-type Success<M extends Method, R extends keyof Routes> = Answer<Routes[R][M], 200 | 201 | 202 | 204>;
+type Success<M extends Method, R extends keyof Routes> = Answer<Routes[R][M], 200 | 201 | 202 | 204 | '2XX'>;
 type Previews = components['schemas']['Foreseen' | 'SyncPreview'];
 
 export type Result<M extends Method, R extends keyof Routes> = R extends DryRunRoute

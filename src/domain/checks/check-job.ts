@@ -21,7 +21,7 @@ export const NodeName = z.string().regex(/^[a-z\d][a-z\d.-]{0,252}$/);
 export const CheckImage = z
   .string()
   .regex(
-    /^[\w[][\w.:/@[\]-]{0,511}$/,
+    /^[\w\x5b][\w.:/@\x5b\x5d-]{0,511}$/,
     'must be an image reference, such as registry.example.com/busybox:1.36',
   );
 export const CheckTimeout = z.int().min(30).max(1800);

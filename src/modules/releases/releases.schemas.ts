@@ -10,6 +10,7 @@ import { SHIPPED_RELEASES } from '../../domain/versions/shipped-releases';
 import { PathName, Time } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { VersionText } from './version-text';
+import { lineOf } from '../../platform/http/line.schemas';
 
 const Withdrawn = z.strictObject({
   reason: z.string(),
@@ -82,11 +83,9 @@ export const listReleases = declareRoute({
 });
 
 const ReleaseParams = z.strictObject({ version: PathName });
-export const Reason = z
-  .string()
+export const Reason = lineOf('must not contain control characters')
   .min(1)
   .max(300)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
   .describe('Shown to tenants after "was withdrawn:".');
 
 export const withdrawRelease = declareRoute({

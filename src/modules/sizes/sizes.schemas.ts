@@ -4,6 +4,7 @@ import { BUILT_IN_TIERS, hasResources, type StoredTier } from '../../domain/size
 import { Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import type { SizeUse } from './size.repository';
+import { lineOf } from '../../platform/http/line.schemas';
 
 const gibibytes = (min: number, max: number) => {
   const range = `must be between ${min} and ${max} GiB`;
@@ -21,12 +22,7 @@ const fields = {
   memoryBytes: gibibytes(2, 1024),
   diskBytes: gibibytes(10, 4096),
   etcdQuotaBytes: gibibytes(2, 8),
-  description: z
-    .string()
-    .trim()
-    .max(200)
-    .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must be one line')
-    .describe('Shown to tenants.'),
+  description: lineOf('must be one line', z.string().trim()).max(200).describe('Shown to tenants.'),
 };
 
 const SizeBody = z

@@ -8,11 +8,9 @@ import type { ListedTenant } from './tenants.query';
 import { CreatedInvitationView, InvitationTerms } from '../invitations/invitations.schemas';
 import { LabelSelectorQuery, labelsOf, LabelsView, LabelValue } from '../../platform/http/labels.schemas';
 import { FirstQuota } from '../quota/quota.schemas';
+import { lineOf } from '../../platform/http/line.schemas';
 
-const Line = z
-  .string()
-  .min(1)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters');
+const Line = lineOf('must not contain control characters').min(1);
 const DisplayName = Line.max(200);
 const Reason = Line.max(300);
 const ExportPolicy = z

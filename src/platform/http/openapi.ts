@@ -78,8 +78,14 @@ function responses(route: RouteDeclaration, schemas: SchemaRegistry, problem: Js
       ? {}
       : { content: { [contentType]: { schema: schemas.refer(schema, 'output') } } }),
   });
+  // Generators type a call by its lowest status. A dry run's 200 must not hide the 202 of the request itself.
+  const others = Object.entries(alternatives).map(([code, schema]) =>
+    status === 202 && code === '200'
+      ? ['2XX', { ...described(schema), description: 'The result of a dry run, with the status 200.' }]
+      : [code, described(schema)],
+  );
   return {
-    ...Object.fromEntries(Object.entries(alternatives).map(([code, schema]) => [code, described(schema)])),
+    ...(Object.fromEntries(others) as Json),
     [status]: described(response),
     default: { description: 'Refused.', content: { 'application/problem+json': { schema: problem } } },
   };
@@ -122,8 +128,20 @@ function partParameters(where: 'path' | 'query', schema: z.ZodObject | undefined
 }
 
 function toJson(schema: z.ZodType, io: 'input' | 'output'): Json {
-  const { $schema: _dialect, ...json } = z.toJSONSchema(schema, { io, unrepresentable: 'any' }) as Json;
+  const options = { io, unrepresentable: 'any', override: dropFormatPattern } as const;
+  const { $schema: _dialect, ...json } = z.toJSONSchema(schema, options) as Json;
   return json;
+}
+
+/** Generated clients turn these formats into objects, which a pattern for their text then refuses. */
+function dropFormatPattern({
+  jsonSchema,
+}: {
+  readonly jsonSchema: { format?: string; pattern?: string };
+}): void {
+  if (['date-time', 'date', 'uuid'].includes(jsonSchema.format ?? '')) {
+    delete jsonSchema.pattern;
+  }
 }
 
 /** Schemas with an id become components; each is written once. */

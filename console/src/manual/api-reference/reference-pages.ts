@@ -97,9 +97,10 @@ function parametersOf({ parameters }: Endpoint, where: 'query' | 'header'): Fiel
 
 function responsesOf(endpoint: Endpoint): string[] {
   return successesOf(endpoint).flatMap(([status, { content = {} }]) => {
+    const label = status === '2XX' ? '200, for a dry run' : status;
     const [mediaType, { schema = {} } = {}] = Object.entries(content)[0] ?? [];
     const what = mediaType === 'application/json' ? typeOf(schema) : (mediaType ?? 'no body');
-    return [`**Response ${status}:** ${what}`, tableOf('Response field', fieldsOf(schema), false)];
+    return [`**Response ${label}:** ${what}`, tableOf('Response field', fieldsOf(schema), false)];
   });
 }
 

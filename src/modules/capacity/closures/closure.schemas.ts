@@ -3,12 +3,13 @@ import { Count, Name } from '../../../platform/http/names';
 import { declareRoute } from '../../../platform/http/route';
 import { DryRun } from '../../clusters/dry-run.schemas';
 import { Reason } from '../../../platform/http/reason.schemas';
+import { lineOf } from '../../../platform/http/line.schemas';
 
 const MAX_PROVIDERS = 50;
 
-const FailureDomain = z
-  .string()
-  .regex(/^\P{Cc}{1,63}$/u, 'must be 1 to 63 characters, without control characters')
+const FailureDomain = lineOf('must not contain control characters')
+  .min(1)
+  .max(63)
   .describe('As the providers report it, such as the name of a Proxmox host.');
 
 const Providers = z.array(Name).min(1).max(MAX_PROVIDERS).describe('Providers of the platform.');
