@@ -134,6 +134,7 @@ export class ApiClient {
   constructor(
     private readonly clock: Clock,
     private readonly resolve: () => Promise<Target>,
+    private readonly isPatient = false,
   ) {}
 
   /** A client for a server that has no saved context yet. */
@@ -144,6 +145,11 @@ export class ApiClient {
   /** A client with the same server and token, whose routes are those of another tenant. */
   forTenant(tenant: string): ApiClient {
     return new ApiClient(this.clock, async () => ({ ...(await this.configured()), tenant }));
+  }
+
+  /** A client for many requests in a row, which waits when it reaches the rate limit. */
+  withPatience(): ApiClient {
+    return new ApiClient(this.clock, () => this.configured(), true);
   }
 
   /** Resolved on first use, so that invalid usage is reported before a missing login. */
@@ -266,6 +272,7 @@ export class ApiClient {
       kind: input.isRepeatable ? 'keyed-write' : kindOf(method, token),
       forMs: input.retryForMs ?? input.timeoutMs,
       signal: input.signal,
+      isPatient: this.isPatient,
     };
     try {
       return await retryWhileBusy(this.clock, terms, async () => {

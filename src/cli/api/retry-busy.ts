@@ -15,11 +15,13 @@ export interface RetryTerms {
   /** No attempt starts later than this after the first failure. */
   readonly forMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Also repeats a request that the rate limit has refused. */
+  readonly isPatient?: boolean;
 }
 
 export async function retryWhileBusy<T>(
   clock: Clock,
-  { kind, forMs = RETRY_FOR_MS, signal }: RetryTerms,
+  { kind, forMs = RETRY_FOR_MS, signal, isPatient = false }: RetryTerms,
   send: () => Promise<T>,
 ): Promise<T> {
   const pauses = kind === 'write' ? [] : [...PAUSES_MS];
@@ -29,7 +31,7 @@ export async function retryWhileBusy<T>(
     try {
       return await send();
     } catch (error) {
-      if (!isBusy(error)) {
+      if (!isBusy(error, isPatient)) {
         // The proxy or the server itself can fail a later attempt while it restarts.
         throw mayHaveWritten && isTransient(error) ? withUnknownOutcome(error) : error;
       }
@@ -45,8 +47,9 @@ export async function retryWhileBusy<T>(
 }
 
 /** The server can still be working on an attempt for which the proxy has stopped waiting. */
-const isBusy = (error: unknown): error is ApiError =>
+const isBusy = (error: unknown, isPatient: boolean): error is ApiError =>
   error instanceof BusyProxyError ||
+  (isPatient && error instanceof ApiError && error.problem.code === 'RATE_LIMITED') ||
   (error instanceof ApiError && error.problem.code === 'IDEMPOTENCY_IN_PROGRESS');
 
 const askedPauseMs = (error: ApiError, clock: Clock): number =>

@@ -2,7 +2,7 @@ import { parseDuration, TYPED_UNITS } from '../../domain/shared/parse-duration';
 import { ApiClient } from '../api/api-client';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import { usageError } from '../cli-error';
-import { formatOf, type Format } from '../output/print-result';
+import { formatOf, type Output } from '../output/print-result';
 import type { Terminal } from '../terminal/terminal';
 import { TTL_SECONDS } from '../../domain/shared/cluster-expiry';
 
@@ -10,10 +10,8 @@ interface SessionFlags extends TargetFlags {
   readonly output?: string;
 }
 
-export interface Session {
-  readonly terminal: Terminal;
+export interface Session extends Output {
   readonly api: ApiClient;
-  readonly format: Format;
   readonly now: number;
 }
 

@@ -16,9 +16,11 @@ export function formatOf(text: string | undefined): Format {
   return format;
 }
 
-interface Output {
+export interface Output {
   readonly terminal: Terminal;
   readonly format: Format;
+  /** Takes the data that would be printed as JSON or YAML, to make it part of a larger document. */
+  readonly collect?: (data: unknown) => void;
 }
 
 export interface Shape<T> {
@@ -38,8 +40,10 @@ async function printData(terminal: Terminal, format: 'json' | 'yaml', data: unkn
   terminal.out(format === 'json' ? `${JSON.stringify(data, null, 2)}\n` : await yamlOf(data));
 }
 
-export async function printForPrograms({ terminal, format }: Output, data: unknown): Promise<void> {
-  if (format === 'json' || format === 'yaml') {
+export async function printForPrograms({ terminal, format, collect }: Output, data: unknown): Promise<void> {
+  if (collect !== undefined) {
+    collect(data);
+  } else if (format === 'json' || format === 'yaml') {
     await printData(terminal, format, data);
   }
 }

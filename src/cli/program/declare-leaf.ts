@@ -58,6 +58,9 @@ const LIST = /<(dates|days|labels|limits|names|shares|taints|tenants|types|verdi
 /** The placeholders of flags that name one file or folder. */
 const PATH = /<(export|file|folder|path)>$/;
 
+/** The placeholder of a flag that names a file or folder each time that it is given. */
+const PATHS = /<paths>$/;
+
 function onlyOnePath(value: string, earlier: string | undefined): string {
   if (earlier !== undefined) {
     throw new InvalidArgumentError(`It was already given as ${earlier}. Run the command once for each.`);
@@ -70,6 +73,9 @@ function declare(flags: string, about: string): Option {
   const made = new Option(flags, about);
   if (PATH.test(flags)) {
     return made.argParser(onlyOnePath);
+  }
+  if (PATHS.test(flags)) {
+    return made.argParser((value, earlier: string[] | undefined) => [...(earlier ?? []), value]);
   }
   let typed: string | undefined;
   return LIST.test(flags)

@@ -1,6 +1,8 @@
 import type { Command, Option } from 'commander';
 import type * as actions from '../commands/templates/template-actions';
 import type * as views from '../commands/templates/template-views';
+import type * as syncing from '../commands/templates/sync-action';
+import type { FilesFlags } from '../commands/templates/template-batch';
 import type * as offline from '../template/validate-offline';
 import { CONSENT } from './consent-options';
 import { group, leaf, option, required } from './declare-leaf';
@@ -8,6 +10,8 @@ import type * as conversion from '../commands/templates/convert-action';
 import type * as starters from '../commands/templates/init-action';
 
 const FILE = (): Option => required('-f, --file <path>', 'the template; - reads standard input');
+const FILES = (): Option =>
+  required('-f, --file <paths>', 'a template, a directory of them, or - for standard input; repeatable');
 export const WAIT = (): Option[] => [
   option('--wait', 'wait for the operation to finish'),
   option('--timeout <duration>', 'how long to wait', '15m'),
@@ -70,8 +74,8 @@ export function declareTemplateCommands(program: Command): void {
       'quorate template validate -f cluster.yaml',
       'quorate template validate -f cluster.yaml --offline',
     ],
-    options: [FILE(), option('--offline', 'check without a server, and list the checks that were skipped')],
-    run: () => (session, flags: views.FileFlags & { readonly offline?: true }) =>
+    options: [FILES(), option('--offline', 'check without a server, and list the checks that were skipped')],
+    run: () => (session, flags: FilesFlags & { readonly offline?: true }) =>
       (flags.offline === true ? loadOffline().validateOffline : load().validate)(session, flags),
   });
   leaf(template, {
@@ -98,8 +102,8 @@ export function declareTemplateCommands(program: Command): void {
   leaf(template, {
     usage: 'diff',
     about: 'Show the changes a sync would make, their impact and their order',
-    examples: ['quorate template diff -f cluster.yaml', 'quorate template diff -f cluster.yaml --exit-code'],
-    options: [FILE(), option('--exit-code', 'exit with code 20 if there are differences'), ...TERMS()],
+    examples: ['quorate template diff -f cluster.yaml', 'quorate template diff -f clusters/ --exit-code'],
+    options: [FILES(), option('--exit-code', 'exit with code 20 if there are differences'), ...TERMS()],
     run: () => loadViews().diff,
   });
   leaf(template, {
@@ -127,12 +131,13 @@ export function declareTemplateCommands(program: Command): void {
     about: 'Create or update a cluster from a template',
     examples: [
       'quorate template sync -f cluster.yaml --wait',
+      'quorate template sync -f clusters/ --wait',
       'quorate template sync -f cluster.yaml --dry-run',
       'quorate template sync -f cluster.yaml --accept destroy,minor',
       'quorate template sync --convert -f omni-cluster.yaml --wait',
     ],
     options: [
-      FILE(),
+      FILES(),
       ...CHANGE(),
       option('--no-revert', "fail if the sync would revert another writer's changes, even with --yes"),
       ...TERMS(),
@@ -140,13 +145,13 @@ export function declareTemplateCommands(program: Command): void {
         (one) => one.helpGroup('Conversion:'),
       ),
     ],
-    run: () => load().sync,
+    run: () => (require('../commands/templates/sync-action') as typeof syncing).sync,
   });
   leaf(template, {
     usage: 'status',
     about: "Show a cluster's status and whether it matches the template",
     examples: ['quorate template status -f cluster.yaml', 'quorate template status -f cluster.yaml --wait'],
-    options: [FILE(), ...WAIT()],
+    options: [FILES(), ...WAIT()],
     run: () => load().status,
   });
   leaf(template, {

@@ -28,7 +28,7 @@ function checkSize(what: string, bytes: number, limit: number): void {
   }
 }
 
-function readText(where: string, file: string): string {
+export function readText(where: string, file: string): string {
   try {
     checkSize(`${file} is`, statSync(where).size, MAX_FILE_BYTES);
     return decodeText(readFileSync(where), file);
@@ -51,22 +51,37 @@ async function readStdin(terminal: Terminal): Promise<string> {
   return decodeText(bytes, '<stdin>');
 }
 
-export async function readTemplate(terminal: Terminal, file: string): Promise<TemplateBody> {
+export const readTemplate = async (terminal: Terminal, file: string): Promise<TemplateBody> =>
+  (await readTemplateFile(terminal, file)).body;
+
+/** Also returns the real paths of the included files. `root` is as in TemplateFolder. */
+export async function readTemplateFile(
+  terminal: Terminal,
+  file: string,
+  root?: string,
+): Promise<{ readonly body: TemplateBody; readonly included: readonly string[] }> {
   const fromStdin = file === '-';
   const where = path.resolve(terminal.cwd, file);
   const template = fromStdin ? await readStdin(terminal) : readText(where, file);
   if (template.trim() === '') {
     throw usageError(`${fromStdin ? 'standard input' : file} is empty`, 'see templates/ for examples');
   }
-  const folder = new TemplateFolder(realpathSync(path.dirname(where)), realpathSync(terminal.cwd));
+  const folder = new TemplateFolder(realpathSync(path.dirname(where)), realpathSync(terminal.cwd), root);
   const names = referencedFiles(template, folder.depth);
-  const files = names.flatMap((name) => {
+  const paths = names.flatMap((name) => {
     const found = folder.find(name);
-    return found === undefined ? [] : [[name, readText(found, name)] as const];
+    return found === undefined ? [] : [{ name, found }];
   });
+  const files = paths.map(({ name, found }) => [name, readText(found, name)] as const);
   const fileName = fromStdin ? '<stdin>' : file;
   const bytes = files.reduce((sum, [, text]) => sum + Buffer.byteLength(text), Buffer.byteLength(template));
   checkSize(`${fileName} and its referenced files are`, bytes, MAX_TOTAL_BYTES);
   const goesUp = names.some((name) => name.startsWith('../'));
-  return { template, fileName, files: Object.fromEntries(files), ...(goesUp && { depth: folder.depth }) };
+  const body = {
+    template,
+    fileName,
+    files: Object.fromEntries(files),
+    ...(goesUp && { depth: folder.depth }),
+  };
+  return { body, included: paths.map(({ found }) => found) };
 }

@@ -35,3 +35,13 @@ export function clusterNameOf(text: string): string | undefined {
   const [cluster, other] = documentsOf(text).filter((document) => textAt(document, 'kind') === 'Cluster');
   return cluster !== undefined && other === undefined ? textAt(cluster, 'name') : undefined;
 }
+
+/** False only for valid YAML without a document of a template. Kubernetes objects and Talos documents have an `apiVersion`. */
+export function mayBeTemplate(text: string): boolean {
+  const report = new Report();
+  const documents = readYaml({ text, file: '' }, report);
+  const hasOwnKind = (document: YamlNode): boolean =>
+    nodeAt(document, 'kind') !== undefined &&
+    (nodeAt(document, 'apiVersion') === undefined || textAt(document, 'kind') === 'ControlPlane');
+  return report.violations.length > 0 || documents.some(hasOwnKind);
+}

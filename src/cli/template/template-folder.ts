@@ -29,21 +29,33 @@ function repositoryOf(folder: string): string | undefined {
   return existsSync(path.join(folder, '.git')) ? folder : repositoryOf(path.dirname(folder));
 }
 
+/** Without a repository, the templates of a directory may include files in it, and within the working directory, beside it. */
+export function rootAround(directory: string, cwd: string): string | undefined {
+  const parent = path.dirname(directory);
+  if (isProject(cwd) && contains(cwd, parent)) {
+    return parent;
+  }
+  return isProject(directory) ? directory : undefined;
+}
+
 export class TemplateFolder {
   /** How many folders a `file:` path may go up from the template. */
   readonly depth: number;
-  private readonly repository: string | undefined;
+  /** The folder that no path may leave. Without one, no path may leave its base. */
+  private readonly root: string | undefined;
   private readonly bases: readonly string[];
 
-  /** `folder` and `cwd` must have their symlinks resolved. */
+  /** All paths must have their symlinks resolved. `root` takes the place of a missing repository. */
   constructor(
-    folder: string,
+    private readonly folder: string,
     private readonly cwd: string,
+    root?: string,
   ) {
-    this.repository = repositoryOf(folder);
-    this.depth = stepsTo(this.repository ?? folder, folder).length;
-    const startsAtCwd = isProject(cwd) && contains(cwd, folder) && contains(this.repository ?? cwd, cwd);
-    this.bases = [folder, this.repository ?? folder, startsAtCwd ? cwd : folder];
+    const repository = repositoryOf(folder);
+    this.root = repository ?? root;
+    this.depth = stepsTo(this.root ?? folder, folder).length;
+    const startsAtCwd = isProject(cwd) && contains(cwd, folder) && contains(repository ?? cwd, cwd);
+    this.bases = [folder, repository ?? folder, startsAtCwd ? cwd : folder];
   }
 
   /** Returns undefined if the file is not in an allowed folder; the server then reports it with its line. */
@@ -58,8 +70,13 @@ export class TemplateFolder {
     return found[0];
   }
 
+  /** The real path of one of the folder's own files; undefined for a link that leads outside. */
+  resolve(name: string): string | undefined {
+    return this.findFrom(this.folder, name);
+  }
+
   private findFrom(base: string, name: string): string | undefined {
-    const root = this.repository ?? base;
+    const root = this.root !== undefined && contains(this.root, base) ? this.root : base;
     const file = realPath(path.join(base, name));
     const isInside =
       file !== undefined &&

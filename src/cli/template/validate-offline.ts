@@ -1,14 +1,17 @@
 /** `template validate --offline`, which runs the server's own template rules. */
 import { checkOffline } from '../../domain/templates/check-offline';
 import { ApiError } from '../api/read-problem';
-import { warn, type FileFlags } from '../commands/templates/template-views';
+import { warn } from '../commands/templates/template-views';
 import { printText } from '../output/print-result';
 import { plain } from '../output/plain-text';
-import { readTemplate } from './read-template';
+import { forEachTemplate, type FilesFlags } from '../commands/templates/template-batch';
+import type { TemplateBody } from './read-template';
 import type { Session } from '../commands/session';
 
-export async function validateOffline(session: Session, flags: FileFlags): Promise<void> {
-  const { template: text, ...source } = await readTemplate(session.terminal, flags.file);
+export const validateOffline = (session: Session, flags: FilesFlags): Promise<void> =>
+  forEachTemplate(session, flags, validateOne);
+
+async function validateOne(session: Session, { template: text, ...source }: TemplateBody): Promise<string> {
   const { cluster, violations, warnings, skipped } = await checkOffline({ ...source, text });
   if (cluster === undefined || violations.length > 0) {
     const problem = {
@@ -26,4 +29,5 @@ export async function validateOffline(session: Session, flags: FileFlags): Promi
     ...skipped.map((check) => `  ${check}`),
   ];
   await printText(session, result, `cluster/${cluster.name}`, () => `${lines.map(plain).join('\n')}\n`);
+  return 'valid';
 }

@@ -29,13 +29,14 @@ export async function finishOperation(session: Session, started: Operation, flag
 
 /** Prints an operation's summary, unless the progress display has already printed it on the same terminal. */
 export async function printOperation(
-  { terminal, format, now }: Session,
+  session: Session,
   operation: Operation,
   { wasFollowed }: { readonly wasFollowed: boolean },
 ): Promise<void> {
+  const { terminal, format, now } = session;
   const isOnScreen = wasFollowed && terminal.stdoutIsTty && terminal.stderrIsTty;
   if (!isTable(format) || !isOnScreen) {
-    await printOne({ terminal, format }, operation, operationShape(now), (o) => `${headline(o)}\n`);
+    await printOne(session, operation, operationShape(now), (o) => `${headline(o)}\n`);
   }
 }
 

@@ -8,7 +8,8 @@ import { readTemplate, type TemplateBody } from '../../template/read-template';
 import { namesFlag, type Session } from '../session';
 import type { FileFlags } from './template-views';
 
-export interface ConvertFlags extends FileFlags {
+export interface ConvertFlags {
+  readonly convert?: true;
   readonly size?: string;
   readonly provider?: string;
   readonly class?: readonly string[];
@@ -18,7 +19,7 @@ export interface ConvertFlags extends FileFlags {
 const LABELS = { dropped: 'Dropped', moved: 'Moved', changed: 'Changed', kept: 'Warning: kept' } as const;
 
 /** Prints the converted template to standard output, and the list of changes to standard error. */
-export async function convert(session: Session, flags: ConvertFlags): Promise<void> {
+export async function convert(session: Session, flags: FileFlags & ConvertFlags): Promise<void> {
   const body = await readTemplate(session.terminal, flags.file);
   const converted = await requestConversion(session, body, flags);
   const { template, violations } = converted;
@@ -29,11 +30,7 @@ export async function convert(session: Session, flags: ConvertFlags): Promise<vo
   }
 }
 
-/** Reads the template of a sync. With `--convert`, it is converted, and keeps the files of the original. */
-export async function readForSync(
-  session: Session,
-  flags: ConvertFlags & { readonly convert?: true },
-): Promise<TemplateBody> {
+export function refuseStrayConversion(flags: ConvertFlags): void {
   const { size, provider, class: classes, keepMachines } = flags;
   if (flags.convert !== true && (size ?? provider ?? classes ?? keepMachines) !== undefined) {
     throw usageError(
@@ -41,7 +38,14 @@ export async function readForSync(
       'add --convert, or edit the template',
     );
   }
-  const body = await readTemplate(session.terminal, flags.file);
+}
+
+/** With `--convert`, the template of a sync is converted, and keeps the files of the original. */
+export async function convertForSync(
+  session: Session,
+  body: TemplateBody,
+  flags: ConvertFlags,
+): Promise<TemplateBody> {
   if (flags.convert !== true) {
     return body;
   }

@@ -1,15 +1,16 @@
 /** Sends a cluster change: previews it with --dry-run, and asks for consent to its effects. */
 import type { SyncPreview, Foreseen } from '../../api/api-types';
+import { ApiError } from '../../api/read-problem';
 import { CliError } from '../../cli-error';
 import { plain } from '../../output/plain-text';
 import { isTable, printText } from '../../output/print-result';
 import { finishOperation, finishUnchanged, type WaitFlags } from '../operations/finish-operation';
 import { changesText, dryRunText } from './preview-text';
 import { durationFlag, type Session } from '../session';
-import { printSyncPreview, warn } from './template-views';
+import { printSyncPreview, resultOf, warn } from './template-views';
 import type { Input } from '../../api/routes';
 import { shouldAsk } from '../../terminal/confirm';
-import type { Effect } from '../../../domain/shared/effect';
+import { kindsOfEffects, type Effect } from '../../../domain/shared/effect';
 import { askConsent, effectLine, isAccepted, needsAnswer, type ConsentFlags } from './ask-consent';
 import type { NamedInput } from '../../../domain/shared/name-inputs';
 import { inFlagTerms } from './in-flag-terms';
@@ -41,19 +42,51 @@ export function runChange<R extends ChangeRoute>(
   flags: ChangeFlags,
   inputs: readonly NamedInput[] = [],
 ): Promise<void> {
-  const send = (): Promise<void> => sendChange(session, route, input, flags, inputs);
+  const send = async (): Promise<void> =>
+    (await startChange(session, route, input, flags, inputs)).finish(session, flags);
   return route === 'templates:sync' || flags.previewToken !== undefined
     ? send()
     : repeatIfStale(session.terminal, send);
 }
 
-async function sendChange<R extends ChangeRoute>(
+export interface StartedChange {
+  /** `started`, `unchanged`, or what a dry run would do. */
+  readonly result: string;
+  /** Waits for the operation if asked to, and prints it. */
+  readonly finish: (session: Session, flags: WaitFlags) => Promise<void>;
+}
+
+type SyncInput = Input<'post', 'templates:sync'>;
+
+export const startSync = (session: Session, input: SyncInput, flags: ChangeFlags): Promise<StartedChange> =>
+  startChange(session, 'templates:sync', input, flags, []);
+
+/** Throws if the sync would be refused, or needs a consent for which nobody can be asked. */
+export async function checkSync(
+  { api, terminal }: Session,
+  input: SyncInput,
+  flags: ChangeFlags,
+): Promise<void> {
+  const preview = await api.dryRun('templates:sync', input);
+  refuseDestruction(preview, flags);
+  const unaccepted = preview.effects.filter(({ kind }) => !isAccepted(kind, flags));
+  if (unaccepted.length > 0 && !needsAnswer(terminal, unaccepted, flags)) {
+    throw new ApiError(409, {
+      title: 'The change needs consent',
+      code: 'CONSENT_REQUIRED',
+      detail: unaccepted.map(effectLine).join('; '),
+      help: `rerun the command with --accept ${kindsOfEffects(preview.effects).join()}`,
+    });
+  }
+}
+
+async function startChange<R extends ChangeRoute>(
   session: Session,
   given: R,
   typed: Input<'post', R>,
   flags: ChangeFlags,
   inputs: readonly NamedInput[],
-): Promise<void> {
+): Promise<StartedChange> {
   const { terminal, api } = session;
   // These routes differ only in their input, which the signature has checked.
   const route = given as 'templates:sync';
@@ -65,7 +98,7 @@ async function sendChange<R extends ChangeRoute>(
     const preview = await named(api.dryRun(route, input));
     await printSyncPreview(session, preview);
     refuseDestruction(preview, flags);
-    return;
+    return { result: resultOf(preview), finish: () => Promise.resolve() };
   }
   // A template's preview does not throw if the sync is refused: the sync itself reports that. Only a dry run takes noRevert.
   const preview = await (given === 'templates:sync' && input.query?.noRevert === undefined
@@ -78,9 +111,13 @@ async function sendChange<R extends ChangeRoute>(
   const query = { ...input.query, ...(await confirmChange(session, preview, flags)) };
   const { warnings, ...operation } = await named(api.post(route, { ...input, query }));
   warn(terminal, warnings);
-  const finish = operation.unchanged ? finishUnchanged : finishOperation;
-  await finish(session, operation, flags);
-  hintAtWorkers(session, preview, given === 'templates:sync');
+  return {
+    result: operation.unchanged ? 'unchanged' : 'started',
+    finish: async (own, wait) => {
+      await (operation.unchanged ? finishUnchanged : finishOperation)(own, operation, wait);
+      hintAtWorkers(own, preview, given === 'templates:sync');
+    },
+  };
 }
 
 export const addPoolCommand = (cluster: string): string =>

@@ -104,7 +104,7 @@ test('--yes accepts nothing that the preview did not show', async () => {
   expect(syncs()).toEqual(['']);
 });
 
-test.each(['sync', 'diff', 'validate', 'delete'])('template %s refuses a second file', async (command) => {
+test.each(['render', 'convert', 'delete'])('template %s refuses a second file', async (command) => {
   expect(await terminal.run('template', command, '-f', 'dev.yaml', '-f', 'shop.yaml')).toBe(2);
   expect(terminal.stderr).toContain('It was already given as dev.yaml.');
   expect(server.asked).toEqual([]);

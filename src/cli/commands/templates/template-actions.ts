@@ -9,26 +9,20 @@ import { printText } from '../../output/print-result';
 import { readTemplate, type TemplateBody } from '../../template/read-template';
 import { clusterNameOf } from '../../template/referenced-files';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
-import { readForSync, type ConvertFlags } from './convert-action';
-import { type ChangeFlags, runChange } from './run-change';
+import { forEachTemplate, type FilesFlags } from './template-batch';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { durationFlag, type Session } from '../session';
 import { termsQuery, warn, type FileFlags, type TermFlags } from './template-views';
 
-export async function validate(session: Session, flags: FileFlags): Promise<void> {
-  const body = await readTemplate(session.terminal, flags.file);
+export const validate = (session: Session, flags: FilesFlags): Promise<void> =>
+  forEachTemplate(session, flags, validateOne);
+
+async function validateOne(session: Session, body: TemplateBody): Promise<string> {
   const checked = await session.api.post('templates:validate', { body });
   warn(session.terminal, checked.warnings);
   const text = `${body.fileName} is valid (cluster ${checked.cluster})\n`;
   await printText(session, checked, `cluster/${checked.cluster}`, () => text);
-}
-
-type SyncFlags = ConvertFlags & TermFlags & ChangeFlags & { readonly revert?: boolean };
-
-export async function sync(session: Session, flags: SyncFlags): Promise<void> {
-  const body = await readForSync(session, flags);
-  const query = { ...termsQuery(flags), ...(flags.revert === false && { noRevert: true }) };
-  return runChange(session, 'templates:sync', { body, query, writer: 'file' }, flags);
+  return 'valid';
 }
 
 type StatusTree = TemplateStatus & { readonly machines: readonly ClusterMachine[] };
@@ -82,9 +76,13 @@ async function readStatus({ api }: Session, body: TemplateBody): Promise<StatusT
   return { ...found, machines };
 }
 
-export async function status(session: Session, flags: FileFlags & WaitFlags): Promise<void> {
+export function status(session: Session, flags: FilesFlags & WaitFlags): Promise<void> {
+  durationFlag('--timeout', flags.timeout);
+  return forEachTemplate(session, flags, (own, body) => statusOfOne(own, body, flags));
+}
+
+async function statusOfOne(session: Session, body: TemplateBody, flags: WaitFlags): Promise<string> {
   const timeoutMs = durationFlag('--timeout', flags.timeout);
-  const body = await readTemplate(session.terminal, flags.file);
   const first = await readStatus(session, body);
   if (flags.wait === true && first.operation !== null) {
     await waitForOperation(session.api, session.terminal, first.operation, { timeoutMs });
@@ -95,6 +93,10 @@ export async function status(session: Session, flags: FileFlags & WaitFlags): Pr
     // The newest operation can succeed beside a halted change.
     refuseHalts(found.cluster, found.halts, `an earlier change to ${found.cluster} is halted`);
   }
+  if (!found.exists) {
+    return 'missing';
+  }
+  return found.inSync ? 'in-sync' : 'out-of-sync';
 }
 
 export async function remove(

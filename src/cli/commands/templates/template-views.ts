@@ -3,13 +3,14 @@ import path from 'node:path';
 import { nameFullDisk } from '../../full-disk';
 import type { SyncPreview, Violation, ClusterRevision } from '../../api/api-types';
 import { violationLine } from '../../api/read-problem';
-import { CliExit, CliError, usageError } from '../../cli-error';
+import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { isTable, printList, printText, type ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
-import { readTemplate } from '../../template/read-template';
+import { readTemplate, type TemplateBody } from '../../template/read-template';
 import type { Terminal } from '../../terminal/terminal';
 import { previewText } from './preview-text';
+import { forEachTemplate, StepExit, type FilesFlags } from './template-batch';
 import type { Session } from '../session';
 import { printable } from '../../output/plain-text';
 import { requoteYaml, yamlOf } from '../../output/yaml-text';
@@ -37,11 +38,15 @@ export function warn(terminal: Terminal, warnings: readonly Violation[]): void {
   warnings.forEach((warning) => terminal.err(`Warning: ${violationLine(warning)}\n`));
 }
 
-export async function diff(
-  session: Session,
-  flags: FileFlags & TermFlags & { readonly exitCode?: boolean },
-): Promise<void> {
-  const body = await readTemplate(session.terminal, flags.file);
+/** A word for what a previewed sync would do. */
+export const resultOf = ({ action }: SyncPreview): string => (action === 'none' ? 'unchanged' : action);
+
+type DiffFlags = FilesFlags & TermFlags & { readonly exitCode?: boolean };
+
+export const diff = (session: Session, flags: DiffFlags): Promise<void> =>
+  forEachTemplate(session, flags, (own, body) => diffOne(own, body, flags));
+
+async function diffOne(session: Session, body: TemplateBody, flags: DiffFlags): Promise<string> {
   const preview = await session.api.post('templates:preview', {
     body,
     query: termsQuery(flags),
@@ -55,8 +60,9 @@ export async function diff(
     });
   }
   if (flags.exitCode === true && preview.action !== 'none') {
-    throw new CliExit(EXIT.different);
+    throw new StepExit(EXIT.different, resultOf(preview));
   }
+  return resultOf(preview);
 }
 
 export async function render(session: Session, flags: FileFlags): Promise<void> {
