@@ -261,3 +261,73 @@ describe('the CLI', () => {
     expect(shell.stderr).toContain(advice);
   });
 });
+
+describe("a new tenant's first members", () => {
+  const member = { issuer: 'ci', group: MAIN, role: 'admin' };
+  const create = async (body: object, headers = {}, token?: string): Promise<Answered> =>
+    api.send('POST', 'tenants', {
+      token: token ?? (await api.token('platform', 'platform-admin')),
+      body,
+      headers,
+    });
+  const membersOf = async (name: string): Promise<unknown[]> =>
+    (
+      await api.sql.query(
+        'SELECT "group" FROM role_bindings b JOIN tenants t ON t.id = tenant_id WHERE t.name = $1',
+        [name],
+      )
+    ).rows;
+
+  test('the CLI grants them with their terms, an admin among them needs no invitation, and the audit log has them', async () => {
+    const shell = shellWith({ QUORATE_TOKEN: await api.token('platform', 'platform-admin') });
+    const members = [
+      `ci:${MAIN}=admin`,
+      'corp:cn=qa,ou=x=operator,cluster=pr-*,ttl=1d,preview',
+      'corp:user:bob@example.com=guest',
+    ];
+    const args = members.flatMap((one) => ['--member', one]);
+    expect(await shell.run('tenant', 'create', 'shop', ...args, '-o', 'json')).toBe(0);
+    expect(JSON.parse(shell.stdout).invitation).toBeNull();
+    const { token } = (await exchange(tokenWith(), { tenant: 'shop' })).body;
+    expect((await api.send('GET', 'tenants/shop/role-bindings', { token })).body.items).toMatchObject([
+      { group: MAIN, role: 'admin', preview: false, expiresAt: null },
+      { group: 'cn=qa,ou=x', clusters: ['pr-*'], preview: true, expiresAt: expect.any(String) },
+      { role: 'guest', personal: true, unbound: true },
+    ]);
+    const { text } = await api.send('GET', 'tenants/shop/audit', { token });
+    expect(text.match(/role-binding\.create/g)).toHaveLength(3);
+  });
+
+  test('no request adds one to a tenant that exists or was deleted, not even a repeated one', async () => {
+    const token = await api.token('platform', 'platform-admin');
+    const key = { 'idempotency-key': 'first-members' };
+    const body = { name: 'blog', members: [{ ...member, role: 'viewer' }] };
+    const later = { name: 'blog', members: [{ ...member, group: 'later' }] };
+    const first = await create(body, key, token);
+    expect(first.body.invitation).toMatchObject({ role: 'admin' });
+    expect((await create(body, key, token)).body).toEqual(first.body);
+    expect((await create(later, key, token)).status).toBeGreaterThanOrEqual(400);
+    expect((await create(later)).body.code).toBe('TENANT_NAME_TAKEN');
+    expect(
+      (await api.send('PATCH', 'tenants/blog', { token, body: { members: later.members } })).status,
+    ).toBe(422);
+    expect(await membersOf('blog')).toEqual([{ group: MAIN }]);
+    await api.send('DELETE', 'tenants/blog', { token });
+    await create(body, key, token);
+    expect((await create(later)).body.code).toBe('TENANT_NAME_TAKEN');
+    expect(await membersOf('blog')).toEqual([]);
+  });
+
+  test.each([
+    ['ISSUER_NOT_FOUND', { issuer: 'ops' }],
+    ['TOKEN_ROLE_INVALID', { role: 'platform-admin' }],
+    ['CLUSTER_NOT_FOUND', { role: 'viewer', clusters: ['prod'] }],
+    ['SUBJECT_NOT_EXACT', { group: 'repo:*' }],
+    ['MEMBER_AMBIGUOUS', { issuer: 'corp', group: 'user:bob' }],
+    ['ROLE_BINDING_EXISTS', { group: MAIN }],
+  ])('a member that is refused with %s leaves the name free', async (code, wrong) => {
+    const members = [member, { ...member, group: 'second', ...wrong }];
+    expect((await create({ name: 'wiki', members })).body.code).toBe(code);
+    expect((await api.sql.query(`SELECT FROM tenants WHERE name = 'wiki'`)).rowCount).toBe(0);
+  });
+});

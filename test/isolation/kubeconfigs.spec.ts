@@ -9,6 +9,7 @@ import { splitEndpoint } from '../../src/platform/network/machine-dialer';
 import { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import { SecretRepository } from '../../src/reconcile/ports/secret.repository';
 import { AccessFixture, whoAmI, type AccessCluster } from '../support/access-fixture';
+import { logInJob } from '../support/job-login';
 
 let fixture: AccessFixture;
 let shop: AccessCluster;
@@ -114,4 +115,20 @@ test("nothing reaches a server whose certificate is another cluster's", async ()
   expect(
     await whoAmI({ ...options, cert: undefined, key: undefined }, { authorization: 'Bearer secret' }),
   ).toBe('closed');
+});
+
+test("a job's login reaches only its own clusters, under the job's name, until its member is removed", async () => {
+  const job = await logInJob(fixture.api, 'acme', { role: 'operator', clusters: ['pr-*'], preview: true });
+  const own = await fixture.issue(await fixture.addCluster('acme', 'pr-7'), { token: job.login });
+  expect(await whoAmI(own)).toMatchObject({
+    user: `user:${job.member}`,
+    groups: ['quorate:operators', `quorate:group:${job.member}`],
+  });
+  expect(await whoAmI(at(shop, own))).not.toMatchObject({ groups: expect.anything() });
+  expect(
+    (await fixture.api.send('POST', `${shop.path}/kubeconfig`, { token: job.login, body: {} })).status,
+  ).toBe(404);
+  await job.remove();
+  await fixture.restartGateway();
+  expect(await whoAmI({ ...own, port: fixture.port })).toBe(401);
 });

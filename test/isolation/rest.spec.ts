@@ -6,6 +6,7 @@ import { RouteRegistry } from '../../src/platform/http/route-registry';
 import { newId } from '../../src/platform/ids';
 import { WebhookReceiver } from '../fakes/webhook-receiver';
 import { createTestApi, HIDDEN_PROVIDER, type Answered, type TestApi, managedTemplate } from '../support/api';
+import { logInJob } from '../support/job-login';
 import { validBodies, type Body } from '../support/valid-bodies';
 
 /** Data of tenant globex, which no response to tenant acme may contain. */
@@ -226,6 +227,24 @@ describe('isolation over REST', () => {
         'summarizeClusters',
         'whoAmI',
       ]);
+    }
+  });
+
+  test("a job's login has its role and the right to preview in its own tenant, and its ID token opens nothing", async () => {
+    const { login, idToken } = await logInJob(api, 'acme', { role: 'guest', preview: true });
+    const byRight = ['validateTemplate', 'previewTemplate'];
+    const routes = operations.filter((o) => !o.isPublic && !isWatch(o) && o.id !== 'endLogin');
+    for (const operation of routes) {
+      const allowed =
+        findAccessRow(operation.access)?.reach.guest !== undefined || byRight.includes(operation.id);
+      const own = await send(operation, 'acme', login);
+      const foreign = await send(operation, 'globex', login);
+      const raw = await send(operation, 'acme', idToken);
+      expect([nameOf(operation), own.status === 403, raw.status]).toEqual([nameOf(operation), !allowed, 401]);
+      if (operation.path.includes('{tenant}')) {
+        expect([nameOf(operation), foreign.body.code]).toEqual([nameOf(operation), 'TENANT_NOT_FOUND']);
+      }
+      expect(leaks(foreign, urlOf(operation, 'globex'))).toEqual([]);
     }
   });
 

@@ -1,6 +1,7 @@
 /** Watches that wake together share database reads. Each must still get only what its own token may see. */
 import { createTestApi, managedTemplate, type TestApi } from '../support/api';
 import { EventStream } from '../support/event-stream';
+import { logInJob } from '../support/job-login';
 
 let api: TestApi;
 beforeAll(async () => {
@@ -60,4 +61,27 @@ test('concurrent watches keep their own tenant, cluster scope, role and revocati
     type: 'ERROR',
     object: { code: 'TOKEN_INVALID' },
   });
+});
+
+test("a job's watch has only the clusters of its prefix, and ends with its member", async () => {
+  const token = await api.token('acme', 'admin');
+  for (const name of ['prod', 'pr-7']) {
+    await api.send('POST', 'tenants/acme/templates:sync', {
+      token,
+      body: { template: managedTemplate(name) },
+    });
+  }
+  const job = await logInJob(api, 'acme', { role: 'viewer', clusters: ['pr-*'], preview: true });
+  const watchOf = async (tenant: string): Promise<EventStream> =>
+    new EventStream(`${await api.app.getUrl()}/api/v1/tenants/${tenant}/watch?kinds=Cluster`);
+  expect((await (await watchOf('globex')).open(job.login)).status).toBe(404);
+  expect((await (await watchOf('acme')).open(job.idToken)).status).toBe(401);
+  const stream = await watchOf('acme');
+  await stream.open(job.login);
+  const listed = await stream.until(({ data }) => data.type === 'BOOKMARK');
+  expect(listed.slice(0, -1).map(({ data }) => data.object.name)).toEqual(['pr-7']);
+  await job.remove();
+  await api.publish();
+  const rest = await stream.until(({ data }) => data.type === 'ERROR');
+  expect(JSON.stringify(rest)).not.toContain('"prod"');
 });

@@ -3,6 +3,7 @@ import { createTls } from '../../src/platform/network/grpc-tls';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 import { callerUri, TalosProxyCa, type TalosCallerId } from '../../src/modules/talos-access/talos-proxy-ca';
 import { newId } from '../../src/platform/ids';
+import { logInJob } from '../support/job-login';
 import { MACHINE } from '../support/raw-machine';
 import { TalosProxyFixture } from '../support/talos-proxy-fixture';
 import { TalosconfigClient } from '../support/talosconfig-client';
@@ -89,6 +90,18 @@ describe('isolation at the Talos proxy', () => {
     );
     expect(new Set(answers).size).toBe(1);
     expect(answers[0]).toMatch(/^UNAUTHENTICATED: The token is not valid\. /);
+  });
+
+  test("a job's login reaches only its tenant's machines while it is a member, and its ID token none", async () => {
+    const job = await logInJob(world.api, 'globex', { role: 'operator' });
+    const as = (token: string): TalosconfigClient =>
+      world.keep(TalosconfigClient.withToken(theirs, token, 'shop'));
+    const own = { node: 'their-worker' };
+    expect(String(await as(job.login).call(VERSION, own))).toContain('v-of-their-worker');
+    expect(await as(job.login).refusal(VERSION, { node: 'worker-1' })).toMatch(/^NOT_FOUND/);
+    expect(await as(job.idToken).refusal(VERSION, own)).toMatch(/^UNAUTHENTICATED/);
+    await job.remove();
+    expect(await as(job.login).refusal(VERSION, own)).toMatch(/^UNAUTHENTICATED/);
   });
 
   test("a tenant reaches only its own machines, and another tenant's look nonexistent", async () => {

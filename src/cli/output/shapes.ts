@@ -1,4 +1,4 @@
-import { clustersText } from '../../domain/shared/access-labels';
+import { roleText, clustersText } from '../../domain/shared/access-labels';
 import { describeRunning, displayLabel } from '../../domain/shared/display-labels';
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
@@ -244,7 +244,7 @@ export const tokenShape = (now: number): ListShape<api.Token> => ({
   none: 'No tokens.',
   columns: [
     { title: 'NAME', cell: (t) => t.name },
-    { title: 'ROLE', cell: (t) => t.role },
+    { title: 'ROLE', cell: roleText },
     { title: 'CLUSTERS', cell: (t) => clustersText(t) ?? 'all' },
     { title: 'STATE', cell: (t) => tokenState(t, now) },
     { title: 'EXPIRES', cell: (t) => t.expiresAt ?? 'never' },
@@ -274,7 +274,7 @@ export const roleBindingShape = (now: number): ListShape<api.RoleBinding> => ({
     { title: 'MEMBER', cell: (b) => `${b.issuer}:${b.group}` },
     { title: 'KIND', cell: memberKind },
     { title: 'ADDRESS', cell: (b) => b.address ?? '' },
-    { title: 'ROLE', cell: (b) => b.role },
+    { title: 'ROLE', cell: roleText },
     { title: 'CLUSTERS', cell: (b) => clustersText(b) ?? 'all' },
     { title: 'EXPIRES', cell: (b) => endText(b.expiresAt, now) },
     { title: 'BY', cell: (b) => b.createdBy },

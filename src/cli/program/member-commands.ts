@@ -8,11 +8,16 @@ export const CLUSTERS = (): Option =>
     "limit a guest, viewer or operator to these clusters, or to a prefix such as 'pr-*'",
   );
 
+export const PREVIEW = (): Option =>
+  option('--preview', "also allow a reduced preview of every cluster's template");
+
 export const SCOPE = (): Option[] => [
   CLUSTERS(),
   option('--all-clusters', 'remove the limit to some clusters').conflicts('cluster'),
   option('--ttl <duration>', 'end the role after this time from now; 365d at most'),
   option('--no-ttl', 'remove the end'),
+  PREVIEW(),
+  option('--no-preview', 'withdraw the right to preview'),
 ];
 
 export function declareMemberCommands(program: Command): void {
@@ -32,13 +37,14 @@ export function declareMemberCommands(program: Command): void {
       'quorate member add corp:developers --role operator',
       'quorate member add corp:user:bob@example.com --role viewer',
       'quorate member add corp:shop-team --role operator --cluster shop,blog',
-      'quorate member add github:repo:acme/shop:pull_request --role viewer',
+      'quorate member add github:repo:acme/shop:pull_request --role viewer --preview',
       'quorate member add corp:user:eve@example.com --role guest --cluster shop --ttl 1d',
     ],
     options: [
       required('--role <role>', 'guest, viewer, operator or admin'),
       CLUSTERS(),
       option('--ttl <duration>', 'end the role after this time; 365d at most (default: no end)'),
+      PREVIEW(),
     ],
     run: () => load().add,
   });

@@ -3,7 +3,7 @@ import type * as quotas from '../commands/quota/quota-actions';
 import type * as actions from '../commands/tenancy/tenant-actions';
 import { group, leaf, option, required, SELECTOR } from './declare-leaf';
 import { METHOD } from './invitation-commands';
-import { CLUSTERS, SCOPE } from './member-commands';
+import { CLUSTERS, PREVIEW, SCOPE } from './member-commands';
 
 const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
 
@@ -36,14 +36,19 @@ export function declareTenantCommands(program: Command): void {
   }).alias('ls');
   leaf(tenant, {
     usage: 'create <name>',
-    about: 'Create a tenant, and print the invitation link for its first admin',
+    about: 'Create a tenant, with its first members or an invitation link for its first admin',
     examples: [
       'quorate tenant create acme --display-name "Acme Inc."',
       'quorate tenant create trial --label customer=C-1042 --clusters 2 --size xs=2 --other-sizes 0',
+      "quorate tenant create shop --member corp:shop-leads=admin --member 'corp:testers=operator,cluster=pr-*,ttl=30d,preview'",
     ],
     options: [
       option('--display-name <text>', 'display name'),
       option('--label <labels>', 'labels for the usage report, such as customer=C-1042,plan=trial'),
+      option(
+        '--member <issuer:group=role>',
+        'a first member, with any of ,cluster=PREFIX* ,ttl=DURATION and ,preview; repeatable',
+      ).argParser((value, earlier: string[] | undefined) => [...(earlier ?? []), value]),
       option('--admin <name>', 'name of the first admin (default: admin)'),
       METHOD(),
       ...LIMITS(),
@@ -149,6 +154,7 @@ export function declareTokenCommands(program: Command): void {
     options: [
       required('--role <role>', 'guest, viewer, operator or admin'),
       CLUSTERS(),
+      PREVIEW(),
       option('--ttl <duration>', 'validity period (default: no expiry)'),
       option(
         '--recovery <why>',

@@ -28,6 +28,7 @@ export interface AccessEntry {
   readonly address: string | null;
   readonly role: AccessRole | null;
   readonly clusters: readonly NamedCluster[] | null;
+  readonly preview: boolean;
   /** An actor. Null if the installation created it, or the audit log does not say. */
   readonly createdBy: string | null;
   /** The actors who may know a token's secret because they rotated it. */

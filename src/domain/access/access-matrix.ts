@@ -13,6 +13,8 @@ export interface AccessRow {
   readonly reach: Readonly<Partial<Record<AccessRole, Reach>>>;
   /** Access to platform-owned objects in a tenant's cluster. Defaults to `reach`. */
   readonly managed?: Readonly<Partial<Record<AccessRole, Reach>>>;
+  /** The right `preview` admits any role of the tenant too. */
+  readonly byPreviewRight?: true;
 }
 
 const everyone = { viewer: 'own', operator: 'own', admin: 'own' } as const;
@@ -98,10 +100,10 @@ export const ACCESS_MATRIX = [
   { resource: 'support-bundle', verb: 'get', reach: readers, managed: { ...readers, ...platformRoles } },
   { resource: 'support-bundle', verb: 'explain', reach: support },
 
-  { resource: 'template', verb: 'validate', reach: clusterReaders },
+  { resource: 'template', verb: 'validate', reach: clusterReaders, byPreviewRight: true },
   { resource: 'template', verb: 'render', reach: clusterReaders },
   // Viewers cannot preview, because a preview shows the cluster's patches.
-  { resource: 'template', verb: 'preview', reach: clusterOperators },
+  { resource: 'template', verb: 'preview', reach: clusterOperators, byPreviewRight: true },
   { resource: 'template', verb: 'status', reach: clusterReaders },
   // Viewers cannot export: patches may hold secrets, and an export does not redact them.
   { resource: 'template', verb: 'export', reach: clusterOperators },

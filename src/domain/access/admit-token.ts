@@ -52,3 +52,17 @@ export function admitTokenMaker(
   }
   return new Date(now.getTime() + OBJECTION_MS);
 }
+
+/** No platform role reads a tenant's templates. @throws TOKEN_ROLE_INVALID */
+export function admitPreview(maker: TokenMaker, preview: boolean): void {
+  if (preview && maker === 'platform') {
+    throw new DomainError(
+      'invalid',
+      'TOKEN_ROLE_INVALID',
+      'a platform role cannot have the right to preview',
+      {
+        help: "Ask a tenant's admin for that right in the tenant.",
+      },
+    );
+  }
+}

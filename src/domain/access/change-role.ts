@@ -7,6 +7,8 @@ export interface ScopedRole {
   readonly role: TokenRole;
   /** Null means the whole tenant. */
   readonly clusters: readonly NamedCluster[] | null;
+  /** The right to preview every cluster's template. */
+  readonly preview?: boolean;
 }
 
 export interface GrantTerms extends ScopedRole {
@@ -21,7 +23,7 @@ const scopeKey = ({ clusters }: ScopedRole): string | undefined =>
     .join();
 
 export const isSameRole = (a: ScopedRole, b: ScopedRole): boolean =>
-  a.role === b.role && scopeKey(a) === scopeKey(b);
+  a.role === b.role && scopeKey(a) === scopeKey(b) && (a.preview ?? false) === (b.preview ?? false);
 
 export const isSameGrant = (a: GrantTerms, b: GrantTerms): boolean =>
   isSameRole(a, b) && a.expiresAt?.getTime() === b.expiresAt?.getTime();

@@ -24,6 +24,7 @@ export interface Binding {
   /** The clusters in scope; null means the whole tenant. */
   readonly clusters: readonly NamedCluster[] | null;
   readonly expiresAt: Date | null;
+  readonly preview?: boolean;
 }
 
 export interface Grant<B extends Binding = Binding> {
@@ -31,6 +32,7 @@ export interface Grant<B extends Binding = Binding> {
   readonly clusters: readonly NamedCluster[] | null;
   /** The first end of a binding that it rests on. */
   readonly expiresAt: Date | null;
+  readonly preview?: boolean;
   readonly restsOn: readonly B[];
 }
 
@@ -70,7 +72,8 @@ export function chooseGrant<B extends Binding>(
   const stronger = bestFirst.filter(({ role }) => role !== 'guest');
   const guests = bestFirst.filter(({ role }) => role === 'guest');
   if (cluster === undefined) {
-    return widestOf(stronger) ?? widestOf(guests);
+    const widest = widestOf(stronger) ?? widestOf(guests);
+    return widest && withPreview(widest, bestFirst);
   }
   // Beside a stronger role elsewhere, naming the cluster is the only way to use a guest's role for the whole tenant.
   const isWholeTenantGuest = !stronger.some(({ clusters }) => clusters === null);
@@ -85,6 +88,18 @@ export function chooseGrant<B extends Binding>(
 /** A login lasts until `latest`, but never longer than its grant. */
 export const endOfLogin = ({ expiresAt }: Pick<Grant, 'expiresAt'>, latest: Date): Date =>
   expiresAt !== null && expiresAt < latest ? expiresAt : latest;
+
+/** The right to preview comes from any binding that is in force. The login then rests on that one too. */
+function withPreview<B extends Binding>(grant: Grant<B>, bindings: readonly B[]): Grant<B> {
+  const giver = [...grant.restsOn, ...bindings].find(
+    ({ preview, clusters }) => preview === true && clusters?.length !== 0,
+  );
+  if (giver === undefined) {
+    return grant;
+  }
+  const expiresAt = grant.expiresAt === null ? giver.expiresAt : endOfLogin(giver, grant.expiresAt);
+  return { ...grant, preview: true, expiresAt, restsOn: [...new Set([...grant.restsOn, giver])] };
+}
 
 const endOf = ({ expiresAt }: Binding): number => expiresAt?.getTime() ?? Number.MAX_SAFE_INTEGER;
 

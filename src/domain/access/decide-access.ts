@@ -11,14 +11,25 @@ export interface AccessQuestion {
   readonly access: AccessKey;
   /** Whether the platform owns the object. Absent in the route guard, which admits callers allowed in either case. */
   readonly managed?: boolean;
+  /** The caller has the right `preview` beside the role. */
+  readonly mayPreview?: boolean | undefined;
 }
 
-export function decideAccess({ role, ownTenant, access, managed }: AccessQuestion): AccessDecision {
+export function decideAccess({
+  role,
+  ownTenant,
+  access,
+  managed,
+  mayPreview,
+}: AccessQuestion): AccessDecision {
   // Tenants are hidden from each other. Operators see only their names.
   if (!ownTenant && !isPlatformRole(role)) {
     return 'hidden';
   }
   const row = findAccessRow(access);
+  if (mayPreview === true && ownTenant && row?.byPreviewRight === true) {
+    return 'allowed';
+  }
   const ofManaged = (row?.managed ?? row?.reach)?.[role];
   const reaches =
     managed === undefined ? [row?.reach[role], ofManaged] : [managed ? ofManaged : row?.reach[role]];

@@ -26,6 +26,8 @@ export interface Principal {
   readonly support?: SupportGrant;
   /** Limits the token to these clusters; absent for the whole tenant. */
   readonly clusters?: readonly NamedCluster[];
+  /** It may preview the template of every cluster, in a reduced form where its role would not. */
+  readonly mayPreview?: boolean;
 }
 
 export interface NamedCluster {

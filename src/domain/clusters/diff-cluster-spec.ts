@@ -9,7 +9,7 @@ export interface SpecChange {
   readonly after?: string;
 }
 
-const HIDDEN = new Set(['content']);
+const HIDDEN = new Set(['content', 'written']);
 const KEYED_BY = ['name', 'machineId'] as const;
 
 export function diffClusterSpec(before: ClusterSpec, after: ClusterSpec): SpecChange[] {

@@ -88,5 +88,7 @@ function configChange(
   }
   const pace =
     role === 'worker' ? "as the pool's updateStrategy allows" : 'one control-plane machine at a time';
-  return [`${who}: ${upgradesTalos ? 'another reboot' : 'reboot'} for ${reboot.join(', ')}, ${pace}`];
+  return [
+    `${who}: ${upgradesTalos ? 'another reboot' : 'reboot'} for ${reboot.join(', ') || 'the changed config'}, ${pace}`,
+  ];
 }

@@ -20,23 +20,38 @@ const MOST_NAMED = 500;
 const nameOf = ({ kind, namespace, name }: ObjectRef): string =>
   `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 
+/** With `isReduced`, the deleted objects are neither named nor counted, because only the stored manifests have them. */
 export function manifestConsequences(
   before: readonly ManifestSpec[],
   after: readonly ManifestSpec[],
+  isReduced = false,
 ): Consequence[] {
   const deleted = deletedObjects(before, after);
-  const others = deleted.filter(({ kind }) => !HOLDS_DATA.has(kind)).map(nameOf);
-  const more = others.length > MOST_NAMED ? `, and ${others.length - MOST_NAMED} more` : '';
-  const rest = `${counted(others.length, 'Kubernetes object')} deleted: ${others.slice(0, MOST_NAMED).join(', ')}${more}`;
   const changes = after.flatMap((next) =>
     before.flatMap((was) => (was.name === next.name ? changeOf(was, next) : [])),
   );
+  return [
+    ...(isReduced ? summarize(deleted) : nameAll(deleted)),
+    ...changes.map((what) => ({ what, destructive: false })),
+  ];
+}
+
+function summarize(deleted: readonly ObjectRef[]): Consequence[] {
+  const destructive = deleted.some(({ kind }) => HOLDS_DATA.has(kind));
+  const what = `Kubernetes objects that the manifests no longer have are deleted${destructive ? ', some with their data' : ''}`;
+  return deleted.length === 0 ? [] : [{ what, destructive }];
+}
+
+function nameAll(deleted: readonly ObjectRef[]): Consequence[] {
+  const others = deleted.filter(({ kind }) => !HOLDS_DATA.has(kind)).map(nameOf);
+  const more = others.length > MOST_NAMED ? `, and ${others.length - MOST_NAMED} more` : '';
+  const rest = `${counted(others.length, 'Kubernetes object')} deleted: ${others.slice(0, MOST_NAMED).join(', ')}${more}`;
   return [
     ...deleted.flatMap((ref) => {
       const loss = HOLDS_DATA.get(ref.kind);
       return loss === undefined ? [] : [{ what: `${nameOf(ref)} deleted, ${loss}`, destructive: true }];
     }),
-    ...[...(others.length > 0 ? [rest] : []), ...changes].map((what) => ({ what, destructive: false })),
+    ...(others.length > 0 ? [{ what: rest, destructive: false }] : []),
   ];
 }
 

@@ -26,6 +26,14 @@ interface Scoped {
 export const clustersText = ({ clusters, deletedClusters = [] }: Scoped): string | undefined =>
   clusters?.map((name) => (deletedClusters.includes(name) ? `${name} (deleted)` : name)).join(', ');
 
+export const roleText = ({
+  role,
+  preview,
+}: {
+  readonly role: string | null;
+  readonly preview: boolean;
+}): string => `${role ?? '-'}${preview ? '+preview' : ''}`;
+
 interface Consequences {
   readonly tenant: string;
   readonly endsCaller: boolean;

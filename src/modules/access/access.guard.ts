@@ -55,7 +55,8 @@ export class AccessGuard implements CanActivate {
     const principal = { ...caller, role: roleOn(caller, { name: namedCluster(request) }) };
     const tenant = await this.tenantOf(request, principal);
     const ownTenant = tenant?.id === principal.tenantId;
-    const decision = decideAccess({ role: principal.role, ownTenant, access: route.access });
+    const { mayPreview } = principal;
+    const decision = decideAccess({ role: principal.role, ownTenant, access: route.access, mayPreview });
     await this.supportTrail.record(principal, {
       access: route.access,
       object: objectOf(request),

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import type { GrantTerms } from '../../domain/access/change-role';
 import type { Suspension } from '../../domain/access/principal';
 import type { InstallationProfile } from '../../domain/clusters/installation-profile';
 import type { ExportPolicy } from '../../domain/exports/export-policy';
@@ -10,7 +11,6 @@ import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
 import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
-import { newId } from '../../platform/ids';
 import type { QuotaLimits } from '../../domain/quota/change-quota';
 import { lockQuota } from '../../database/quota-lock';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -20,6 +20,15 @@ import { restartNotices } from '../../database/statements/restart-notices';
 import type { LabelSelector } from '../../domain/shared/label-selector';
 
 export type TenantLabels = Readonly<Record<string, string>>;
+
+export interface FirstBinding extends GrantTerms {
+  readonly id: string;
+  readonly issuer: string;
+  readonly group: string;
+  readonly personal: boolean;
+  readonly address: string | null;
+  readonly createdBy: string;
+}
 
 export interface NewTenant {
   readonly name: string;
@@ -91,13 +100,24 @@ export class TenantRepository {
     return new Map(rows.map(({ id, ...counts }) => [id, counts]));
   }
 
-  /** Throws TENANT_NAME_TAKEN. */
-  async create({ name, displayName, labels, quota }: NewTenant): Promise<TenantRow> {
+  /** The members are written with the tenant's own row, so they can enter no other. Throws TENANT_NAME_TAKEN. */
+  async create(
+    { name, displayName, labels, quota }: NewTenant,
+    { id, bindings }: { readonly id: string; readonly bindings: readonly FirstBinding[] },
+  ): Promise<TenantRow> {
     const write = this.prisma.$transaction(async (tx) => {
       const tenant = await tx.tenant.create({
-        data: { id: newId(), name, displayName, ...(labels && { labels }) },
+        data: { id, name, displayName, ...(labels && { labels }) },
       });
       await createFirstQuota(tx, tenant.id, quota);
+      await tx.roleBinding.createMany({
+        data: bindings.map(({ clusters, ...binding }) => ({
+          ...binding,
+          tenantId: id,
+          createdAt: tenant.createdAt,
+          clusters: clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull,
+        })),
+      });
       return tenant;
     });
     const taken = () =>

@@ -45,6 +45,7 @@ interface Row {
   readonly name: string;
   readonly role: TokenRole;
   readonly clusters: readonly NamedCluster[] | null;
+  readonly preview: boolean;
   readonly valid_from: Date | null;
   readonly hash: Uint8Array;
   readonly expires_at: Date | null;
@@ -65,7 +66,7 @@ interface BrowserRow extends Row {
 }
 
 const UNCHECKED = Prisma.sql`(SELECT incarnation FROM unchecked_database) AS unchecked`;
-const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.hash, k.valid_from, k.expires_at,
+const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.preview, k.hash, k.valid_from, k.expires_at,
   coalesce(k.revoked_at, t.deleted_at) AS revoked_at, k.last_used_at, k.subject, k.groups, t.suspension,
   t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind, ${UNCHECKED}`;
 
@@ -211,6 +212,7 @@ const storedToken = (row: Row): StoredToken => ({
     ...(row.subject !== null && row.groups !== null && { groups: row.groups }),
     role: roleOf(row),
     ...(row.clusters && { clusters: row.clusters }),
+    ...(row.preview && { mayPreview: true }),
     tenantId: row.tenant_id,
     tenantName: row.tenant_name,
     isPlatform: row.tenant_kind === 'platform',

@@ -72,7 +72,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
       if (grant === undefined || bindings.length < bindingIds.length) {
         throw new DomainError('unauthenticated', 'LOGIN_FAILED', 'your roles changed during the login');
       }
-      const { role, clusters } = grant;
+      const { role, clusters, preview = false } = grant;
       const created = await this.tokens.create(tx, {
         id,
         name: loginName(id),
@@ -82,6 +82,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         subject,
         address: granted.address ?? null,
         bindingIds,
+        preview,
         isLimited: granted.cluster !== undefined,
         groups: [...granted.groups],
         ...(clusters && { clusters }),
@@ -93,6 +94,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         ...(typeof granted.address === 'string' && { address: granted.address }),
         groups: bindings.map(({ issuer, group }) => `${issuer}:${group}`),
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
+        ...(preview && { preview }),
         ...(job && { job: job.run }),
       };
       await this.audit.allowed(tx, { actor: `user:${subject}`, requestId }, 'login', object, detail);

@@ -45,6 +45,6 @@ import { WorkloadSignIn } from './workload-sign-in';
     UpdateRoleBindingHandler,
     DeleteRoleBindingHandler,
   ],
-  exports: [PublicUrl, RoleBindingRepository, SignIn],
+  exports: [MemberIssuers, PublicUrl, RoleBindingRepository, SignIn],
 })
 export class IdentityModule {}

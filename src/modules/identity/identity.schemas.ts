@@ -2,9 +2,10 @@ import { z } from 'zod';
 import { granteeOf, isUnbound } from '../../domain/access/personal-role';
 import { TOKEN_ROLES } from '../../domain/access/roles';
 import { optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
+import { lineOf } from '../../platform/http/line.schemas';
 import { declareRoute } from '../../platform/http/route';
 import { REMOVAL_RESPONSES } from '../tenancy/access-entry.schemas';
-import { GrantedClusters, GrantTerms, RoleChangeBody } from '../tenancy/grant.schemas';
+import { GrantedClusters, GrantTerms, Preview, RoleChangeBody } from '../tenancy/grant.schemas';
 import type { Issuer } from '../access/identity-providers';
 import type { Member } from './member';
 
@@ -199,6 +200,7 @@ export const RoleBindingView = z
     expiresAt: Time.nullable().describe(
       'When the role ends. It stays in the list, so that it can be extended.',
     ),
+    preview: Preview,
     createdBy: z.string(),
     createdAt: Time,
   })
@@ -220,6 +222,7 @@ export function presentBinding(row: Member, issuers: readonly Issuer[]): z.outpu
     clusters,
     deletedClusters: [...row.deletedClusters],
     expiresAt: optionalTimeOf(row.expiresAt),
+    preview: row.preview === true,
     createdBy,
     createdAt: timeOf(row.createdAt),
   };
@@ -236,6 +239,15 @@ export const listRoleBindings = declareRoute({
   response: z.strictObject({ items: z.array(RoleBindingView) }).meta({ id: 'RoleBindings' }),
 });
 
+export const MemberBody = z.strictObject({
+  issuer: z.string().min(1).max(31),
+  group: lineOf('must be one line')
+    .min(1)
+    .max(200)
+    .describe("A group of the identity provider, `user:ADDRESS` for one person, or a job's exact subject."),
+  ...GrantTerms,
+});
+
 export const createRoleBinding = declareRoute({
   id: 'createRoleBinding',
   method: 'POST',
@@ -244,16 +256,7 @@ export const createRoleBinding = declareRoute({
   summary: 'Grants a group or one person a role in the tenant or on specific clusters',
   access: { resource: 'role-binding', verb: 'create' },
   params: TenantParams,
-  body: z.strictObject({
-    issuer: z.string().min(1).max(31),
-    group: z
-      .string()
-      .min(1)
-      .max(200)
-      .regex(/^\P{Cc}*$/u, 'must be one line')
-      .describe("A group of the identity provider, `user:ADDRESS` for one person, or a job's exact subject."),
-    ...GrantTerms,
-  }),
+  body: MemberBody,
   status: 201,
   response: RoleBindingView,
 });

@@ -33,10 +33,10 @@ export class LoginRoles {
         ending.push(login.id);
         continue;
       }
-      const { role, clusters } = grant;
+      const { role, clusters, preview = false } = grant;
       const expiresAt = endOfLogin(grant, login.expiresAt);
       if (!isSameRole(login, grant) || expiresAt < login.expiresAt) {
-        changes.push({ formerId: login.id, id: newId(), role, clusters, expiresAt });
+        changes.push({ formerId: login.id, id: newId(), role, clusters, expiresAt, preview });
       }
     }
     // A group may have thousands of logins, so the number of statements must not depend on them.

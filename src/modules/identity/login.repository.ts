@@ -29,9 +29,10 @@ export class LoginRepository {
   async setRoles(tx: TenantTx, changes: readonly LoginChange[], at: Date): Promise<void> {
     await clientOf(tx).$executeRaw`
       WITH changed AS (
-        UPDATE api_tokens k SET id = c.id, role = c.role, clusters = c.clusters, expires_at = c."expiresAt", rotated_at = ${at}
+        UPDATE api_tokens k SET id = c.id, role = c.role, clusters = c.clusters, expires_at = c."expiresAt",
+          preview = c.preview, rotated_at = ${at}
         FROM jsonb_to_recordset(${JSON.stringify(changes)}::text::jsonb)
-          c ("formerId" uuid, id uuid, role text, clusters jsonb, "expiresAt" timestamptz)
+          c ("formerId" uuid, id uuid, role text, clusters jsonb, "expiresAt" timestamptz, preview boolean)
         WHERE k.id = c."formerId" RETURNING c."formerId", c.id)
       UPDATE browser_sessions s SET token_id = changed.id FROM changed WHERE s.token_id = changed."formerId"`;
   }

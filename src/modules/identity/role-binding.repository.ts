@@ -27,7 +27,7 @@ export interface BindingInForce extends Binding {
  * Selects what a row of `role_bindings b` currently grants. A binding to a deleted cluster grants nothing: neither a
  * later cluster of the same name, nor the whole tenant. One that has ended is left without clusters too.
  */
-export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.personal, b.subject, b.address, b.role,
+export const BINDING_IN_FORCE = Prisma.sql`b.id, b.issuer, b."group", b.personal, b.subject, b.address, b.role, b.preview,
   b.expires_at AS "expiresAt", CASE WHEN b.expires_at <= now() THEN '[]' WHEN b.clusters IS NOT NULL THEN (
   SELECT coalesce(jsonb_agg(named), '[]') FROM jsonb_array_elements(b.clusters) named
   WHERE named->>'name' LIKE '%*'
@@ -73,13 +73,14 @@ export class RoleBindingRepository {
   async setRole(
     tx: TenantTx,
     id: string,
-    { role, clusters, expiresAt }: GrantTerms,
+    { role, clusters, expiresAt, preview = false }: GrantTerms,
     at: Date,
   ): Promise<RoleBindingRow> {
     const data = {
       role,
       clusters: clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull,
       expiresAt,
+      preview,
       changedAt: at,
     };
     return (await clientOf(tx).roleBinding.update({ where: { id }, data })) as unknown as RoleBindingRow;

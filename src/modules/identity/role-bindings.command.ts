@@ -57,7 +57,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     }
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
-      const { clusters, expiresAt } = await this.roles.grant(tx, maker, 'member', request);
+      const { clusters, expiresAt, preview = false } = await this.roles.grant(tx, maker, 'member', request);
       if (grantee !== undefined) {
         admitGrantee(issuer, grantee, await this.bindings.knownPeople(tx, issuer));
       }
@@ -71,6 +71,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
         role,
         clusters,
         expiresAt,
+        preview,
         createdBy: invocation.actor,
         createdAt: new Date(),
       });
@@ -79,6 +80,7 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
         role,
         ...(clusters && { clusters: clusters.map(({ name }) => name) }),
         ...(expiresAt && { expiresAt: expiresAt.toISOString() }),
+        ...(preview && { preview }),
       });
       return memberOf(tx, created);
     });

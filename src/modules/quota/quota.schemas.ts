@@ -37,7 +37,8 @@ export const FirstQuota = z
       'Control planes by size. `*` stands for the sizes that it does not name.',
     ),
   })
-  .describe('An omitted limit gets its default.');
+  .describe('An omitted limit gets its default.')
+  .meta({ id: 'FirstQuota' });
 
 export const QuotaView = z
   .strictObject({

@@ -10,6 +10,7 @@ import { refuseUnavailableChange } from '../../domain/templates/refuse-unavailab
 import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
 import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
 import { NO_PENDING_REMOVALS, predictRemovals } from '../../domain/preview/pending-removals';
+import { BACKUP_NOT_CHECKED } from '../../domain/preview/reduced-preview';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { wantedAddresses } from '../../domain/service-addresses/plan-addresses';
 import { DomainError, type Violation, type CheckVerdict } from '../../domain/shared/errors';
@@ -220,7 +221,7 @@ export class SyncPlanner {
     // An overlap would tell the caller the addresses of machines that it may not name.
     const subnets =
       foreign.length > 0
-        ? { violations: foreign, warnings: [] }
+        ? { violations: compiled.source.isOutsideRole === true ? [] : foreign, warnings: [] }
         : await this.subnets.check(tx.tenantId, spec, compiled.review);
     const addresses = await this.addresses.check(tx.tenantId, compiled);
     const invalid = placed(
@@ -258,7 +259,9 @@ export class SyncPlanner {
     const { spec, review, errors } = compiled;
     const versions = await this.compiler.checkCreate(tx.tenantId, compiled);
     // Row-level security hides the backups of clusters outside the caller's scope.
-    const { source, violations } = errors.length === 0 ? await this.findSource(tx, spec) : { violations: [] };
+    const isSkipped = compiled.source.isOutsideRole === true && spec.controlPlane.bootstrapSpec !== undefined;
+    const { source, violations } =
+      errors.length === 0 && !isSkipped ? await this.findSource(tx, spec) : { violations: [] };
     return {
       violations: [
         ...versions.violations,
@@ -269,6 +272,7 @@ export class SyncPlanner {
       warnings: [
         ...versions.warnings,
         ...placed(compiled, source && isExport(source, spec) ? [warnOfExport(source)] : []),
+        ...placed(compiled, isSkipped ? [BACKUP_NOT_CHECKED] : []),
       ],
       isChangeRefused: false,
       changes: [],

@@ -11,6 +11,7 @@ import { warnOfKeptImages } from '../../domain/schematic/list-image-changes';
 import { manifestConsequences } from '../../domain/preview/manifest-consequences';
 import { startOfChange } from '../../domain/versions/talos-return';
 import { previewConfigs } from '../../domain/preview/preview-configs';
+import { hasUnsentText, reduceFindings, reduceGroups } from '../../domain/preview/reduced-preview';
 import type { ReleaseCatalogue } from '../../domain/versions/release';
 import { checkKernelArgs } from '../../domain/schematic/check-kernel-args';
 import type { Violation } from '../../domain/shared/errors';
@@ -61,17 +62,32 @@ interface ReviewInput {
   readonly withDiffs?: boolean;
 }
 
-async function review({
-  source,
-  spec,
-  errors = [],
-  catalogue,
-  stored,
-  defaults,
-  withDiffs,
-}: ReviewInput): Promise<TemplateReview> {
+async function review(input: ReviewInput): Promise<TemplateReview> {
+  const { source, spec, stored } = input;
+  const full = await reviewChange(input, stored?.spec);
+  if (source.isReduced !== true || stored === undefined) {
+    return full;
+  }
+  const mayQuote = findingsOf(full).length > 0 && hasUnsentText(stored.spec, spec);
+  const own = findingsOf(mayQuote ? await reviewChange({ ...input, withDiffs: false }, undefined) : full);
+  return {
+    ...full,
+    contents: reduceFindings(full.contents, own),
+    images: reduceFindings(full.images, own),
+    configs: reduceFindings(full.configs, own),
+    warnings: reduceFindings(full.warnings, own),
+    groups: reduceGroups(full.groups),
+  };
+}
+
+const findingsOf = ({ contents, images, configs, warnings }: TemplateReview): Violation[] =>
+  [contents, images, configs, warnings].flat();
+
+async function reviewChange(
+  { source, spec, errors = [], catalogue, stored, defaults, withDiffs }: ReviewInput,
+  before: ClusterSpec | undefined,
+): Promise<TemplateReview> {
   const {
-    spec: before,
     createdWithTalos: contractVersion = spec.talosVersion,
     konnectivityDefault,
     configRevision,
@@ -136,7 +152,10 @@ async function review({
           configRevision,
         })
       : [],
-    objects: errors.length === 0 ? manifestConsequences(before?.manifests ?? [], spec.manifests) : [],
+    objects:
+      errors.length === 0
+        ? manifestConsequences(before?.manifests ?? [], spec.manifests, source.isReduced)
+        : [],
     isFormatOnly: isShown && before !== undefined && differsOnlyInFormat(before, spec),
   };
 }

@@ -10,6 +10,7 @@ import { ExportTemplate } from './commands/export-template.command';
 import { SyncTemplate } from './commands/sync-template.command';
 import type { ChangeTerms } from './ports/template-compiler';
 import { TemplateRunner } from './ports/template-runner';
+import { PreviewAccess } from './preview-access';
 import { unlessRefused } from './preview-sync';
 import { ConvertTemplate } from './queries/convert-template.query';
 import { ListRevisions } from './queries/list-revisions.query';
@@ -48,13 +49,16 @@ export class TemplatesController {
     private readonly commands: CommandBus,
     private readonly queries: QueryBus,
     private readonly runner: TemplateRunner,
+    private readonly access: PreviewAccess,
   ) {}
 
   @Route(validateTemplate)
   async validate(
     @Checked() call: Call<typeof validateTemplate>,
   ): Promise<ResponseOf<typeof validateTemplate>> {
-    return presentCheck(await this.queries.execute(new CheckTemplate(call.tenant.id, call.body)));
+    return this.access.run(call.principal, call.body, async (source) =>
+      presentCheck(await this.queries.execute(new CheckTemplate(call.tenant.id, source)), source.isReduced),
+    );
   }
 
   @Route(previewTemplate)
@@ -62,8 +66,10 @@ export class TemplatesController {
     @Checked() call: Call<typeof previewTemplate>,
     @Ip() caller: string,
   ): Promise<ResponseOf<typeof previewTemplate>> {
-    const query = new PreviewTemplate(call.tenant.id, call.body, termsOf(call), caller);
-    return presentPreview(await this.queries.execute(query));
+    return this.access.run(call.principal, call.body, async (source) => {
+      const query = new PreviewTemplate(call.tenant.id, source, termsOf(call), caller);
+      return presentPreview(await this.queries.execute(query), source.isReduced);
+    });
   }
 
   @Route(syncTemplate)

@@ -33,6 +33,7 @@ import { InstallationChecks } from './installation-checks';
 import { ManagedCatalogue } from './managed-catalogue.repository';
 import { PlatformResets } from './platform-resets';
 import { SyncPlanner } from './plan-sync';
+import { PreviewAccess } from './preview-access';
 import { TemplateCompiler } from './ports/template-compiler';
 import { ConvertTemplateHandler } from './queries/convert-template.query';
 import { DraftTemplateHandler } from './queries/draft-template.query';
@@ -76,6 +77,7 @@ import { TemplatesController } from './templates.controller';
     ManagedCatalogue,
     { provide: TemplateCompiler, useClass: DomainTemplateCompiler },
     SyncPlanner,
+    PreviewAccess,
     ChangeFacts,
     TemplateReferencesRepository,
     BackupWaivers,

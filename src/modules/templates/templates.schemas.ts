@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { reduceChanges, reduceWarnings } from '../../domain/preview/reduced-preview';
 import { HttpResponse } from '../../platform/http/http-response';
 import { TenantParams } from '../../platform/http/names';
 import { ViolationView } from '../../platform/http/problem';
@@ -64,18 +65,38 @@ const Check = z.strictObject({
       "For an update: the template's fields that change, with the values in force before and after. The contents of patches, manifests and health checks are left out.",
     ),
   warnings: z.array(ViolationView),
+  reduced: z
+    .boolean()
+    .describe(
+      'The caller may not read the stored template, so the answer quotes none of its patches, manifests and health checks.',
+    ),
 });
 const CheckedTemplate = Check.meta({ id: 'CheckedTemplate' });
 
-export function presentCheck(plan: SyncPlan): z.output<typeof Check> {
-  const { spec, action, warnings } = plan;
+export function presentCheck(plan: SyncPlan, isReduced: boolean): z.output<typeof Check> {
+  const { spec, action } = plan;
   return {
     cluster: spec.name,
     managed: spec.controlPlane.source.kind === 'managed',
     action,
-    ...shownChanges(plan),
-    warnings: [...warnings],
+    ...presentChanges(plan, isReduced),
   };
+}
+
+function presentChanges(
+  plan: SyncPlan | undefined,
+  reduced: boolean,
+): Pick<z.output<typeof Check>, 'changes' | 'fields' | 'warnings' | 'reduced'> {
+  const { changes, fields } = shownChanges(plan);
+  const warnings = [...(plan?.warnings ?? [])];
+  return reduced
+    ? {
+        changes: reduceChanges(changes),
+        ...(fields && { fields: reduceChanges(fields) }),
+        warnings: reduceWarnings(warnings),
+        reduced,
+      }
+    : { changes, ...(fields && { fields }), warnings, reduced };
 }
 
 const Group = z.strictObject({
@@ -115,10 +136,13 @@ export const PreviewView = Check.extend({
     .array(z.string())
     .optional()
     .describe('The workers whose pending removal the sync withdraws.'),
-  token: z.string().nullable().describe('Pass as previewToken to sync; null if the sync would be rejected.'),
+  token: z
+    .string()
+    .nullable()
+    .describe('Pass as previewToken to sync; null if the sync would be rejected, and in a reduced preview.'),
 }).meta({ id: 'SyncPreview' });
 
-export function presentPreview(preview: SyncPreview): z.output<typeof PreviewView> {
+export function presentPreview(preview: SyncPreview, isReduced = false): z.output<typeof PreviewView> {
   const { plan, refusal, spec, exists, groups, consequences, effects } = preview;
   return {
     cluster: spec.name,
@@ -126,8 +150,7 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
     action: plan?.action ?? 'refused',
     exists,
     formatOnly: preview.isFormatOnly,
-    ...shownChanges(plan),
-    warnings: [...(plan?.warnings ?? [])],
+    ...presentChanges(plan, isReduced),
     violations: [...(refusal?.violations ?? [])],
     groups: groups.map(({ machine = null, reboot, restartsApiServer: _, skipped: _skipped, ...group }) => ({
       ...group,
@@ -140,7 +163,7 @@ export function presentPreview(preview: SyncPreview): z.output<typeof PreviewVie
       standby: { claim: plan.standby.candidates.length > 0, blockedBy: [...plan.standby.blockedBy] },
     }),
     ...(plan && plan.removals.withdrawn.length > 0 && { keptWorkers: [...plan.removals.withdrawn] }),
-    token: plan === undefined ? null : previewToken(plan, effects),
+    token: plan === undefined || isReduced ? null : previewToken(plan, effects),
   };
 }
 
@@ -241,7 +264,7 @@ export const previewTemplate = declareRoute({
   path: 'tenants/{tenant}/templates:preview',
   summary: 'Previews a sync: differences, reboots, machine order and data loss',
   description:
-    'Rejected changes are also shown, with their violations. A sync with the token applies exactly this preview, or fails with PREVIEW_STALE if the cluster or template has changed.',
+    'Rejected changes are also shown, with their violations. A sync with the token applies exactly this preview, or fails with PREVIEW_STALE if the cluster or template has changed. The right `preview` admits any role to a reduced preview of every cluster.',
   access: { resource: 'template', verb: 'preview' },
   headers: WRITER_HEADER,
   query: z.strictObject(Terms),

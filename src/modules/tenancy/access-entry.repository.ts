@@ -21,34 +21,34 @@ const selectEntries = (identity: IdentityProviders): Prisma.Sql => Prisma.sql`
     SELECT tenant_id AS "tenantId", CASE WHEN holder IS NULL THEN 'group' ELSE 'person' END AS kind, id::text,
            issuer || ':' || "group" AS name, holder, address, role, clusters,
            created_by AS "createdBy", '{}'::text[] AS "rotatedBy", false AS "isPersonal", created_at AS "createdAt",
-           NULL::timestamptz AS "lastUsedAt", NULL::timestamptz AS "validFrom", expires_at AS "expiresAt"
+           NULL::timestamptz AS "lastUsedAt", NULL::timestamptz AS "validFrom", expires_at AS "expiresAt", preview
     FROM (SELECT *, ${bindingHolder(identity)} AS holder FROM role_bindings) bindings
     WHERE expires_at IS NULL OR expires_at > now()
     UNION ALL
     SELECT tenant_id, 'login', name, subject, 'user:' || subject, address, role, clusters,
-           NULL, '{}', false, created_at, last_used_at, NULL, expires_at
+           NULL, '{}', false, created_at, last_used_at, NULL, expires_at, preview
     FROM api_tokens WHERE subject IS NOT NULL AND revoked_at IS NULL AND expires_at > now()
     UNION ALL
     SELECT tenant_id, 'token', name, name, 'token:' || name, NULL, role, clusters,
-           created_by, coalesce(rotated_by, '{}'), personal, created_at, last_used_at, valid_from, expires_at
+           created_by, coalesce(rotated_by, '{}'), personal, created_at, last_used_at, valid_from, expires_at, preview
     FROM api_tokens WHERE subject IS NULL AND revoked_at IS NULL AND (expires_at IS NULL OR expires_at > now())
     UNION ALL
     SELECT tenant_id, 'invitation', id::text, name, 'invitation:' || name, NULL, role, clusters,
-           created_by, '{}', false, created_at, NULL, NULL, expires_at
+           created_by, '{}', false, created_at, NULL, NULL, expires_at, false
     FROM invitations WHERE accepted_at IS NULL AND revoked_at IS NULL AND expires_at > now()
     UNION ALL
     SELECT j.tenant_id, 'provider-join-token', j.id::text, p.name, NULL, NULL, NULL, NULL,
-           j.created_by, '{}', false, j.created_at, NULL, NULL, j.expires_at
+           j.created_by, '{}', false, j.created_at, NULL, NULL, j.expires_at, false
     FROM provider_join_tokens j JOIN providers p ON p.id = j.provider_id
     WHERE j.revoked_at IS NULL AND (j.expires_at IS NULL OR j.expires_at > now())
     UNION ALL
     SELECT tenant_id, 'machine-join-token', id::text, id::text, NULL, NULL, NULL, NULL,
-           created_by, '{}', false, created_at, NULL, NULL, expires_at
+           created_by, '{}', false, created_at, NULL, NULL, expires_at, false
     FROM machine_join_tokens WHERE revoked_at IS NULL AND expires_at > now()
     UNION ALL
     SELECT tenant_id, 'support-session', id::text, staff, NULL, NULL,
            CASE WHEN elevation IS NULL THEN 'support-viewer' ELSE 'support-operator' END, clusters,
-           'platform:' || staff, '{}', false, opened_at, NULL, NULL, expires_at
+           'platform:' || staff, '{}', false, opened_at, NULL, NULL, expires_at, false
     FROM support_sessions WHERE ended_at IS NULL AND expires_at > now()
   ) e JOIN tenants t ON t.id = e."tenantId"`;
 

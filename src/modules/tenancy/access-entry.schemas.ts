@@ -4,6 +4,7 @@ import { ACCESS_KINDS, keyOf } from '../../domain/access/access-entry';
 import { ROLES } from '../../domain/access/roles';
 import { optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import type { MarkedEntry, Removal } from './access-changes';
+import { Preview } from './grant.schemas';
 
 export const AccessEntryView = z
   .strictObject({
@@ -22,6 +23,7 @@ export const AccessEntryView = z
     isUnbound: z.boolean().describe('A role for one person, who has not logged in with it yet.'),
     role: z.enum(ROLES).nullable().describe('Null for a join token.'),
     clusters: z.array(z.string()).nullable().describe('Null means the whole tenant.'),
+    preview: Preview,
     deletedClusters: z.array(z.string()).describe('Those of its clusters that no longer exist.'),
     createdBy: z.string().nullable().describe('Null for a login, and if no creator is on record.'),
     rotatedBy: z.string().nullable().describe('Who last rotated or reissued the token, apart from itself.'),
@@ -45,6 +47,7 @@ export function presentAccessEntry(entry: MarkedEntry): z.output<typeof AccessEn
     isUnbound: holder?.startsWith('member:') ?? false,
     role,
     clusters: entry.clusters?.map((cluster) => cluster.name) ?? null,
+    preview: entry.preview,
     deletedClusters: [...entry.deletedClusters],
     createdBy,
     rotatedBy: entry.rotatedBy.at(-1) ?? null,

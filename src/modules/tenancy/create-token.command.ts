@@ -56,13 +56,14 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
       await lockAccess(tx);
       const hasAdmin = maker === 'visitor' && (await this.tokens.hasAdmin(tx));
       const validFrom = admitTokenMaker(input, { hasAdmin, now });
-      const { clusters } = await this.roles.grant(tx, maker, 'token', request);
+      const { clusters, preview = false } = await this.roles.grant(tx, maker, 'token', request);
       const expiresAt = endAfter(request.ttlSeconds, validFrom ?? now);
       const row = await this.tokens.create(tx, {
         name,
         role,
         hash: hashToken(token),
         expiresAt,
+        preview,
         createdBy: invocation.actor,
         personal: maker === 'visitor',
         ...(clusters && { clusters }),
@@ -74,6 +75,7 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
         role,
         expiresAt: expiresAt?.toISOString() ?? null,
         ...(clusters && { clusters: clusters.map((cluster) => cluster.name) }),
+        ...(preview && { preview }),
         ...(validFrom && { recovery, validFrom: validFrom.toISOString() }),
       };
       await this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail);

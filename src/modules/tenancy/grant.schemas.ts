@@ -27,10 +27,17 @@ export const GrantSeconds = z
   .min(60)
   .max(365 * DAY_SECONDS);
 
+export const Preview = z
+  .boolean()
+  .describe(
+    "The right to preview every cluster's template. Where the role would not allow that, the preview is reduced.",
+  );
+
 export const GrantTerms = {
   role: z.enum(TOKEN_ROLES),
   clusters: ClusterLimit,
   ttlSeconds: GrantSeconds.optional().describe('Omit for no expiry.'),
+  preview: Preview.optional(),
 };
 
 export const RoleChangeBody = z.strictObject({
@@ -39,4 +46,5 @@ export const RoleChangeBody = z.strictObject({
   ttlSeconds: GrantSeconds.nullable()
     .optional()
     .describe('Sets the expiry, counted from now. Null means no expiry.'),
+  preview: Preview.optional(),
 });

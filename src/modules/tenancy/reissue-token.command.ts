@@ -40,8 +40,13 @@ export class ReissueTokenHandler implements ICommandHandler<ReissueToken> {
     const token = newApiToken();
     return this.changes.run(invocation, async (tx) => {
       const former = await this.tokens.find(tx, name);
-      const { role, clusters, expiresAt } = await this.roles.grant(tx, maker, 'token', request);
-      const terms = { role, hash: hashToken(token), expiresAt, ...(clusters && { clusters }) };
+      const {
+        role,
+        clusters,
+        expiresAt,
+        preview = false,
+      } = await this.roles.grant(tx, maker, 'token', request);
+      const terms = { role, hash: hashToken(token), expiresAt, preview, ...(clusters && { clusters }) };
       const rotatedBy = rotatorsAfter(invocation.actor, name, await this.tokens.origins(tx));
       const row = former && (await this.tokens.reissue(tx, former.id, terms, rotatedBy));
       if (former === undefined || row === undefined) {

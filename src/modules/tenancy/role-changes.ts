@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { markDeletedClusters } from '../../database/deleted-clusters';
 import { OtherReleases } from '../../database/other-releases';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
+import { admitPreview, admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { endAfter, neededAdmin, type GrantTerms, type ScopedRole } from '../../domain/access/change-role';
 import { isPattern, isPrefix, patternOf } from '../../domain/access/cluster-patterns';
 import type { NamedCluster } from '../../domain/access/principal';
@@ -17,6 +17,7 @@ export interface GrantRequest {
   /** Cluster names and prefixes; absent means the whole tenant. */
   readonly clusters?: readonly string[] | undefined;
   readonly ttlSeconds?: number | undefined;
+  readonly preview?: boolean | undefined;
 }
 
 /** Whatever it omits stays. */
@@ -26,6 +27,7 @@ export interface RoleChange {
   readonly clusters?: readonly string[] | null | undefined;
   /** Null means no end. */
   readonly ttlSeconds?: number | null | undefined;
+  readonly preview?: boolean | undefined;
 }
 
 export type GrantHolder = 'token' | 'member' | 'invitation';
@@ -50,9 +52,10 @@ export class RoleChanges {
     maker: TokenMaker,
     holder: GrantHolder,
     from: GrantTerms,
-    { role = from.role, clusters: names, ttlSeconds }: RoleChange,
+    { role = from.role, clusters: names, ttlSeconds, preview = from.preview ?? false }: RoleChange,
   ): Promise<GrantTerms> {
     admitTokenRole({ maker, role, forClusters: (names === undefined ? from.clusters : names) !== null });
+    admitPreview(maker, preview);
     if (names === undefined) {
       await refuseDeadScope(tx, from);
     }
@@ -60,6 +63,7 @@ export class RoleChanges {
       role,
       clusters: names === undefined ? from.clusters : names && (await this.findNamed(tx, names)),
       expiresAt: ttlSeconds === undefined ? from.expiresAt : endAfter(ttlSeconds, new Date()),
+      preview,
     };
     await this.refuseDuringUpgrade(holder, terms);
     return terms;
@@ -119,8 +123,14 @@ async function refuseDeadScope(tx: TenantTx, grant: ScopedRole): Promise<void> {
   }
 }
 
-export const auditedRole = ({ role, clusters, expiresAt }: GrantTerms): Record<string, unknown> => ({
+export const auditedRole = ({
+  role,
+  clusters,
+  expiresAt,
+  preview = false,
+}: GrantTerms): Record<string, unknown> => ({
   role,
   clusters: clusters?.map(({ name }) => name) ?? null,
   expiresAt: expiresAt?.toISOString() ?? null,
+  preview,
 });

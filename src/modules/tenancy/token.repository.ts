@@ -23,6 +23,7 @@ export interface TokenRow {
   readonly subject: string | null;
   /** The token's cluster scope; null means all of the tenant's clusters. */
   readonly clusters: readonly NamedCluster[] | null;
+  readonly preview: boolean;
   readonly validFrom: Date | null;
   readonly createdBy: string | null;
 }
@@ -40,6 +41,7 @@ export interface NewToken {
   readonly isLimited?: boolean;
   readonly groups?: string[];
   readonly clusters?: readonly NamedCluster[];
+  readonly preview?: boolean;
   readonly validFrom?: Date;
   /** An actor. A login has none. */
   readonly createdBy?: string;
@@ -158,7 +160,7 @@ export class TokenRepository {
   async reissue(
     tx: TenantTx,
     id: string,
-    { clusters, ...terms }: Pick<NewToken, 'role' | 'hash' | 'expiresAt' | 'clusters'>,
+    { clusters, ...terms }: Pick<NewToken, 'role' | 'hash' | 'expiresAt' | 'clusters' | 'preview'>,
     rotatedBy: readonly string[],
   ): Promise<TokenRow | undefined> {
     const named = clusters?.map((cluster) => ({ id: cluster.id, name: cluster.name })) ?? Prisma.DbNull;
@@ -183,7 +185,7 @@ export class TokenRepository {
   async setRole(
     tx: TenantTx,
     former: TokenRow,
-    { role, clusters, expiresAt }: GrantTerms,
+    { role, clusters, expiresAt, preview = false }: GrantTerms,
   ): Promise<TokenRow> {
     const now = new Date();
     const named = clusters?.map((cluster) => ({ ...cluster })) ?? Prisma.DbNull;
@@ -191,6 +193,7 @@ export class TokenRepository {
       id: newId(),
       role,
       clusters: named,
+      preview,
       formerHash: null,
       formerUntil: null,
       rotatedAt: now,

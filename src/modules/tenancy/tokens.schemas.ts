@@ -7,7 +7,7 @@ import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../.
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
 import { REMOVAL_RESPONSES } from './access-entry.schemas';
-import { GrantedClusters, GrantTerms, RoleChangeBody } from './grant.schemas';
+import { GrantedClusters, GrantTerms, Preview, RoleChangeBody } from './grant.schemas';
 import type { TokenRow } from './token.repository';
 
 const fields = {
@@ -15,6 +15,7 @@ const fields = {
   name: z.string(),
   role: z.enum(TOKEN_ROLES),
   clusters: GrantedClusters,
+  preview: Preview,
   clusterIds: z
     .array(z.string())
     .nullable()
@@ -42,6 +43,7 @@ export function presentToken(token: TokenRow & Partial<DeletedClusters>): z.outp
     clusters: token.clusters?.map(({ name }) => name) ?? null,
     clusterIds: token.clusters?.map(({ id }) => id) ?? null,
     ...(token.deletedClusters && { deletedClusters: [...token.deletedClusters] }),
+    preview: token.preview,
     createdBy: token.createdBy,
     createdAt: timeOf(token.createdAt),
     validFrom: optionalTimeOf(token.validFrom),
@@ -68,6 +70,7 @@ export const whoAmI = declareRoute({
         .array(z.string())
         .nullable()
         .describe('Clusters and prefixes that the token can access; null means the whole tenant.'),
+      preview: Preview,
       expiresAt: Time.nullable().describe('When the token or login ends.'),
       support: z
         .strictObject({
@@ -91,6 +94,7 @@ export function presentCaller(caller: Principal): ResponseOf<typeof whoAmI> {
     role,
     tenant,
     clusters,
+    preview: caller.mayPreview === true,
     expiresAt,
     support: support === undefined ? null : presentGrant(support),
   };

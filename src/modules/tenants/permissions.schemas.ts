@@ -37,11 +37,11 @@ export function presentPermissions(
   principal: Principal,
   tenant: TenantRef,
 ): ResponseOf<typeof listPermissions> {
-  const { role, tenantId } = principal;
+  const { role, tenantId, mayPreview } = principal;
   const ownTenant = tenantId === tenant.id;
   const items = ACCESS_MATRIX.map(({ resource, verb }) => {
     const access = { resource, verb } as AccessKey;
-    if (decideAccess({ role, ownTenant, access }) === 'allowed') {
+    if (decideAccess({ role, ownTenant, access, mayPreview }) === 'allowed') {
       const refusal = refuseInTenantState({ principal, tenant }, role, access);
       return {
         resource,

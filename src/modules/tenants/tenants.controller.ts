@@ -51,23 +51,25 @@ export class TenantsController {
 
   @Route(createTenant)
   async create(@Checked() call: Call<typeof createTenant>): Promise<ResponseOf<typeof createTenant>> {
-    const { name, displayName = name, labels, quota, firstAdmin } = call.body;
+    const { name, displayName = name, labels, quota, members = [], firstAdmin } = call.body;
     // Refuse a method that cannot work before the tenant exists.
     const method = chooseMethod(firstAdmin.method, hasIssuer(this.identity, 'tenants'));
     const invocation = invocationOf(call);
     const { id } = await this.commands.execute(
-      new CreateTenant(invocation, { name, displayName, labels, quota }),
+      new CreateTenant(invocation, { name, displayName, labels, quota }, members),
     );
-    const invited = await this.commands.execute(
-      new CreateInvitation(invocationOf({ ...call, tenant: { id } }), 'visitor', invocation.tenantId, {
-        ...firstAdmin,
-        method,
-        role: 'admin',
-      }),
-    );
+    const invited = members.some(({ role }) => role === 'admin')
+      ? null
+      : await this.commands.execute(
+          new CreateInvitation(invocationOf({ ...call, tenant: { id } }), 'visitor', invocation.tenantId, {
+            ...firstAdmin,
+            method,
+            role: 'admin',
+          }),
+        );
     return {
       ...presentTenant(await this.queries.execute(new GetTenant(name))),
-      invitation: presentCreatedInvitation(invited),
+      invitation: invited && presentCreatedInvitation(invited),
     };
   }
 

@@ -7,6 +7,7 @@ import { declareRoute } from '../../platform/http/route';
 import type { ListedTenant } from './tenants.query';
 import { CreatedInvitationView, InvitationTerms } from '../invitations/invitations.schemas';
 import { LabelSelectorQuery, labelsOf, LabelsView, LabelValue } from '../../platform/http/labels.schemas';
+import { MemberBody } from '../identity/identity.schemas';
 import { FirstQuota } from '../quota/quota.schemas';
 import { lineOf } from '../../platform/http/line.schemas';
 
@@ -87,19 +88,32 @@ export const createTenant = declareRoute({
   method: 'POST',
   path: 'tenants',
   tag: 'Tenancy',
-  summary: 'Creates a tenant, and an invitation for its first admin',
+  summary: 'Creates a tenant, with its first members or an invitation for its first admin',
   access: { resource: 'tenant', verb: 'create' },
   body: z.strictObject({
     name: Name,
     displayName: DisplayName.optional(),
     labels: labelsOf(LabelValue).optional().describe('They appear in the usage report.'),
     quota: FirstQuota.optional(),
-    firstAdmin: z.strictObject({ ...InvitationTerms, name: Name.default('admin') }).prefault({}),
+    members: z
+      .array(MemberBody.meta({ id: 'FirstMember' }))
+      .max(100)
+      .optional()
+      .describe(
+        'The platform can add no member later. A new tenant has no cluster, so a limit must be a prefix.',
+      ),
+    firstAdmin: z
+      .strictObject({ ...InvitationTerms, name: Name.default('admin') })
+      .prefault({})
+      .describe('The invitation, unless a member is an admin.'),
   }),
   status: 201,
   secret: true,
   response: z
-    .strictObject({ ...TenantView.shape, invitation: CreatedInvitationView })
+    .strictObject({
+      ...TenantView.shape,
+      invitation: CreatedInvitationView.nullable().describe('Null if a member is an admin.'),
+    })
     .meta({ id: 'CreatedTenant' }),
 });
 

@@ -131,6 +131,9 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
       displayName: 'Some name',
       labels,
       quota: { ...QUOTA, classes: { offered: 1 } },
+      members: [
+        { issuer: 'corp', group: NAME, role: 'viewer', clusters: ['pr-*'], ttlSeconds, preview: true },
+      ],
       firstAdmin: { name: NAME, method: 'token', ttlSeconds },
     },
   }),

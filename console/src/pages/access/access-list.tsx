@@ -1,7 +1,7 @@
 import { TextInput } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { clustersText, labelOf } from '../../../../src/domain/shared/access-labels';
+import { clustersText, labelOf, roleText } from '../../../../src/domain/shared/access-labels';
 import { accessQuery, type AccessScope } from '../../api/access';
 import type { Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
@@ -24,7 +24,7 @@ type Entry = Schemas['AccessEntry'];
 const CELLS = {
   Name: labelOf,
   Kind: ({ kind }: Entry) => KIND_NAMES[kind],
-  Role: ({ role }: Entry) => (role === null ? '–' : <Tag>{role}</Tag>),
+  Role: (entry: Entry) => (entry.role === null ? '–' : <Tag>{roleText(entry)}</Tag>),
   Clusters: (entry: Entry) => (
     <span className="q-dim">{entry.role === null ? '–' : (clustersText(entry) ?? 'All')}</span>
   ),

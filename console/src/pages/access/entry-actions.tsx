@@ -26,7 +26,10 @@ export function EntryActions(props: EntryActionsProps) {
   return (kind === 'token' || kind === 'login') && <TokenActions {...props} />;
 }
 
-function BindingActions({ entry: { tenant, kind, id, name, role, clusters }, onRemoval }: EntryActionsProps) {
+function BindingActions({
+  entry: { tenant, kind, id, name, role, clusters, preview },
+  onRemoval,
+}: EntryActionsProps) {
   const refused = useRefusals(tenant);
   const path = { tenant, binding: id };
   return (
@@ -34,7 +37,7 @@ function BindingActions({ entry: { tenant, kind, id, name, role, clusters }, onR
       <ChangeRole
         tenant={tenant}
         name={name}
-        current={{ role: role as Role, clusters }}
+        current={{ role: role as Role, clusters, preview }}
         refused={refused('role-binding', 'update')}
         change={(body) => api.PATCH(BINDING, { params: { path }, body })}
       >
@@ -60,7 +63,10 @@ function BindingActions({ entry: { tenant, kind, id, name, role, clusters }, onR
   );
 }
 
-function TokenActions({ entry: { tenant, kind, id, name, role, clusters }, onRemoval }: EntryActionsProps) {
+function TokenActions({
+  entry: { tenant, kind, id, name, role, clusters, preview },
+  onRemoval,
+}: EntryActionsProps) {
   const refused = useRefusals(tenant);
   const path = { tenant, name: id };
   return (
@@ -69,7 +75,7 @@ function TokenActions({ entry: { tenant, kind, id, name, role, clusters }, onRem
         <ChangeRole
           tenant={tenant}
           name={name}
-          current={{ role: role as Role, clusters }}
+          current={{ role: role as Role, clusters, preview }}
           refused={refused('token', 'update')}
           change={(body) => api.PATCH(TOKEN, { params: { path }, body })}
         >

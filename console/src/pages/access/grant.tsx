@@ -1,4 +1,4 @@
-import { NativeSelect, TextInput } from '@mantine/core';
+import { Checkbox, NativeSelect, TextInput } from '@mantine/core';
 import { PLATFORM } from '../../api/platform';
 import { namesIn } from '../../ui/forms/fields';
 import type { Fields } from '../../ui/forms/use-request-form';
@@ -47,3 +47,15 @@ export const GrantFields = ({ tenant, ...fields }: Fields<Grant> & { tenant: str
     )}
   </>
 );
+
+export const PreviewField = ({
+  tenant,
+  field,
+}: Pick<Fields<{ preview: boolean }>, 'field'> & { tenant: string }) =>
+  tenant !== PLATFORM && (
+    <Checkbox
+      label="May preview every cluster’s template"
+      description="For pull requests. Beyond the role, a preview shows no stored patches or manifests."
+      {...field('preview')}
+    />
+  );

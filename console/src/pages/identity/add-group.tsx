@@ -3,7 +3,7 @@ import { api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Empty } from '../../ui/page';
-import { GrantFields, grantOf, readerIn } from '../access/grant';
+import { GrantFields, PreviewField, grantOf, readerIn } from '../access/grant';
 import { LIFETIMES, secondsOf } from '../access/lifetimes';
 import { useIssuers } from './use-issuers';
 
@@ -19,11 +19,11 @@ export function AddGroup({ tenant }: { tenant: string }) {
       refused={useRefusals(tenant)('role-binding', 'create')}
       title="Add group"
       label="Add"
-      initial={{ issuer: issuers[0] ?? '', group: '', ttlSeconds: '', ...readerIn(tenant) }}
-      act={({ values: { issuer, group, ttlSeconds, ...grant } }) =>
+      initial={{ issuer: issuers[0] ?? '', group: '', ttlSeconds: '', preview: false, ...readerIn(tenant) }}
+      act={({ values: { issuer, group, ttlSeconds, preview, ...grant } }) =>
         api.POST(PATH, {
           params: { path: { tenant } },
-          body: { issuer, group, ...grantOf(grant), ttlSeconds: secondsOf(ttlSeconds) },
+          body: { issuer, group, ...grantOf(grant), preview, ttlSeconds: secondsOf(ttlSeconds) },
         })
       }
       instead={
@@ -49,6 +49,7 @@ export function AddGroup({ tenant }: { tenant: string }) {
             {...field('group')}
           />
           <GrantFields tenant={tenant} field={field} values={values} />
+          <PreviewField tenant={tenant} field={field} />
           <NativeSelect label="Role ends after" data={LIFETIMES} {...field('ttlSeconds')} />
         </>
       )}

@@ -1,4 +1,4 @@
-import { SimpleGrid, TextInput } from '@mantine/core';
+import { NativeSelect, SimpleGrid, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useNavigate } from 'react-router';
@@ -8,6 +8,7 @@ import { useMay, useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { ActionButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
+import { useIssuers } from '../identity/use-issuers';
 import { InvitationLink } from '../invitations/invitations';
 import { parseLabels } from '../machines/labels';
 import { firstLimitsOf, NewTenantQuota } from '../quota/quota-defaults';
@@ -17,6 +18,7 @@ import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 export function NewTenant() {
   const navigate = useNavigate();
   const [created, setCreated] = useState<Schemas['CreatedTenant']>();
+  const issuers = useIssuers('') ?? [];
   const refused = useRefusals(PLATFORM)('tenant', 'create');
   const { data: defaults, error } = useQuery({
     ...quotaDefaultsQuery,
@@ -38,15 +40,35 @@ export function NewTenant() {
         title="New tenant"
         label="Create"
         isWide
-        initial={{ name: '', displayName: '', labels: '', ...firstLimitsOf(defaults) }}
-        act={({ values: { name, displayName, labels, ...quota } }) => {
-          const body = { name, displayName: displayName || undefined, labels: parseLabels(labels), quota };
-          return unwrap(api.POST('/api/v1/tenants', { body })).then(setCreated);
+        initial={{
+          name: '',
+          displayName: '',
+          labels: '',
+          issuer: issuers[0] ?? '',
+          members: '',
+          ...firstLimitsOf(defaults),
+        }}
+        act={({ values: { name, displayName, labels, issuer, members: group, ...quota } }) => {
+          const members = group === '' ? [] : [{ issuer, group, role: 'admin' as const }];
+          const body = {
+            name,
+            displayName: displayName || undefined,
+            labels: parseLabels(labels),
+            quota,
+            members,
+          };
+          return unwrap(api.POST('/api/v1/tenants', { body })).then((made) =>
+            made.invitation === null ? navigate(`/platform/tenants/${made.name}`) : setCreated(made),
+          );
         }}
       >
         {({ field, values }) => (
           <>
-            <p>You get an invitation link for the tenant’s first admin.</p>
+            <p>
+              {values.members === ''
+                ? 'You get an invitation link for the tenant’s first admin.'
+                : 'Its admins add all further members.'}
+            </p>
             <SimpleGrid cols={{ base: 1, xs: 2 }}>
               <TextInput
                 data-autofocus
@@ -57,12 +79,18 @@ export function NewTenant() {
               />
               <TextInput label="Display name" description="Defaults to the name." {...field('displayName')} />
             </SimpleGrid>
+            {issuers.length > 0 && (
+              <SimpleGrid cols={{ base: 1, xs: 2 }}>
+                <NativeSelect label="Identity provider" data={issuers} {...field('issuer')} />
+                <TextInput label="Group of its admins" placeholder="None" {...field('members')} />
+              </SimpleGrid>
+            )}
             <LabelsInput field={field} />
             <NewTenantQuota field={field} values={values} defaults={defaults} />
           </>
         )}
       </ConfirmButton>
-      {created !== undefined && (
+      {created?.invitation && (
         <InvitationLink
           invitation={created.invitation}
           close={() => void navigate(`/platform/tenants/${created.name}`)}

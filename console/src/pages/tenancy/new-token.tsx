@@ -4,7 +4,7 @@ import { unwrap, api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ShownOnce } from '../../ui/forms/shown-once';
-import { GrantFields, grantOf, readerIn } from '../access/grant';
+import { GrantFields, PreviewField, grantOf, readerIn } from '../access/grant';
 import { LIFETIMES, secondsOf, THIRTY_DAYS } from '../access/lifetimes';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
@@ -18,11 +18,12 @@ export function NewToken({ tenant }: { tenant: string }) {
         refused={useRefusals(tenant)('token', 'create')}
         title="New token"
         label="Create"
-        initial={{ name: '', ttlSeconds: THIRTY_DAYS, ...readerIn(tenant) }}
-        act={async ({ values: { name, ttlSeconds, ...grant } }) => {
+        initial={{ name: '', ttlSeconds: THIRTY_DAYS, preview: false, ...readerIn(tenant) }}
+        act={async ({ values: { name, ttlSeconds, preview, ...grant } }) => {
           const body = {
             name,
             ...grantOf(grant),
+            preview,
             ttlSeconds: secondsOf(ttlSeconds),
           };
           setCreated(
@@ -40,6 +41,7 @@ export function NewToken({ tenant }: { tenant: string }) {
               {...field('name')}
             />
             <GrantFields tenant={tenant} field={field} values={values} />
+            <PreviewField tenant={tenant} field={field} />
             <NativeSelect label="Expires after" data={LIFETIMES} {...field('ttlSeconds')} />
           </>
         )}

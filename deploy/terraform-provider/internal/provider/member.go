@@ -21,6 +21,7 @@ type memberModel struct {
 	Role       *string  `tfsdk:"role"`
 	Clusters   []string `tfsdk:"clusters"`
 	TTLSeconds *int     `tfsdk:"ttl_seconds"`
+	Preview    *bool    `tfsdk:"preview"`
 	ExpiresAt  *string  `tfsdk:"expires_at"`
 }
 
@@ -36,6 +37,7 @@ func (s *session) member() resource.Resource {
 			"role":        schema.StringAttribute{Required: true},
 			"clusters":    clusterScope,
 			"ttl_seconds": schema.Int64Attribute{Optional: true, Description: "Ends the role this long after its creation. Omit for no end."},
+			"preview":     schema.BoolAttribute{Optional: true, Description: previewRight},
 			"expires_at":  schema.StringAttribute{Computed: true},
 		},
 		key:        "id",
@@ -48,6 +50,7 @@ func (s *session) member() resource.Resource {
 				api.CreateRoleBindingJSONRequestBody{
 					Issuer: *m.Issuer, Group: *m.Group,
 					Role: api.CreateRoleBindingJSONBodyRole(*m.Role), Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds,
+					Preview: m.Preview,
 				})
 			if err == nil {
 				m.ID, m.ExpiresAt = &created.JSON201.Id, timestamp(created.JSON201.ExpiresAt)
@@ -61,6 +64,7 @@ func (s *session) member() resource.Resource {
 			}
 			b := found.JSON200
 			m.Issuer, m.Role, m.Clusters = &b.Issuer, new(string(b.Role)), orZero(b.Clusters)
+			m.Preview = readPreview(m.Preview, b.Preview)
 			// If somebody has removed the role's end, the plan must give it one again.
 			if m.ExpiresAt = timestamp(b.ExpiresAt); m.ExpiresAt == nil {
 				m.TTLSeconds = nil

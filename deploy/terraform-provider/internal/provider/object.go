@@ -34,6 +34,8 @@ type object[M any] struct {
 	key string
 	// The arguments that update can change. A change to any other replaces the object.
 	updatable []string
+	// The arguments that only a creation takes, each with the reason. A change fails the plan, and replaces nothing.
+	fixed map[string]string
 	// The results that every update changes.
 	renewed []string
 	// The arguments that the API does not return. After an import, the configured values are accepted as they are.
@@ -110,17 +112,29 @@ func (o object[M]) planChange(ctx context.Context, req resource.ModifyPlanReques
 	o.inState.Store(stateKey{o.kind, key}, true)
 	plan = maps.Clone(plan)
 	isUpdated := false
+	var refused []string
 	for name, attribute := range o.attributes {
 		switch {
 		case attribute.IsComputed() && config[name].IsNull():
 			plan[name] = state[name]
 		case plan[name].Equal(state[name]):
+		case o.fixed[name] != "" && imported != nil:
+			warn(&resp.Diagnostics, fmt.Sprintf("The %s of the imported %s %q are not applied", name, o.kind, key), o.fixed[name])
+		// The apply plans again, with the values that are unknown now.
+		case o.fixed[name] != "" && !plan[name].IsFullyKnown():
+		case o.fixed[name] != "":
+			refused = append(refused, name)
 		// An object that never expires was not created with a lifetime.
 		case imported != nil && slices.Contains(o.unreported, name) && (name != "ttl_seconds" || !state["expires_at"].IsNull()):
 		case slices.Contains(o.updatable, name):
 			isUpdated = true
 		default:
 			resp.RequiresReplace.Append(path.Root(name))
+		}
+	}
+	for _, name := range refused {
+		if len(resp.RequiresReplace) == 0 {
+			resp.Diagnostics.AddAttributeError(path.Root(name), fmt.Sprintf("Cannot change the %s of %s %q", name, o.kind, key), o.fixed[name])
 		}
 	}
 	if !isUpdated && o.isOutdated != nil {

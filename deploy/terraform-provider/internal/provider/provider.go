@@ -21,6 +21,8 @@ import (
 type session struct {
 	api    *api.ClientWithResponses
 	tenant string
+	// The server's URL, and the caller's own tenant.
+	endpoint, home string
 	// The name of the token or user.
 	caller string
 	// The names of the machine classes that the current plan creates.
@@ -100,8 +102,9 @@ func (p *quorate) Configure(ctx context.Context, req provider.ConfigureRequest, 
 	}
 	s := &p.session
 	s.api, s.caller, s.tenant = client, caller.JSON200.Name, tenant
+	s.endpoint, s.home = endpoint, caller.JSON200.Tenant
 	if s.tenant == "" {
-		s.tenant = caller.JSON200.Tenant
+		s.tenant = s.home
 	}
 }
 

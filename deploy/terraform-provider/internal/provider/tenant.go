@@ -3,6 +3,7 @@ package provider
 import (
 	"context"
 	"fmt"
+	"maps"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
@@ -12,14 +13,17 @@ import (
 )
 
 type tenantModel struct {
-	Name          string         `tfsdk:"name"`
-	DisplayName   *string        `tfsdk:"display_name"`
-	MaxClusters   *int           `tfsdk:"max_clusters"`
-	MaxMachines   *int           `tfsdk:"max_machines"`
-	MaxTokens     *int           `tfsdk:"max_tokens"`
-	MaxAddresses  *int           `tfsdk:"max_service_addresses"`
-	ClassQuotas   map[string]int `tfsdk:"class_quotas"`
-	InvitationURL *string        `tfsdk:"invitation_url"`
+	Name          string            `tfsdk:"name"`
+	DisplayName   *string           `tfsdk:"display_name"`
+	MaxClusters   *int              `tfsdk:"max_clusters"`
+	MaxMachines   *int              `tfsdk:"max_machines"`
+	MaxTokens     *int              `tfsdk:"max_tokens"`
+	MaxAddresses  *int              `tfsdk:"max_service_addresses"`
+	ClassQuotas   map[string]int    `tfsdk:"class_quotas"`
+	SizeQuotas    map[string]*int   `tfsdk:"size_quotas"`
+	Labels        map[string]string `tfsdk:"labels"`
+	Members       []firstMember     `tfsdk:"members"`
+	InvitationURL *string           `tfsdk:"invitation_url"`
 }
 
 func (s *session) tenantWithQuota() resource.Resource {
@@ -27,7 +31,7 @@ func (s *session) tenantWithQuota() resource.Resource {
 	return object[tenantModel]{
 		session:     s,
 		kind:        "tenant",
-		description: "For platform admins: a tenant and its quota. Its name cannot be used again.",
+		description: "For platform admins: a tenant with its first members and its quota. Its name cannot be used again.",
 		attributes: map[string]schema.Attribute{
 			"name":                  schema.StringAttribute{Required: true},
 			"display_name":          schema.StringAttribute{Optional: true, Computed: true, Description: "If omitted, the current one stays."},
@@ -36,23 +40,36 @@ func (s *session) tenantWithQuota() resource.Resource {
 			"max_tokens":            limit,
 			"max_service_addresses": limit,
 			"class_quotas":          schema.MapAttribute{Optional: true, Computed: true, ElementType: types.Int64Type, Description: "Machines of each offered class. Other classes get their default quota."},
-			"invitation_url":        schema.StringAttribute{Computed: true, Sensitive: true, Description: "The invitation for the tenant's first admin."},
+			"size_quotas":           schema.MapAttribute{Optional: true, Computed: true, ElementType: types.Int64Type, Description: "Control planes of each size. Null is no limit, and `*` stands for the other sizes. If omitted, the current limits stay."},
+			"labels":                schema.MapAttribute{Optional: true, Computed: true, ElementType: types.StringType, Description: "They appear in the usage report. If omitted, the current ones stay."},
+			"members":               firstMembers,
+			"invitation_url":        schema.StringAttribute{Computed: true, Sensitive: true, Description: "The invitation for the tenant's first admin. Null if a member is an admin."},
 		},
 		key:            "name",
-		updatable:      []string{"display_name", "max_clusters", "max_machines", "max_tokens", "max_service_addresses", "class_quotas"},
+		updatable:      []string{"display_name", "max_clusters", "max_machines", "max_tokens", "max_service_addresses", "class_quotas", "size_quotas", "labels"},
+		fixed:          map[string]string{"members": membersAreFixed},
 		notFound:       []string{"TENANT_NOT_FOUND", "TENANT_DELETED"},
 		keyIsSingleUse: true,
 		create: func(ctx context.Context, m *tenantModel) error {
 			created, err := s.api.CreateTenantWithResponse(ctx,
 				&api.CreateTenantParams{IdempotencyKey: api.NewIdempotencyKey()},
-				api.CreateTenantJSONRequestBody{Name: m.Name, DisplayName: m.DisplayName})
+				api.CreateTenantJSONRequestBody{
+					Name: m.Name, DisplayName: m.DisplayName, Labels: mapOrOmit(m.Labels), Members: membersOrOmit(m.Members),
+					Quota: &api.FirstQuota{
+						Clusters: m.MaxClusters, Machines: m.MaxMachines, Tokens: m.MaxTokens, ServiceAddresses: m.MaxAddresses,
+						Classes: mapOrOmit(m.ClassQuotas), Sizes: mapOrOmit(m.SizeQuotas),
+					},
+				})
 			if err != nil {
 				return err
 			}
-			m.DisplayName, m.InvitationURL = &created.JSON201.DisplayName, &created.JSON201.Invitation.Url
+			m.DisplayName, m.Labels = &created.JSON201.DisplayName, created.JSON201.Labels
+			if invitation := created.JSON201.Invitation; invitation != nil {
+				m.InvitationURL = &invitation.Url
+			}
 			// A tenant that is saved with an error is tainted, and a tenant cannot be replaced.
-			if err := s.putQuota(ctx, m); err != nil {
-				return fmt.Errorf("Tenant %s was created, but its quota was not set. Import the tenant and apply again.\n\n%w", m.Name, err)
+			if err := s.readQuota(ctx, m.Name, m); err != nil {
+				return fmt.Errorf("Tenant %s was created, but could not be read. Import the tenant and apply again.\n\n%w", m.Name, err)
 			}
 			return nil
 		},
@@ -64,16 +81,12 @@ func (s *session) tenantWithQuota() resource.Resource {
 			if found.JSON200.DeletedAt != nil {
 				return errGone
 			}
-			m.DisplayName = &found.JSON200.DisplayName
-			quota, err := s.api.GetQuotaWithResponse(ctx, name, nil)
-			if err == nil {
-				m.setQuota(quota.JSON200)
-			}
-			return err
+			m.DisplayName, m.Labels = &found.JSON200.DisplayName, found.JSON200.Labels
+			return s.readQuota(ctx, name, m)
 		},
 		update: func(ctx context.Context, m *tenantModel, before tenantModel) error {
-			if orZero(m.DisplayName) != orZero(before.DisplayName) {
-				body := api.UpdateTenantJSONRequestBody{DisplayName: m.DisplayName}
+			if orZero(m.DisplayName) != orZero(before.DisplayName) || !maps.Equal(m.Labels, before.Labels) {
+				body := api.UpdateTenantJSONRequestBody{DisplayName: m.DisplayName, Labels: labelChanges(before.Labels, m.Labels)}
 				if _, err := s.api.UpdateTenantWithResponse(ctx, m.Name, nil, body); err != nil {
 					return err
 				}
@@ -87,10 +100,30 @@ func (s *session) tenantWithQuota() resource.Resource {
 	}
 }
 
+// labelChanges sets the wanted labels, and removes the others.
+func labelChanges(before, wanted map[string]string) *map[string]*string {
+	changes := map[string]*string{}
+	for key := range before {
+		changes[key] = nil
+	}
+	for key, value := range wanted {
+		changes[key] = &value
+	}
+	return &changes
+}
+
+func (s *session) readQuota(ctx context.Context, name string, m *tenantModel) error {
+	quota, err := s.api.GetQuotaWithResponse(ctx, name, nil)
+	if err == nil {
+		m.setQuota(quota.JSON200)
+	}
+	return err
+}
+
 func (s *session) putQuota(ctx context.Context, m *tenantModel) error {
 	quota, err := s.api.PutQuotaWithResponse(ctx, m.Name, nil, api.PutQuotaJSONRequestBody{
 		Clusters: m.MaxClusters, Machines: m.MaxMachines, Tokens: m.MaxTokens, ServiceAddresses: m.MaxAddresses,
-		Classes: mapOrOmit(m.ClassQuotas),
+		Classes: mapOrOmit(m.ClassQuotas), Sizes: mapOrOmit(m.SizeQuotas),
 	})
 	if err == nil {
 		m.setQuota(quota.JSON200)
@@ -100,7 +133,7 @@ func (s *session) putQuota(ctx context.Context, m *tenantModel) error {
 
 func (m *tenantModel) setQuota(quota *api.Quota) {
 	m.MaxClusters, m.MaxMachines, m.MaxTokens = &quota.Clusters.Limit, &quota.Machines.Limit, &quota.Tokens.Limit
-	m.MaxAddresses = &quota.ServiceAddresses.Limit
+	m.MaxAddresses, m.SizeQuotas = &quota.ServiceAddresses.Limit, quota.SizeLimits
 	m.ClassQuotas = map[string]int{}
 	for _, class := range quota.Classes {
 		if !class.IsDefault {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
@@ -21,13 +20,31 @@ type tokenModel struct {
 	Role       *string  `tfsdk:"role"`
 	Clusters   []string `tfsdk:"clusters"`
 	TTLSeconds *int     `tfsdk:"ttl_seconds"`
+	Preview    *bool    `tfsdk:"preview"`
+	Tenant     *string  `tfsdk:"tenant"`
 	ExpiresAt  *string  `tfsdk:"expires_at"`
 	Token      *string  `tfsdk:"token"`
 }
 
 var clusterScope = schema.SetAttribute{Optional: true, ElementType: types.StringType, Description: "Limits access to these clusters, or to prefixes such as `pr-*`. Omit for the whole tenant."}
 
-func (s *session) token() resource.Resource {
+const previewRight = "Also allows a reduced preview of every cluster's template."
+
+// readPreview leaves the argument unset while the right is absent, so that the plan stays empty.
+func readPreview(stored *bool, isGranted bool) *bool {
+	if stored == nil && !isGranted {
+		return nil
+	}
+	return &isGranted
+}
+
+// tokenPlace is a token's tenant, and the client that may manage it there.
+type tokenPlace struct {
+	api    *api.ClientWithResponses
+	tenant string
+}
+
+func (s *session) tokenAt(at tokenPlace) object[tokenModel] {
 	return object[tokenModel]{
 		session:     s,
 		kind:        "token",
@@ -37,21 +54,23 @@ func (s *session) token() resource.Resource {
 			"role":        schema.StringAttribute{Required: true},
 			"clusters":    clusterScope,
 			"ttl_seconds": schema.Int64Attribute{Optional: true, Description: "Omit for no expiry."},
+			"preview":     schema.BoolAttribute{Optional: true, Description: previewRight},
+			"tenant":      schema.StringAttribute{Optional: true, Description: "For platform admins: a tenant without an admin, whose first token this is. Default: the provider's tenant."},
 			"expires_at":  schema.StringAttribute{Computed: true},
 			"token":       schema.StringAttribute{Computed: true, Sensitive: true},
 		},
 		key:            "name",
-		updatable:      []string{"role", "clusters", "ttl_seconds"},
+		updatable:      []string{"role", "clusters", "ttl_seconds", "preview"},
 		renewed:        []string{"token", "expires_at"},
 		unreported:     []string{"ttl_seconds"},
 		notFound:       []string{"TOKEN_NOT_FOUND"},
 		keyIsSingleUse: true,
 		create: func(ctx context.Context, m *tokenModel) error {
-			created, err := s.api.CreateTokenWithResponse(ctx, s.tenant,
+			created, err := at.api.CreateTokenWithResponse(ctx, at.tenant,
 				&api.CreateTokenParams{IdempotencyKey: api.NewIdempotencyKey()},
 				api.CreateTokenJSONRequestBody{
 					Name: m.Name, Role: api.CreateTokenJSONBodyRole(*m.Role),
-					Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds,
+					Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds, Preview: m.Preview,
 				})
 			if err == nil {
 				m.Token, m.ExpiresAt = &created.JSON201.Token, timestamp(created.JSON201.ExpiresAt)
@@ -59,7 +78,7 @@ func (s *session) token() resource.Resource {
 			return err
 		},
 		read: func(ctx context.Context, name string, m *tokenModel) error {
-			found, err := s.api.GetTokenWithResponse(ctx, s.tenant, name, nil)
+			found, err := at.api.GetTokenWithResponse(ctx, at.tenant, name, nil)
 			if err != nil {
 				return err
 			}
@@ -68,15 +87,16 @@ func (s *session) token() resource.Resource {
 				return errGone
 			}
 			m.Role, m.Clusters, m.ExpiresAt = new(string(token.Role)), orZero(token.Clusters), timestamp(token.ExpiresAt)
+			m.Preview = readPreview(m.Preview, token.Preview)
 			return nil
 		},
-		isOutdated: s.hasRecreatedCluster,
-		checkPlan:  s.warnOfExpiry,
+		isOutdated: at.hasRecreatedCluster,
+		checkPlan:  at.warnOfExpiry,
 		update: func(ctx context.Context, m *tokenModel, _ tokenModel) error {
-			reissued, err := s.api.ReissueTokenWithResponse(ctx, s.tenant, m.Name,
+			reissued, err := at.api.ReissueTokenWithResponse(ctx, at.tenant, m.Name,
 				&api.ReissueTokenParams{IdempotencyKey: api.NewIdempotencyKey()},
 				api.ReissueTokenJSONRequestBody{
-					Role: api.ReissueTokenJSONBodyRole(*m.Role), Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds,
+					Role: api.ReissueTokenJSONBodyRole(*m.Role), Clusters: listOrOmit(m.Clusters), TtlSeconds: m.TTLSeconds, Preview: m.Preview,
 				})
 			if err == nil {
 				m.Token, m.ExpiresAt = &reissued.JSON200.Token, timestamp(reissued.JSON200.ExpiresAt)
@@ -84,15 +104,15 @@ func (s *session) token() resource.Resource {
 			return err
 		},
 		remove: func(ctx context.Context, name string) error {
-			_, err := s.api.DeleteTokenWithResponse(ctx, s.tenant, name, nil)
+			_, err := at.api.DeleteTokenWithResponse(ctx, at.tenant, name, nil)
 			return err
 		},
 	}
 }
 
 // hasRecreatedCluster reports whether the token names a cluster that it cannot reach, because a later one has the name.
-func (s *session) hasRecreatedCluster(ctx context.Context, name string) (bool, error) {
-	token, err := s.api.GetTokenWithResponse(ctx, s.tenant, name, nil)
+func (at tokenPlace) hasRecreatedCluster(ctx context.Context, name string) (bool, error) {
+	token, err := at.api.GetTokenWithResponse(ctx, at.tenant, name, nil)
 	if err != nil {
 		return false, err
 	}
@@ -100,7 +120,7 @@ func (s *session) hasRecreatedCluster(ctx context.Context, name string) (bool, e
 		if strings.HasSuffix(cluster, "*") {
 			continue
 		}
-		found, err := s.api.GetClusterWithResponse(ctx, s.tenant, cluster, nil)
+		found, err := at.api.GetClusterWithResponse(ctx, at.tenant, cluster, nil)
 		switch {
 		case api.HasCode(err, "CLUSTER_NOT_FOUND"):
 		case err != nil:
@@ -113,8 +133,8 @@ func (s *session) hasRecreatedCluster(ctx context.Context, name string) (bool, e
 }
 
 // warnOfExpiry only warns, because a new secret in every plan after the expiry would undo the token's lifetime.
-func (s *session) warnOfExpiry(ctx context.Context, name string, replaced path.Paths, diags *diag.Diagnostics) error {
-	token, err := s.api.GetTokenWithResponse(ctx, s.tenant, name, nil)
+func (at tokenPlace) warnOfExpiry(ctx context.Context, name string, replaced path.Paths, diags *diag.Diagnostics) error {
+	token, err := at.api.GetTokenWithResponse(ctx, at.tenant, name, nil)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-import { clustersText, labelOf } from '../../../domain/shared/access-labels';
+import { clustersText, labelOf, roleText } from '../../../domain/shared/access-labels';
 import type { AccessEntry } from '../../api/api-types';
 import type { ListShape } from '../../output/print-result';
 import { relativeAge } from '../../output/relative-age';
@@ -12,7 +12,7 @@ export function accessShape(now: number, { withTenant = false } = {}): ListShape
       ...(withTenant ? [{ title: 'TENANT', cell: (entry: AccessEntry) => entry.tenant }] : []),
       { title: 'KIND', cell: (entry) => entry.kind },
       { title: 'NAME', cell: labelOf },
-      { title: 'ROLE', cell: (entry) => entry.role ?? '-' },
+      { title: 'ROLE', cell: roleText },
       { title: 'CLUSTERS', cell: (entry) => (entry.role === null ? '-' : (clustersText(entry) ?? 'all')) },
       { title: 'CREATED BY', cell: (entry) => entry.createdBy ?? '-' },
       { title: 'LAST USED', cell: (entry) => relativeAge(entry.lastUsedAt, now) },

@@ -1,3 +1,4 @@
+import { roleText } from '../../../domain/shared/access-labels';
 import { ApiClient } from '../../api/api-client';
 import { ApiError } from '../../api/read-problem';
 import type { Caller } from '../../api/api-types';
@@ -124,6 +125,7 @@ export async function whoami(session: Session): Promise<void> {
     tenant,
     role: caller.role,
     clusters: caller.clusters,
+    preview: caller.preview,
     expiresAt: caller.expiresAt,
     token: { name: caller.name, tenant: caller.tenant },
     support,
@@ -132,7 +134,7 @@ export async function whoami(session: Session): Promise<void> {
   const text = [
     `endpoint  ${endpoint}`,
     `tenant    ${tenant}`,
-    `role      ${caller.role} (token ${caller.name} of tenant ${caller.tenant})`,
+    `role      ${roleText(caller)} (token ${caller.name} of tenant ${caller.tenant})`,
     ...(caller.clusters ? [`clusters  ${caller.clusters.join(', ')}`] : []),
     ...(caller.expiresAt ? [`expires   ${caller.expiresAt}`] : []),
     ...(support === null ? [] : [`support   ${supportText(support)}`]),

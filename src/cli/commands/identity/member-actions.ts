@@ -19,7 +19,7 @@ export async function list(session: Session): Promise<void> {
 export async function add(
   session: Session,
   member: string,
-  flags: { readonly role: string; readonly cluster?: string; readonly ttl?: string },
+  flags: { readonly role: string; readonly cluster?: string; readonly ttl?: string; readonly preview?: true },
 ): Promise<void> {
   const at = member.indexOf(':');
   if (at < 1 || at === member.length - 1) {
@@ -28,11 +28,12 @@ export async function add(
       'use a value such as corp:developers or corp:user:bob@example.com',
     );
   }
-  const { role, cluster, ttl } = flags;
+  const { role, cluster, ttl, preview } = flags;
   const body = {
     issuer: member.slice(0, at),
     group: member.slice(at + 1),
     role,
+    ...(preview && { preview }),
     ...(cluster !== undefined && { clusters: namesFlag(cluster) }),
     ...(ttl !== undefined && { ttlSeconds: ttlFlag(ttl) }),
   };
@@ -83,17 +84,19 @@ export interface ScopeFlags {
   readonly allClusters?: boolean;
   /** False for `--no-ttl`. */
   readonly ttl?: string | false;
+  readonly preview?: boolean;
 }
 
-/** Without a flag, the scope and the end stay. */
+/** Without a flag, the scope, the end and the right to preview stay. */
 export const roleChangeOf = (
   role: string,
-  { cluster, allClusters, ttl }: ScopeFlags,
-): { role: string; clusters?: string[] | null; ttlSeconds?: number | null } => ({
+  { cluster, allClusters, ttl, preview }: ScopeFlags,
+): { role: string; clusters?: string[] | null; ttlSeconds?: number | null; preview?: boolean } => ({
   role,
   ...(cluster !== undefined && { clusters: namesFlag(cluster) }),
   ...(allClusters === true && { clusters: null }),
   ...(ttl !== undefined && { ttlSeconds: ttl === false ? null : ttlFlag(ttl) }),
+  ...(preview !== undefined && { preview }),
 });
 
 export async function setRole(

@@ -34,6 +34,9 @@ export function previewText(
     ...groups.filter(({ diff }) => diff !== '').map((group) => groupLines(group, colors)),
     steps.length === 0 ? [] : ['impact:', ...steps],
     consentLines(preview.effects),
+    preview.reduced
+      ? ['This preview is reduced: it shows no stored patches, manifests or health checks.']
+      : [],
   ];
   const text = blocks
     .filter((lines) => lines.length > 0)

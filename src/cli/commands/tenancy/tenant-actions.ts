@@ -10,6 +10,7 @@ import { labelsText, parseLabelChanges, parseLabels } from '../../output/labels'
 import { printRemoval } from '../access/print-removal';
 import { roleChangeOf, type ScopeFlags } from '../identity/member-actions';
 import { quotaLine, readFirstQuota, type QuotaFlags } from '../quota/quota-actions';
+import { parseMember } from './first-members';
 
 export async function list(
   session: Session,
@@ -31,9 +32,14 @@ interface TenantFlags {
 export async function create(
   session: Session,
   name: string,
-  flags: QuotaFlags & TenantFlags & { readonly admin?: string; readonly method?: string },
+  flags: QuotaFlags &
+    TenantFlags & { readonly admin?: string; readonly method?: string; readonly member?: readonly string[] },
 ): Promise<void> {
   const { displayName, label, admin, method } = flags;
+  const members = flags.member?.map(parseMember);
+  if ((admin ?? method) !== undefined && members?.some(({ role }) => role === 'admin') === true) {
+    throw usageError('a tenant whose member is an admin gets no invitation', 'remove --admin and --method');
+  }
   const firstAdmin = (admin ?? method) === undefined ? undefined : { name: admin, method };
   const created = await session.api.post('/tenants', {
     body: {
@@ -41,6 +47,7 @@ export async function create(
       displayName,
       labels: label === undefined ? undefined : parseLabels([label]),
       quota: readFirstQuota(flags),
+      members,
       firstAdmin,
     },
   });
@@ -49,8 +56,13 @@ export async function create(
   session.terminal.err(
     `Its quota: ${quotaLine(quota)}\nTo change it: quorate tenant quota --tenant ${name} --help\n`,
   );
-  const { expiresAt, url } = created.invitation;
-  session.terminal.err(`Send this link to its first admin. It works once, until ${expiresAt}:\n${url}\n`);
+  members?.forEach(({ issuer, group, role }) =>
+    session.terminal.err(`Granted ${role} to ${issuer}:${group}\n`),
+  );
+  if (created.invitation !== null) {
+    const { expiresAt, url } = created.invitation;
+    session.terminal.err(`Send this link to its first admin. It works once, until ${expiresAt}:\n${url}\n`);
+  }
 }
 
 export async function update(
@@ -119,15 +131,17 @@ export async function createToken(
     readonly cluster?: string;
     readonly ttl?: string;
     readonly recovery?: string;
+    readonly preview?: true;
   },
 ): Promise<void> {
   const ttlSeconds = flags.ttl === undefined ? undefined : secondsFlag('--ttl', flags.ttl);
-  const { role, cluster, recovery } = flags;
+  const { role, cluster, recovery, preview } = flags;
   const body = {
     name,
     role,
     ...(cluster === undefined ? {} : { clusters: namesFlag(cluster) }),
     ...(ttlSeconds === undefined ? {} : { ttlSeconds }),
+    ...(preview && { preview }),
     ...(recovery === undefined ? {} : { recovery }),
   };
   const created = await session.api.post('tokens', { body });

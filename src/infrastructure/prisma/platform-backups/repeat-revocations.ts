@@ -21,16 +21,17 @@ const UPDATES: readonly (readonly [table: string, statement: string])[] = [
   [
     'api_tokens',
     `UPDATE api_tokens t
-     SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at, rotated_by) =
+     SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at, rotated_by, preview) =
          (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters, o.valid_from, o.expires_at,
-          coalesce(o.rotated_by, t.rotated_by))
+          coalesce(o.rotated_by, t.rotated_by), coalesce(o.preview, false))
      FROM ${otherRows('api_tokens')}
      WHERE ${SAME_TOKEN} AND (t.hash, t.id) <> (o.hash, o.id) AND coalesce(o.rotated_at, o.created_at) >= coalesce(t.rotated_at, t.created_at)`,
   ],
   revoke('api_tokens', SAME_TOKEN),
   [
     'role_bindings',
-    `UPDATE role_bindings t SET role = o.role, clusters = o.clusters, expires_at = o.expires_at, changed_at = o.changed_at
+    `UPDATE role_bindings t SET role = o.role, clusters = o.clusters, expires_at = o.expires_at, changed_at = o.changed_at,
+       preview = coalesce(o.preview, false)
      FROM ${otherRows('role_bindings')}
      WHERE t.id = o.id AND o.changed_at > coalesce(t.changed_at, '-infinity')`,
   ],

@@ -32,6 +32,10 @@ export interface TemplateSource {
   readonly removeFirst?: readonly string[] | undefined;
   /** The exact versions of the spec that the template was printed from. */
   readonly versions?: VersionPair;
+  /** The caller may not read the stored template: see reduced-preview.ts. */
+  readonly isReduced?: boolean;
+  /** Only the right `preview` admits the caller, who must learn nothing of the backups and machines that it names. */
+  readonly isOutsideRole?: boolean;
 }
 
 export interface CompiledTemplate {

@@ -3,6 +3,7 @@ import { refuseReverts } from '../../../domain/consent/require-consent';
 import { warnOfLockout } from '../../../domain/network/authorized-networks';
 import { describeCopy } from '../../../domain/preview/describe-copy';
 import { listLeavingMachines } from '../../../domain/preview/leaving-machines';
+import { reduceStorage } from '../../../domain/preview/reduced-preview';
 import { removalConsequences } from '../../../domain/preview/volume-consequences';
 import { DomainError } from '../../../domain/shared/errors';
 import { Config } from '../../../platform/config/config';
@@ -61,7 +62,12 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
       };
     });
     const pending = preview.plan?.removals.continued ?? [];
-    const facts = { machines: running, storage: await this.facts.storage(compiled, running, pending) };
+    const { isReduced = false } = source;
+    const { hostnames, found } = await this.facts.storage(compiled, running, pending);
+    const facts = {
+      machines: running,
+      storage: { hostnames, found: isReduced ? found.map(reduceStorage) : found },
+    };
     const change = preview.plan ?? { ...compiled, objects: compiled.review.objects };
     const effects = effectsOf(change, { source, writer: terms.writer }, facts);
     if (terms.noRevert === true) {
@@ -69,14 +75,20 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     }
     const consequences = [
       ...preview.consequences,
-      ...(await this.copyConsequences(preview)),
+      ...(await this.copyConsequences(preview, isReduced)),
       ...dataLosses(compiled, facts, pending),
     ];
     return { ...preview, consequences, effects };
   }
 
-  private async copyConsequences({ plan }: Pick<SyncPreview, 'plan'>): Promise<Consequence[]> {
-    return plan?.source ? describeCopy(plan.source, await this.backups.accountTokens(plan.source)) : [];
+  private async copyConsequences(
+    { plan }: Pick<SyncPreview, 'plan'>,
+    isReduced: boolean,
+  ): Promise<Consequence[]> {
+    if (plan?.source === undefined) {
+      return [];
+    }
+    return describeCopy(plan.source, isReduced ? undefined : await this.backups.accountTokens(plan.source));
   }
 
   /** Warns if the template's authorized networks would shut out the caller. */
