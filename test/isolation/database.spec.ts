@@ -140,9 +140,7 @@ describe('row-level security', () => {
       ...(OPEN_TO_SUPPORT.includes(table) ? ['support_access'] : []),
       'system_access',
       'tenant_isolation',
-      ...(['backup_schedules', 'etcd_backups', 'events', 'operations'].includes(table)
-        ? ['access_by_name']
-        : []),
+      ...(['backup_schedules', 'etcd_backups'].includes(table) ? ['access_by_name'] : []),
       ...(table === 'clusters' ? ['creation_by_name'] : []),
       ...(['machines', 'reconcile_keys'].includes(table) ? ['verdict_age'] : []),
     ];

@@ -128,7 +128,8 @@ describe('a role for a prefix', () => {
   });
 
   test('has the history of its deleted clusters, and of no other', async () => {
-    const [own, foreign] = [await createWithHistory('pr-old'), await createWithHistory('retired')];
+    const own = await createWithHistory('pr-old');
+    const foreign = await createWithHistory('retired');
     await remove('pr-old');
     await remove('retired');
     for (const path of ['backups', 'events', 'operations']) {
@@ -144,7 +145,8 @@ describe('a role for a prefix', () => {
   });
 
   test("cannot name a machine, whether it is another cluster's, free or unknown", async () => {
-    const [taken, free] = [newId(), newId()];
+    const taken = newId();
+    const free = newId();
     await api.sql.query(
       `INSERT INTO machines (id, tenant_id, cluster_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, addresses)
        VALUES ($1, $3, $4, 'a', '', '', '["10.96.0.9"]'), ($2, $3, NULL, 'b', '', '', '[]')`,
@@ -193,7 +195,8 @@ describe('a role for a prefix', () => {
     await sync(admin, 'staging');
     await sync(admin, 'pr-late');
     await api.publish();
-    const [own, foreign] = [await idOf('pr-late'), await idOf('staging')];
+    const own = await idOf('pr-late');
+    const foreign = await idOf('staging');
     const frames = await stream.until(({ data }) => data.type === 'ADDED' && data.id === own);
     await remove('staging');
     await remove('pr-late');

@@ -1,20 +1,16 @@
 /** The route table. Pages load lazily, except for the cluster list. */
-import { lazy, type ComponentType } from 'react';
-import { usePrefetchQuery } from '@tanstack/react-query';
+import type { ComponentType } from 'react';
 import { Link, Navigate, useParams, type RouteObject } from 'react-router';
-import { isGuest } from '../../../src/domain/access/roles';
-import { permissionsQuery, useRefusals, type Needs } from '../api/permissions';
+import { useRefusals, type Needs } from '../api/permissions';
 import { PLATFORM } from '../api/platform';
-import { Live } from '../live/live';
 import { ClustersPage } from '../pages/clusters/clusters-page';
 import { loadChunk } from '../ui/load-chunk';
 import { Empty, Loading, Page } from '../ui/page';
 import { Frame } from './frame';
-import { guestDestinations, platformDestinations, tenantDestinations } from './navigation';
+import { platformDestinations } from './navigation';
 import { RouteError } from './route-error';
 import { usePrincipal } from './session-gate';
-import { SupportBanner } from './support-banner';
-import { SuspensionNotice } from './suspension-notice';
+import { TenantFrame } from './tenant-frame';
 
 /** `needs` is the permission required to view the page. */
 const page =
@@ -368,40 +364,6 @@ function Start() {
   // Auditors cannot view the fleet page.
   const home = role === 'platform-auditor' ? '/platform/audit' : '/platform';
   return <Navigate to={role.startsWith('platform-') ? home : `/t/${tenant}`} replace />;
-}
-
-const GuestPage = lazy(() =>
-  loadChunk(import('../pages/clusters/guest-page').then((m) => ({ default: m.GuestPage }))),
-);
-
-function TenantFrame() {
-  const { tenant = '' } = useParams();
-  // Almost every page needs the permissions.
-  usePrefetchQuery(permissionsQuery(tenant));
-  if (isGuest(usePrincipal().role)) {
-    return (
-      <Frame
-        account={tenant}
-        destinations={guestDestinations(tenant)}
-        banner={<SuspensionNotice tenant={tenant} />}
-        onlyPage={<GuestPage />}
-      />
-    );
-  }
-  return (
-    <Live key={tenant} tenant={tenant}>
-      <Frame
-        account={tenant}
-        destinations={tenantDestinations(tenant)}
-        banner={
-          <>
-            <SupportBanner tenant={tenant} />
-            <SuspensionNotice tenant={tenant} />
-          </>
-        }
-      />
-    </Live>
-  );
 }
 
 function NotFound() {

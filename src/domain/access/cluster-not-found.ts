@@ -1,6 +1,6 @@
 import { DomainError } from '../shared/errors';
-import { isPattern } from './cluster-patterns';
-import type { NamedCluster } from './principal';
+import { coversName, isPattern } from './cluster-patterns';
+import type { ClusterScope, NamedCluster } from './principal';
 
 const HELP =
   'Your role is limited to some clusters, and does not pass from a deleted one to a new one of the same name. An admin can grant it with quorate token set-role or quorate member set-role, and --cluster.';
@@ -25,8 +25,11 @@ export function clusterNotFound(name: string, granted: readonly NamedCluster[] |
   return new DomainError('not-found', 'CLUSTER_NOT_FOUND', message, granted && { help: helpFor(granted) });
 }
 
-/** Like `clusterNotFound`, for a request that would create the cluster. */
-export function clusterOutOfScope(name: string, granted: readonly NamedCluster[] | undefined): DomainError {
-  const message = deletionOf(name, granted) ?? `this token's cluster scope does not include ${name}`;
-  return new DomainError('forbidden', 'FORBIDDEN', message, granted && { help: helpFor(granted) });
+/** A limited caller creates only the clusters that its patterns cover. Throws FORBIDDEN, whether or not the name is taken. */
+export function admitNewName(name: string, scope: ClusterScope | undefined): void {
+  const granted = scope?.granted ?? [];
+  if (scope !== undefined && !coversName(granted, name)) {
+    const message = deletionOf(name, granted) ?? `this token's cluster scope does not include ${name}`;
+    throw new DomainError('forbidden', 'FORBIDDEN', message, { help: helpFor(granted) });
+  }
 }

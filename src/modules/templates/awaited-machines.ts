@@ -31,24 +31,3 @@ export function warnOfAwaited(
       missing: id,
     }));
 }
-
-/**
- * A role for a prefix must not claim a machine by its ID: it may be another cluster's, now or as soon as it is free. The
- * error is the same whether or not the machine exists.
- * @param seen the machines of the caller's own clusters
- */
-export function refuseUnseenMachines(
-  spec: ClusterSpec,
-  stored: ClusterSpec | undefined,
-  seen: ReadonlyMap<string, unknown>,
-): Violation[] {
-  const kept = new Set(stored === undefined ? [] : namedMachines(stored).map(({ id }) => id));
-  return namedMachines(spec)
-    .filter(({ id }) => !kept.has(id) && !seen.has(id))
-    .map(({ id, set }) => ({
-      path: `${setPath(set)}.machines`,
-      code: 'MACHINE_OUT_OF_SCOPE',
-      reason: `A role for a prefix cannot add the machine ${id} by its ID.`,
-      remedy: 'Use a machineClass, or ask an operator of the whole tenant to add the machine.',
-    }));
-}

@@ -28,14 +28,14 @@ import { ClusterInspector } from '../clusters/ports/cluster-inspector';
 import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
-import { coversName } from '../../domain/access/cluster-patterns';
-import { clusterOutOfScope } from '../../domain/access/cluster-not-found';
+import { admitNewName } from '../../domain/access/cluster-not-found';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { SizeAdmission } from '../quota/size-admission';
 import { AddressAdmission, refuseShortage } from '../service-addresses/address-admission';
-import { namedMachines, refuseUnseenMachines, warnOfAwaited } from './awaited-machines';
+import { namedMachines, warnOfAwaited } from './awaited-machines';
 import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
+import { refuseForeignMachines } from './foreign-machines';
 import { GatewayPortCheck } from './gateway-port-check';
 import { InstallationChecks, MANAGED_DISABLED } from './installation-checks';
 import {
@@ -152,9 +152,8 @@ export class SyncPlanner {
     const removals = inspected ? predictRemovals(inspected.snapshot, spec) : NO_PENDING_REMOVALS;
     const token = requestToken(compiled, existing, options);
     refuseStaleRequest(compiled, existing, token, options.previewToken);
-    const reach = currentReach();
-    if (existing === undefined && reach !== undefined && !coversName(reach.granted ?? [], spec.name)) {
-      throw clusterOutOfScope(spec.name, reach.granted);
+    if (existing === undefined) {
+      admitNewName(spec.name, currentReach());
     }
     if (existing !== undefined && existing.deleteRequestedAt !== null) {
       const message = `cluster ${spec.name} is being deleted; its name can be reused afterwards`;
@@ -217,7 +216,7 @@ export class SyncPlanner {
       hasEmbedded: EMBEDDED_DISCOVERY_URL !== undefined,
       isPublic: new URL(DISCOVERY_URL).hostname === PUBLIC_DISCOVERY_HOST,
     });
-    const foreign = await this.refuseForeignMachines(tx, compiled);
+    const foreign = await refuseForeignMachines(this.references, tx, compiled);
     // An overlap would tell the caller the addresses of machines that it may not name.
     const subnets =
       foreign.length > 0
@@ -380,19 +379,6 @@ export class SyncPlanner {
     if (kinds.length > 0) {
       await this.quotas.admit(tx, ...kinds);
     }
-  }
-
-  private async refuseForeignMachines(
-    tx: TenantTx,
-    { spec, existing }: ReviewedTemplate,
-  ): Promise<Violation[]> {
-    const reach = currentReach();
-    const isByPrefix =
-      reach !== undefined && !reach.clusterIds.includes(existing?.id ?? '') && reach.patterns.length > 0;
-    const ids = isByPrefix ? namedMachines(spec).map(({ id }) => id) : [];
-    return ids.length === 0
-      ? []
-      : refuseUnseenMachines(spec, existing?.spec, await this.references.seenMachines(tx, ids, existing?.id));
   }
 
   private async findAwaited(

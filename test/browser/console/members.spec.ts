@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { logInAs, startCorp, type TestIssuer } from '../../support/oidc-browser';
 import { isOnFirstScreen, visit } from '../support/browser';
-import { browser, enter, goTo, installation, order, startConsole, visitors } from './fixture';
+import { browser, enter, installation, order, startConsole, visitors } from './fixture';
 
 let issuer: TestIssuer;
 
@@ -96,7 +96,7 @@ test('a guest gets one page with its clusters and their kubeconfigs, and no requ
   ]);
 
   const operator = await enter(await grant('operator'));
-  await goTo(operator, 'Clusters');
+  await operator.getByRole('link', { name: 'Clusters', exact: true }).click();
   await operator.getByRole('link', { name: 'New cluster' }).click();
   await operator.getByRole('button', { name: 'Create pr-new', exact: true }).click();
   await operator.getByRole('heading', { name: /pr-new/ }).waitFor();

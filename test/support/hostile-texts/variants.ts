@@ -202,10 +202,8 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   ),
 
   // A tenant
-  ...each(
-    ['createInvitation', 'createJoinToken', 'createTalosconfig', 'openSupportSession'],
-    [{ body: { ttlSeconds } }],
-  ),
+  ...each(['createJoinToken', 'createTalosconfig', 'openSupportSession'], [{ body: { ttlSeconds } }]),
+  createInvitation: [{ body: { ttlSeconds, clusters, accessTtlSeconds: ttlSeconds } }],
   createToken: async ({ operator }) => [
     { body: { clusters, ttlSeconds } },
     { token: operator, body: { name: 'rescue', role: 'admin', recovery: 'they lost their tokens' } },
@@ -217,8 +215,8 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   }),
   reissueToken: [{ body: { clusters, ttlSeconds } }],
   rotateToken: [{ body: { keepFormerSeconds: 60 } }],
-  ...each(['updateToken', 'updateRoleBinding'], [{ body: { role: 'operator', clusters } }]),
-  createRoleBinding: [{ body: { clusters } }],
+  ...each(['updateToken', 'updateRoleBinding'], [{ body: { role: 'operator', clusters, ttlSeconds } }]),
+  createRoleBinding: [{ body: { clusters, ttlSeconds } }],
   createProvider: async ({ operator }) => [
     {},
     { token: operator, params: { tenant: 'platform' }, body: { name: 'rack', alias: 'second' } },
