@@ -8,6 +8,7 @@ labels: # strings; keys with the prefix omni.sidero.dev/ are reserved
   team: platform
 annotations:
   contact: platform@example.com
+# ttl: 4h # deletes the cluster after this time, from 1m to 365d; excludes features.deletionProtection
 kubernetes:
   version: v1.36.8 # required; the v prefix is optional
   manifests: # applied to the cluster

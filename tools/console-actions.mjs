@@ -76,6 +76,7 @@ const COMMANDS = {
   pauseUpgrade: 'cluster rollout pause',
   planUpgrade: 'cluster upgrade',
   previewTemplate: 'template diff',
+  extendCluster: 'cluster extend',
   protectCluster: 'cluster protect',
   unprotectCluster: 'cluster unprotect',
   putBackupBucket: 'backup bucket set',

@@ -148,4 +148,17 @@ describe('clusters without workers', () => {
     await untilMatch('/tenants/demo/clusters/sigint', /CLUSTER_NOT_FOUND/);
     expect(await other.succeed('plan')).toContain('1 to add, 0 to change, 0 to destroy');
   });
+
+  test('an extended lifetime gives an empty plan, and a cluster that is gone after one is planned with a warning', async () => {
+    const path = '/tenants/demo/clusters/brief';
+    const brief = await example();
+    brief.edit('cluster.yaml', 'name: shop', 'name: brief\nttl: 1h');
+    brief.edit('cluster.yaml', 'size: 2', 'size: 0');
+    await brief.succeed(APPLY);
+    await post(`${path}:extend`, { ttlSeconds: 86_400 });
+    await brief.succeed('plan -detailed-exitcode');
+    await installation.api(path, { method: 'DELETE' });
+    await untilMatch(path, /CLUSTER_NOT_FOUND/);
+    expect(await brief.succeed('plan')).toMatch(/1 to add.*Cluster brief had a lifetime, and is gone/s);
+  });
 });

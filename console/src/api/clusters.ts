@@ -12,6 +12,7 @@ export type ClusterListParams = Omit<Query, 'pageSize' | 'pageToken'>;
 const PAGE = 50;
 
 const MUTABLE_FILTERS = [
+  'labelSelector',
   'state',
   'verdict',
   'talosVersion',

@@ -48,7 +48,7 @@ export const logsQuery = ({ tenant, cluster }: ClusterRef, params: LogParams) =>
   });
 
 /** For the platform account, usage covers all tenants. */
-export const usageQuery = (tenant: string, query: { from: string; to: string }) =>
+export const usageQuery = (tenant: string, query: { from: string; to: string; clusterLabels?: string }) =>
   queryOptions({
     queryKey: [tenant, 'Usage', query],
     queryFn: ({ signal }) =>

@@ -13,10 +13,16 @@ export const stuckQuery = pagedQuery(
   { refetchInterval: POLL_MS },
 );
 
-export const tenantsQuery = (deleted: boolean) =>
-  pagedQuery([PLATFORM, 'Tenant', 'list', deleted], (page, signal) =>
+export const tenantsQuery = (deleted: boolean, labelSelector?: string) =>
+  pagedQuery([PLATFORM, 'Tenant', 'list', deleted, labelSelector], (page, signal) =>
     api.GET('/api/v1/tenants', {
-      params: { query: { ...page, deleted: deleted ? 'true' : 'false' } },
+      params: {
+        query: {
+          ...page,
+          deleted: deleted ? 'true' : 'false',
+          ...(labelSelector !== undefined && { labelSelector }),
+        },
+      },
       signal,
     }),
   );

@@ -22,6 +22,7 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
   ],
   ['cancel, interrupt, halt', 'abort, pause'],
   ['hibernate, shut down, shutdown, turn off, power off, sleep', 'stop, pause'],
+  ['ephemeral, temporary, time to live, auto delete', 'lifetime, expire, ttl'],
   ['restart', 'reboot'],
   ['renew, regenerate', 'rotate'],
   ['migrate, relocate, transfer, evacuate', 'move'],

@@ -4,6 +4,7 @@ const LABELS: readonly (readonly [RegExp, string])[] = [
   [/^Cluster\.talos\b/, 'Talos'],
   [/^Cluster\.kubernetes(\.version)?$/, 'Kubernetes'],
   [/^Cluster\.labels\b/, 'Labels'],
+  [/^Cluster\.ttl\b/, 'Lifetime'],
   [/^Cluster\.upgradeOrder\b/, 'Upgrade order'],
   [/^Cluster\.maintenanceWindow\b/, 'Maintenance window'],
   [/^Cluster\.features\.authorizedNetworks\b/, 'Authorized networks'],

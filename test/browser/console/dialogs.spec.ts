@@ -95,6 +95,10 @@ test("no dialog of a tenant's pages shows an error before any input", async () =
   await crawl(page, false);
   await open(page, `${SHOP}/upgrades?kubernetes=1.36.8`);
   await tour.openAll(page);
+  const lifetime = { expiresAt: NOW, allowedActions: ['extend'], refusedActions: [] };
+  await pretend(page, '/tenants/demo/clusters/shop', (body) => ({ ...body, ...lifetime }));
+  await open(page, SHOP);
+  await tour.open(page, () => press(page, 'Extend…'));
   expect(tour.seen.size).toBeGreaterThan(0);
 });
 

@@ -271,7 +271,19 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   convertTemplate: [
     { body: { ...SOURCE, classes: { [NAME]: NAME }, defaultClass: NAME, keepMachines: false } },
   ],
-  createCluster: [{ body: { size: 'xs', workers: 1, machineClass: NAME, ...VERSIONS, recommended: true } }],
+  createCluster: [
+    {
+      body: {
+        size: 'xs',
+        workers: 1,
+        machineClass: NAME,
+        ...VERSIONS,
+        recommended: true,
+        labels: { team: 'shop' },
+        ttlSeconds: 3600,
+      },
+    },
+  ],
   startClusterCheck: async ({ server }) => [
     { body: { image: `${new URL(server.url).host}/busybox:1`, timeoutSeconds: 60 } },
   ],

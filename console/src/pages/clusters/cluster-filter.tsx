@@ -1,6 +1,7 @@
 import { NativeSelect, UnstyledButton } from '@mantine/core';
 import type { Schemas } from '../../api/client';
 import type { CLUSTER_FILTERS } from '../../api/clusters';
+import { SelectorFilter } from '../../ui/lists/label-filter';
 import { Search } from '../../ui/lists/search';
 import { Glyph, toneOf } from '../../ui/state';
 import { displayLabel, grouped } from '../../ui/format';
@@ -26,6 +27,7 @@ export function ClusterFilter({ summary, chosen, choose }: ClusterFilterProps) {
         text={chosen.search ?? ''}
         set={(search) => choose({ search })}
       />
+      <SelectorFilter text={chosen.labelSelector} set={(labelSelector) => choose({ labelSelector })} />
       <div className={classes.states} role="group" aria-label="Health">
         <Choice
           label="All"

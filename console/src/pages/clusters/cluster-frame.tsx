@@ -14,6 +14,7 @@ import { BundleButton } from '../support-bundles/bundle-button';
 import type { ClusterContext } from './cluster-context';
 import { Lead, Tabs } from './cluster-heading';
 import { Kubeconfig } from './kubeconfig';
+import { LifetimeNotice } from './lifetime';
 import { ResumeButton } from './pause';
 
 const TABS = {
@@ -71,6 +72,7 @@ export function ClusterFrame() {
       )}
       {context !== undefined && (
         <>
+          <LifetimeNotice context={context} />
           <WaitingRestore context={context} />
           <Tabs
             cluster={cluster}

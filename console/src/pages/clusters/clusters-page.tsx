@@ -16,6 +16,7 @@ import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import { ClusterFilter } from './cluster-filter';
+import { ExpiresIn } from './lifetime';
 import { NewCluster } from './new-cluster';
 import { runningVersion } from './running-version';
 import { isIncident } from '../../api/verdict';
@@ -29,7 +30,7 @@ const columns: readonly Column<Cluster>[] = [
     cell: ({ name }) => <Link to={name}>{name}</Link>,
   },
   { title: 'Health', width: '184px', cell: (cluster) => <ClusterHealth {...cluster} /> },
-  { title: 'Message', room: 'some', cell: (cluster) => <TwoLines text={messageOf(cluster)} /> },
+  { title: 'Message', room: 'some', cell: (cluster) => <Message cluster={cluster} /> },
   {
     title: 'Control plane',
     width: '120px',
@@ -47,6 +48,21 @@ const columns: readonly Column<Cluster>[] = [
   },
   { title: 'Age', width: '76px', order: '-createdAt', cell: ({ createdAt }) => <Age at={createdAt} /> },
 ];
+
+function Message({ cluster }: { cluster: Cluster }) {
+  const { expiresAt, expiryBlocker, deleteRequestedAt } = cluster;
+  return (
+    <TwoLines text={messageOf(cluster)}>
+      {expiresAt !== null && deleteRequestedAt === null && (
+        <>
+          <Tag tone="warn">
+            {expiryBlocker === null ? <ExpiresIn at={expiresAt} /> : 'Cannot expire'}
+          </Tag>{' '}
+        </>
+      )}
+    </TwoLines>
+  );
+}
 
 /** Explains why a cluster is unhealthy, paused or changing. */
 function messageOf({ state, verdict, conditions, pause }: Cluster): string {

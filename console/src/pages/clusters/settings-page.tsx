@@ -10,6 +10,7 @@ import { refusalOf, RequestButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { DRY_RUN, DryRun } from '../../ui/forms/dry-run';
 import { Section } from '../../ui/page';
+import { Moment } from '../../ui/time';
 import { LastBackup } from '../backups/last-backup';
 import { labelsText } from '../machines/labels';
 import { windowText } from '../maintenance/window-text';
@@ -21,6 +22,7 @@ import {
   AuditLogField,
   WorkloadIdentityField,
   LabelsField,
+  LifetimeField,
   NetworksField,
   POLICIES,
   UpgradeOrderField,
@@ -62,6 +64,20 @@ export function SettingsPage() {
           }
         >
           <ProtectButton context={context} />
+        </Row>
+        <Row
+          title="Lifetime"
+          text={
+            context.found.expiresAt === null ? (
+              'Unlimited: the cluster does not expire.'
+            ) : (
+              <>
+                Ends at <Moment at={context.found.expiresAt} />, when the cluster is deleted.
+              </>
+            )
+          }
+        >
+          <EditSetting title="Lifetime" fields={LifetimeField} refused={undefined} />
         </Row>
         <Row
           title="Delete"

@@ -12,6 +12,7 @@ import {
 import { ClusterLink } from '../../ui/cluster-link';
 import { displayLabel } from '../../ui/format';
 import { DataTable, type Column } from '../../ui/lists/data-table';
+import { SelectorFilter } from '../../ui/lists/label-filter';
 import { Search } from '../../ui/lists/search';
 import { TwoLines } from '../../ui/lists/two-lines';
 import { Empty, Page } from '../../ui/page';
@@ -26,6 +27,7 @@ import { runningVersion, VERSION_FILTERS } from '../clusters/running-version';
 const FILTERS = [
   'needsAttention',
   'search',
+  'labelSelector',
   'state',
   'verdict',
   'waitsFor',
@@ -138,6 +140,7 @@ export function FleetClustersPage() {
           text={url.search ?? ''}
           set={(search) => setUrl({ search })}
         />
+        <SelectorFilter text={url.labelSelector} set={(labelSelector) => setUrl({ labelSelector })} />
         {choice('Health', 'verdict', shares(fleet?.clusters.verdicts))}
         {url.state !== undefined && choice('State', 'state', shares(fleet?.clusters.states))}
         {choice('Waiting for', 'waitsFor', shares(fleet?.waits))}

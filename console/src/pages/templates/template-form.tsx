@@ -9,8 +9,9 @@ import { countOf } from '../../ui/forms/count';
 import { CountInput } from '../../ui/forms/fields';
 import { BACKUP, BackupField } from './backup-field';
 import { Fold } from '../../ui/fold';
-import { NETWORKS, NetworksField } from './settings/setting-fields';
-import { hasField, minorName, readField, readList, writeField, type Place } from './template-text';
+import { labelsText } from '../machines/labels';
+import { LABELS, LabelsField, LifetimeField, NETWORKS, NetworksField, TTL } from './settings/setting-fields';
+import { hasField, minorName, readField, readList, readMap, writeField, type Place } from './template-text';
 import { faultIn } from './use-preview';
 import { ClassField, WorkerFields } from './worker-fields';
 import classes from './template.module.css';
@@ -71,6 +72,12 @@ export function TemplateForm({ onEnter, ...props }: FormProps & { onEnter: () =>
       </Fold>
       <Fold title="Network access" note={readList(text, NETWORKS).join(', ') || 'All addresses'}>
         <NetworksField text={text} setText={setText} fault={fault} />
+      </Fold>
+      <Fold title="Labels" note={labelsText(readMap(text, LABELS)) || 'None'}>
+        <LabelsField text={text} setText={setText} fault={fault} />
+      </Fold>
+      <Fold title="Lifetime" note={readField(text, TTL) ?? 'Unlimited'}>
+        <LifetimeField text={text} setText={setText} fault={fault} />
       </Fold>
     </div>
   );

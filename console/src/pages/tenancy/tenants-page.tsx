@@ -1,4 +1,4 @@
-import { Button, Checkbox } from '@mantine/core';
+import { Button, Checkbox, Group } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';
@@ -6,9 +6,11 @@ import type { Schemas } from '../../api/client';
 import { useMay } from '../../api/permissions';
 import { PLATFORM, tenantsQuery } from '../../api/platform';
 import { DataTable } from '../../ui/lists/data-table';
+import { SelectorFilter } from '../../ui/lists/label-filter';
 import { Page, Empty } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age } from '../../ui/time';
+import { useUrlState } from '../../ui/use-url-state';
 import { EditQuotaDefaults } from '../quota/quota-defaults';
 import { NewTenant } from './new-tenant';
 
@@ -17,6 +19,7 @@ const TONES = { Active: 'ok', Suspended: 'warn', Deleted: 'idle' } as const;
 export function TenantsPage() {
   const maySeeAccess = useMay(PLATFORM, 'access', 'list-all');
   const [isDeleted, setDeleted] = useState(false);
+  const [{ labelSelector }, setUrl] = useUrlState(['labelSelector']);
   return (
     <Page
       title="Tenants"
@@ -32,15 +35,18 @@ export function TenantsPage() {
         </>
       }
     >
-      <Checkbox
-        label="Show deleted tenants instead"
-        checked={isDeleted}
-        onChange={(event) => setDeleted(event.currentTarget.checked)}
-      />
+      <Group role="search">
+        <SelectorFilter text={labelSelector} set={(text) => setUrl({ labelSelector: text })} />
+        <Checkbox
+          label="Show deleted tenants instead"
+          checked={isDeleted}
+          onChange={(event) => setDeleted(event.currentTarget.checked)}
+        />
+      </Group>
       <DataTable
         caption="Tenants"
-        query={useInfiniteQuery(tenantsQuery(isDeleted))}
-        empty={<Empty title="No tenants" />}
+        query={useInfiniteQuery(tenantsQuery(isDeleted, labelSelector))}
+        empty={<Empty title={labelSelector === undefined ? 'No tenants' : 'No tenants match the selector'} />}
         idOf={({ name }) => name}
         columns={[
           { title: 'Name', cell: ({ name }) => <Link to={`/platform/tenants/${name}`}>{name}</Link> },

@@ -4,23 +4,27 @@ import { Link, useParams } from 'react-router';
 import { usageQuery } from '../../api/monitoring';
 import { PLATFORM } from '../../api/platform';
 import { planePath } from '../../ui/cluster-link';
+import { LabelFilter } from '../../ui/lists/label-filter';
 import { ListTable } from '../../ui/lists/listing';
 import { PlainTable } from '../../ui/lists/plain-table';
 import { Empty, Page, Section } from '../../ui/page';
 import { Tag } from '../../ui/state';
 import { useUrlState } from '../../ui/use-url-state';
+import { labelCells } from './label-cells';
 import { monthsAgo } from './months';
 import { UsageTotals } from './usage-totals';
 
 export function UsagePage() {
   const { tenant = PLATFORM } = useParams();
   const isFleet = tenant === PLATFORM;
-  const [state, setState] = useUrlState(['from']);
+  const [state, setState] = useUrlState(['from', 'clusterLabels']);
   const months = Array.from({ length: 13 }, (_, count) => monthsAgo(count));
   const { value: from, to } = months.find(({ value }) => value === state.from) ?? monthsAgo(0);
-  const query = useQuery(usageQuery(tenant, { from, to }));
+  const { clusterLabels } = state;
+  const request = { from, to, ...(clusterLabels !== undefined && { clusterLabels }) };
+  const query = useQuery(usageQuery(tenant, request));
   const workers = query.data?.workers ?? [];
-  const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?from=${from}&to=${to}`;
+  const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?${new URLSearchParams(request).toString()}`;
   const ofTenant = isFleet && { Tenant: (row: { tenant: string }) => row.tenant };
   return (
     <Page
@@ -28,6 +32,12 @@ export function UsagePage() {
       lead="Control-plane, worker and service-address hours per calendar month (UTC), including deleted clusters"
       actions={
         <>
+          <LabelFilter
+            label="Split by cluster labels"
+            placeholder="Split by labels: team"
+            text={clusterLabels}
+            set={(keys) => setState({ clusterLabels: keys })}
+          />
           <NativeSelect
             aria-label="Month"
             data={months.map(({ value, label }) => ({ value, label }))}
@@ -40,7 +50,9 @@ export function UsagePage() {
         </>
       }
     >
-      {query.data !== undefined && <UsageTotals usage={query.data} isFleet={isFleet} csv={csv} />}
+      {query.data !== undefined && (
+        <UsageTotals usage={query.data} isFleet={isFleet} csv={csv} clusterLabels={clusterLabels} />
+      )}
       <Section
         title="By cluster"
         aside={
@@ -73,6 +85,7 @@ export function UsagePage() {
               </>
             ),
             ...ofTenant,
+            ...labelCells(clusterLabels),
             Size: ({ tier }) => tier,
             Hours: ({ hours }) => hours.toFixed(2),
           }}
@@ -97,6 +110,7 @@ export function UsagePage() {
                 </>
               ),
               ...ofTenant,
+              ...labelCells(clusterLabels),
               Class: ({ machineClass }) => machineClass,
               Hours: ({ hours }) => hours.toFixed(2),
             }}

@@ -2,6 +2,7 @@ import type { Schemas } from '../../api/client';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Section } from '../../ui/page';
 import { labelsText } from '../machines/labels';
+import { labelCells } from './label-cells';
 
 /** The most that the API accepts. */
 const MAX_LABEL_COLUMNS = 64;
@@ -11,9 +12,10 @@ interface UsageTotalsProps {
   readonly isFleet: boolean;
   /** The URL of the period's export. */
   readonly csv: string;
+  readonly clusterLabels: string | undefined;
 }
 
-export function UsageTotals({ usage, isFleet, csv }: UsageTotalsProps) {
+export function UsageTotals({ usage, isFleet, csv, clusterLabels }: UsageTotalsProps) {
   const totals = [
     ...usage.totals.map((row) => ({ ...row, resource: `Control plane ${row.tier}` })),
     ...usage.workerTotals.map((row) => ({ ...row, resource: `Worker ${row.machineClass}` })),
@@ -39,9 +41,10 @@ export function UsageTotals({ usage, isFleet, csv }: UsageTotalsProps) {
     <Section title="Totals" aside={download}>
       <PlainTable
         rows={totals}
-        idOf={(row) => `${row.tenant} ${row.resource}`}
+        idOf={(row) => JSON.stringify([row.tenant, row.resource, row.clusterLabels])}
         cells={{
           ...(isFleet && { Tenant: tenantCell }),
+          ...labelCells(clusterLabels),
           Resource: ({ resource }) => resource,
           Hours: ({ hours }) => hours.toFixed(2),
         }}

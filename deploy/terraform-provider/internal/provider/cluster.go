@@ -2,6 +2,7 @@ package provider
 
 import (
 	"context"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
 	"github.com/hashicorp/terraform-plugin-framework/attr"
@@ -31,6 +32,7 @@ type clusterModel struct {
 	Generation        types.Int64    `tfsdk:"generation"`
 	TalosVersion      types.String   `tfsdk:"talos_version"`
 	KubernetesVersion types.String   `tfsdk:"kubernetes_version"`
+	ExpiresAt         types.String   `tfsdk:"expires_at"`
 	Effects           types.List     `tfsdk:"effects"`
 }
 
@@ -57,6 +59,7 @@ func (cluster) Schema(ctx context.Context, _ resource.SchemaRequest, resp *resou
 		"generation":         schema.Int64Attribute{Computed: true, Description: "Increases with each change to the cluster's spec."},
 		"talos_version":      schema.StringAttribute{Computed: true},
 		"kubernetes_version": schema.StringAttribute{Computed: true},
+		"expires_at":         schema.StringAttribute{Computed: true, Description: "When the template's ttl deletes the cluster. Null without one."},
 		"effects": schema.ListAttribute{
 			Computed: true, ElementType: types.StringType,
 			Description: "What the last change needed consent for. Approving a plan consents to the effects that it shows here, and to no others.",
@@ -86,6 +89,10 @@ func (c cluster) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 		return
 	}
 	if found == nil {
+		if !m.ExpiresAt.IsNull() {
+			warn(&resp.Diagnostics, "Cluster "+m.Name.ValueString()+" had a lifetime, and is gone",
+				"An apply creates it again, without its data and with a new lifetime. To prevent that, remove it from the configuration.")
+		}
 		resp.State.RemoveResource(ctx)
 		return
 	}
@@ -127,6 +134,10 @@ func (m *clusterModel) observe(found *api.Cluster) {
 	m.ID, m.Name = types.StringValue(found.Id), types.StringValue(found.Name)
 	m.Generation = types.Int64Value(int64(found.Generation))
 	m.TalosVersion, m.KubernetesVersion = types.StringValue(found.TalosVersion), types.StringValue(found.KubernetesVersion)
+	m.ExpiresAt = types.StringNull()
+	if found.ExpiresAt != nil {
+		m.ExpiresAt = types.StringValue(found.ExpiresAt.Format(time.RFC3339))
+	}
 }
 
 func fileMap(files map[string]string) types.Map {

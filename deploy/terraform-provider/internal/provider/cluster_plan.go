@@ -69,7 +69,7 @@ func (c cluster) planChange(ctx context.Context, plan *clusterModel, state clust
 	diags, name := &resp.Diagnostics, state.Name.ValueString()
 	// An unknown generation tells Update to sync.
 	plan.ID, plan.Name, plan.Generation = state.ID, state.Name, types.Int64Unknown()
-	plan.TalosVersion, plan.KubernetesVersion = types.StringUnknown(), types.StringUnknown()
+	plan.TalosVersion, plan.KubernetesVersion, plan.ExpiresAt = types.StringUnknown(), types.StringUnknown(), types.StringUnknown()
 	if !plan.isKnown(diags) {
 		return
 	}
@@ -211,7 +211,7 @@ func (m clusterModel) isKnown(diags *diag.Diagnostics) bool {
 func (m *clusterModel) keep(state clusterModel) {
 	m.Template, m.Files, m.FileName = state.Template, state.Files, state.FileName
 	m.Generation, m.TalosVersion, m.KubernetesVersion = state.Generation, state.TalosVersion, state.KubernetesVersion
-	m.Effects = state.Effects
+	m.ExpiresAt, m.Effects = state.ExpiresAt, state.Effects
 }
 
 func alreadyExists(name string) error {

@@ -1,5 +1,5 @@
 /** The forms of a cluster's settings. Each reads and writes its field in the template's text. */
-import { TagsInput, Radio, Stack, Checkbox, NativeSelect } from '@mantine/core';
+import { TagsInput, Radio, Stack, Checkbox, NativeSelect, TextInput } from '@mantine/core';
 import { CountInput } from '../../../ui/forms/fields';
 import { labelsOf, pairsOf } from '../../machines/labels';
 import { ORDERS } from '../../maintenance/upgrade-orders';
@@ -117,7 +117,19 @@ export function BackupsField({ text, setText, fault }: SettingProps) {
   );
 }
 
-const LABELS = inCluster('labels');
+export const TTL = inCluster('ttl');
+
+export const LifetimeField = ({ text, setText, fault }: SettingProps) => (
+  <TextInput
+    label="Lifetime"
+    description="The cluster is deleted after this time, such as 4h or 7d. A new lifetime counts from now, and a changed one moves the end by the difference. Leave it empty to keep the cluster."
+    value={readField(text, TTL) ?? ''}
+    onChange={({ target }) => setText(writeValue(text, TTL, target.value.trim() || undefined))}
+    error={fault('Cluster.ttl')}
+  />
+);
+
+export const LABELS = inCluster('labels');
 
 export function LabelsField({ text, setText, fault }: SettingProps) {
   const write = (pairs: string[]): void =>
