@@ -26,6 +26,7 @@ const cluster = (rest: object = {}): ClusterRow =>
     restore: null,
     caRotation: null,
     deleteRequestedAt: null,
+    expiresAt: null,
     bootstrappedAt: new Date(0),
     generation: 1,
     observedGeneration: 1,
@@ -90,6 +91,7 @@ test.each([
       'abort-upgrade': 'CLUSTER_DELETING',
       'retry-upgrade': 'NOTHING_TO_RETRY',
       scale: 'CLUSTER_DELETING',
+      extend: 'CLUSTER_DELETING',
       protect: 'CLUSTER_DELETING',
       'rotate-ca': 'CLUSTER_DELETING',
       check: 'CLUSTER_DELETING',
@@ -119,6 +121,7 @@ test.each([
   },
 ])('$name is refused the actions $refused', ({ row, by, refused }) => {
   expect(codes(evaluateClusterActions(row, by))).toEqual({
+    extend: 'NO_LIFETIME',
     ...refused,
     'cancel-restore': 'NOTHING_TO_CANCEL',
   });

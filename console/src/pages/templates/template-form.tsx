@@ -73,7 +73,7 @@ export function TemplateForm({ onEnter, ...props }: FormProps & { onEnter: () =>
       <Fold title="Network access" note={readList(text, NETWORKS).join(', ') || 'All addresses'}>
         <NetworksField text={text} setText={setText} fault={fault} />
       </Fold>
-      <Fold title="Labels" note={labelsText(readMap(text, LABELS)) || 'None'}>
+      <Fold title="Cluster labels" note={labelsText(readMap(text, LABELS)) || 'None'}>
         <LabelsField text={text} setText={setText} fault={fault} />
       </Fold>
       <Fold title="Lifetime" note={readField(text, TTL) ?? 'Unlimited'}>

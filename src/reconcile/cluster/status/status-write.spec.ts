@@ -587,3 +587,16 @@ test.each([[['upgrade']], [['upgrade', 'upgrade-kubernetes']]])(
     expect(written?.operations[0]).toMatchObject({ kind: 'upgrade', state: 'Running' });
   },
 );
+
+it.each([
+  [{ awaitsReady: true }, 'Ready', 1],
+  [{ awaitsReady: true, state: 'Ready' }, 'Ready', 1],
+  [{ awaitsReady: true }, 'Provisioning', 0],
+  [{ state: 'Degraded' }, 'Ready', 0],
+] as const)('the cluster %j with a plan of %s is announced as ready %d times', (cluster, state, times) => {
+  const { events = [], isFirstReady } = statusWrite(rows([], { cluster }), plan({ state }), T0) ?? {};
+  expect([events.filter(({ reason }) => reason === 'FirstReady').length, isFirstReady]).toEqual([
+    times,
+    times === 1,
+  ]);
+});
