@@ -65,8 +65,8 @@ const projects = {
   omni: {},
   install: {},
   compose: {},
-  terraform: { globals: { TERRAFORM_PROGRAM: 'tofu' } },
-  ...(isOnPath('terraform') && { 'hashicorp-terraform': { globals: { TERRAFORM_PROGRAM: 'terraform' } } }),
+  terraform: { ...database, globals: { TERRAFORM_PROGRAM: 'tofu' } },
+  ...(isOnPath('terraform') && { 'hashicorp-terraform': { ...database, globals: { TERRAFORM_PROGRAM: 'terraform' } } }),
 };
 
 /** A suite that names single files has them in a folder of another suite of its project. */
