@@ -90,7 +90,7 @@ export class WorkloadIssuer {
 
   async stop(): Promise<void> {
     this.server.closeAllConnections();
-    await once(this.server.close(), 'close');
+    await new Promise((resolve) => this.server.close(resolve));
   }
 
   private answer({ url = '', headers }: IncomingMessage): object | undefined {

@@ -230,7 +230,8 @@ describe('the CLI', () => {
   });
 
   test('near its end, a login is renewed on GitHub; after its end, a job on GitLab is told why it fails', async () => {
-    const [github, gitlab] = [issuer.githubJob(MAIN), issuer.gitlabJob(GITLAB, endpoint)];
+    const github = issuer.githubJob(MAIN);
+    const gitlab = issuer.gitlabJob(GITLAB, endpoint);
     await Promise.all([shellWith(github).run('whoami'), shellWith(gitlab).run('whoami')]);
     const before = await countLogins();
     expect(await shellWith(gitlab, 55 * MINUTE_MS).run('whoami')).toBe(0);

@@ -52,6 +52,7 @@ export const SYNONYMS: readonly (readonly [asked: string, written: string])[] = 
     'sso, single sign on, oidc, oauth, saml, ldap, keycloak, okta, entra, azure ad, active directory, idp, dex',
     'openid, identity provider',
   ],
+  ['github actions, gitlab, pipeline, keyless, federation', 'ci job'],
   ['password, 2fa, mfa, two factor, locked out, authenticate, authentication', 'login, password'],
   ['api key, access key, personal access token, service account', 'api token'],
   ['ci, cd, github actions, gitlab, jenkins, automation', 'pipeline, ci'],

@@ -21,7 +21,7 @@ export interface RetryTerms {
 
 export async function retryWhileBusy<T>(
   clock: Clock,
-  { kind, forMs = RETRY_FOR_MS, signal, isPatient = false }: RetryTerms,
+  { kind, forMs = RETRY_FOR_MS, signal, isPatient }: RetryTerms,
   send: () => Promise<T>,
 ): Promise<T> {
   const pauses = kind === 'write' ? [] : [...PAUSES_MS];
@@ -47,7 +47,7 @@ export async function retryWhileBusy<T>(
 }
 
 /** The server can still be working on an attempt for which the proxy has stopped waiting. */
-const isBusy = (error: unknown, isPatient: boolean): error is ApiError =>
+const isBusy = (error: unknown, isPatient = false): error is ApiError =>
   error instanceof BusyProxyError ||
   (isPatient && error instanceof ApiError && error.problem.code === 'RATE_LIMITED') ||
   (error instanceof ApiError && error.problem.code === 'IDEMPOTENCY_IN_PROGRESS');

@@ -48,7 +48,7 @@ function nounOf({ command, args }: Typed): string {
 }
 
 async function valuesOf(terminal: Terminal, typed: Typed, option: Option): Promise<Completion> {
-  if (/<(path|folder|export)>/.test(option.flags)) {
+  if (/<(paths?|folder|export)>/.test(option.flags)) {
     return FILES;
   }
   if (/<(count|limits)>/.test(option.flags)) {

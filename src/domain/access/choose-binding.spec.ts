@@ -89,3 +89,36 @@ test.each([
 ])('the grant of the groups $groups ends at $endsAt', ({ groups, endsAt }) => {
   expect(chooseGrant(bindingsOf(bindings, { issuer: 'corp', groups }))?.expiresAt?.getTime()).toBe(endsAt);
 });
+
+describe('the right to preview', () => {
+  const end = new Date('2030-01-01');
+  const operator = {
+    issuer: 'corp',
+    group: 'ops',
+    role: 'operator',
+    clusters: [{ id: '1', name: 'shop' }],
+    expiresAt: null,
+  } as const;
+  const reviewer = {
+    issuer: 'corp',
+    group: 'review',
+    role: 'guest',
+    clusters: null,
+    expiresAt: end,
+    preview: true,
+  } as const;
+
+  test('comes from any of the bindings, on which the login then rests and with which it ends', () => {
+    expect(chooseGrant([operator, reviewer])).toMatchObject({
+      role: 'operator',
+      preview: true,
+      expiresAt: end,
+      restsOn: [operator, reviewer],
+    });
+  });
+
+  test('comes neither from a binding that has ended, nor to a login for one cluster', () => {
+    expect(chooseGrant([operator, { ...reviewer, clusters: [] }])?.preview).toBeUndefined();
+    expect(chooseGrant([operator, reviewer], 'shop')?.preview).toBeUndefined();
+  });
+});

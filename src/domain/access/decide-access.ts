@@ -1,5 +1,5 @@
 /** Decides access: `forbidden` if the caller may see the object but not act on it, `hidden` if it may not see it. */
-import { findAccessRow, type AccessKey } from './access-matrix';
+import { findAccessRow, type AccessKey, type AccessRow } from './access-matrix';
 import { isPlatformRole, type AccessRole } from './roles';
 
 export type AccessDecision = 'allowed' | 'forbidden' | 'hidden';
@@ -27,7 +27,7 @@ export function decideAccess({
     return 'hidden';
   }
   const row = findAccessRow(access);
-  if (mayPreview === true && ownTenant && row?.byPreviewRight === true) {
+  if (ownTenant && hasRightTo(row, mayPreview)) {
     return 'allowed';
   }
   const ofManaged = (row?.managed ?? row?.reach)?.[role];
@@ -35,3 +35,6 @@ export function decideAccess({
     managed === undefined ? [row?.reach[role], ofManaged] : [managed ? ofManaged : row?.reach[role]];
   return reaches.some((reach) => reach === 'any' || (reach === 'own' && ownTenant)) ? 'allowed' : 'forbidden';
 }
+
+const hasRightTo = (row: AccessRow | undefined, mayPreview = false): boolean =>
+  mayPreview && row?.byPreviewRight === true;

@@ -8,9 +8,7 @@ import { listMachineSets, replicasAfterSync } from '../../domain/clusters/list-m
 import { refuseImmutableChange, type FormerSource } from '../../domain/clusters/refuse-immutable-change';
 import { refuseUnavailableChange } from '../../domain/templates/refuse-unavailable-change';
 import { chooseDiscovery } from '../../domain/discovery/choose-discovery';
-import { isExport, warnOfExport } from '../../domain/exports/restore-as-export';
 import { NO_PENDING_REMOVALS, predictRemovals } from '../../domain/preview/pending-removals';
-import { BACKUP_NOT_CHECKED } from '../../domain/preview/reduced-preview';
 import type { Amounts, QuotaKind } from '../../domain/quota/check-quota';
 import { wantedAddresses } from '../../domain/service-addresses/plan-addresses';
 import { DomainError, type Violation, type CheckVerdict } from '../../domain/shared/errors';
@@ -19,13 +17,12 @@ import { refuseSlips } from '../../domain/templates/refuse-slips';
 import { checkClassVolumes } from '../../domain/storage/check-volumes';
 import { Config } from '../../platform/config/config';
 import { PUBLIC_DISCOVERY_HOST } from '../../platform/config/discovery-settings';
-import { BackupRepository, type BackupRow } from '../backups/backup.repository';
+import { BackupRepository } from '../backups/backup.repository';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { TemplateReferencesRepository } from './template-references.repository';
 import { ClusterMachineRepository } from '../clusters/machines/cluster-machine.repository';
 import { ClusterInspector } from '../clusters/ports/cluster-inspector';
-import { checkSource } from '../clusters/restore-source';
 import { QuotaRepository } from '../quota/quota.repository';
 import { currentReach } from '../../database/cluster-reach';
 import { admitNewName } from '../../domain/access/cluster-not-found';
@@ -33,6 +30,7 @@ import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-w
 import { SizeAdmission } from '../quota/size-admission';
 import { AddressAdmission, refuseShortage } from '../service-addresses/address-admission';
 import { namedMachines, warnOfAwaited } from './awaited-machines';
+import { findBootstrapSource } from './bootstrap-source';
 import { checkWriters } from './check-writers';
 import { ClassAdmission } from './class-admission';
 import { refuseForeignMachines } from './foreign-machines';
@@ -255,12 +253,9 @@ export class SyncPlanner {
   }
 
   private async checkCreate(tx: TenantTx, compiled: ReviewedTemplate): Promise<ActionFindings> {
-    const { spec, review, errors } = compiled;
+    const { spec, review } = compiled;
     const versions = await this.compiler.checkCreate(tx.tenantId, compiled);
-    // Row-level security hides the backups of clusters outside the caller's scope.
-    const isSkipped = compiled.source.isOutsideRole === true && spec.controlPlane.bootstrapSpec !== undefined;
-    const { source, violations } =
-      errors.length === 0 && !isSkipped ? await this.findSource(tx, spec) : { violations: [] };
+    const { source, violations, warnings } = await findBootstrapSource(this.backups, tx, compiled);
     return {
       violations: [
         ...versions.violations,
@@ -268,35 +263,10 @@ export class SyncPlanner {
         ...despiteVersions(review.configs, versions.violations),
         ...placed(compiled, [...violations, ...(await this.installation.checkCreate(spec))]),
       ],
-      warnings: [
-        ...versions.warnings,
-        ...placed(compiled, source && isExport(source, spec) ? [warnOfExport(source)] : []),
-        ...placed(compiled, isSkipped ? [BACKUP_NOT_CHECKED] : []),
-      ],
+      warnings: [...versions.warnings, ...placed(compiled, warnings)],
       isChangeRefused: false,
       changes: [],
       ...(source && { source }),
-    };
-  }
-
-  /** Finds the backup that a template's `bootstrapSpec` names. The cluster that it was taken from may have been deleted. */
-  private async findSource(
-    tx: TenantTx,
-    spec: ClusterSpec,
-  ): Promise<{ readonly source?: BackupRow | undefined; readonly violations: readonly Violation[] }> {
-    const { bootstrapSpec: wanted } = spec.controlPlane;
-    if (wanted === undefined) {
-      return { violations: [] };
-    }
-    const found = await this.backups.find(tx, wanted.snapshot);
-    const source = found?.clusterId === wanted.clusterUUID ? found : undefined;
-    const refusal = checkSource(source, { target: { ...spec, clusterId: '' }, foreignNamed: true });
-    const path = 'ControlPlane.bootstrapSpec';
-    return {
-      source,
-      violations: refusal
-        ? [{ path, code: refusal.code, reason: refusal.message, remedy: refusal.remedy }]
-        : [],
     };
   }
 

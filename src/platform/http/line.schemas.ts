@@ -5,7 +5,4 @@ import { z } from 'zod';
  * `\p{Cc}`. No portable pattern can refuse half of a surrogate pair.
  */
 export const lineOf = (message: string, text = z.string()): z.ZodString =>
-  text
-    // oxlint-disable-next-line no-control-regex -- they are what it refuses
-    .regex(/^[^\x00-\x1f\x7f-\x9f]*$/, message)
-    .refine((value) => !/\p{Cs}/u.test(value), message);
+  text.regex(/^[^\x00-\x1f\x7f-\x9f]*$/, message).refine((value) => !/\p{Cs}/u.test(value), message);

@@ -47,15 +47,19 @@ async function syncSeveral(outer: Session, flags: SyncFlags): Promise<void> {
   if (batch.hasFailed && flags.dryRun !== true) {
     return batch.finish('; no cluster was changed');
   }
-  await batch.run(async (session, body) => {
-    const change = await startSync(session, inputs.get(body) as SyncInput, flags);
-    started.set(body, change);
-    if (flags.wait !== true) {
-      await change.finish(session, flags);
-    }
-    return change.result;
-  });
-  if (flags.wait === true && flags.dryRun !== true) {
+  const waits = flags.wait === true && flags.dryRun !== true;
+  await batch.run(
+    async (session, body) => {
+      const change = await startSync(session, inputs.get(body) as SyncInput, flags);
+      started.set(body, change);
+      if (!waits) {
+        await change.finish(session, flags);
+      }
+      return change.result;
+    },
+    { isQuiet: waits },
+  );
+  if (waits) {
     const deadline = outer.terminal.now() + timeoutMs;
     await batch.run(async (session, body) => {
       const { finish, result } = started.get(body) as StartedChange;

@@ -151,8 +151,8 @@ export async function createToken(
   session.terminal.err(`Token ${name} (${reachText(created)}). It will not be shown again.${begins}\n`);
 }
 
-const reachText = ({ role, clusters }: Token): string =>
-  clusters === null ? role : `${role} of ${clusters.join(', ')}`;
+const reachText = ({ role, clusters, preview }: Token): string =>
+  `${role}${clusters === null ? '' : ` of ${clusters.join(', ')}`}${preview ? ', with the right to preview' : ''}`;
 
 export async function rotateToken(
   session: Session,
