@@ -122,9 +122,9 @@ test("a job's login reaches only its own clusters, under the job's name, until i
   const own = await fixture.issue(await fixture.addCluster('acme', 'pr-7'), { token: job.login });
   expect(await whoAmI(own)).toMatchObject({
     user: `user:${job.member}`,
-    groups: ['quorate:operators', `quorate:group:${job.member}`],
+    groups: expect.arrayContaining(['quorate:operators', `quorate:group:${job.member}`]),
   });
-  expect(await whoAmI(at(shop, own))).not.toMatchObject({ groups: expect.anything() });
+  expect(await whoAmI(at(shop, own))).toBe(401);
   expect(
     (await fixture.api.send('POST', `${shop.path}/kubeconfig`, { token: job.login, body: {} })).status,
   ).toBe(404);

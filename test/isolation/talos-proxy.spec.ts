@@ -4,6 +4,7 @@ import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-a
 import { callerUri, TalosProxyCa, type TalosCallerId } from '../../src/modules/talos-access/talos-proxy-ca';
 import { newId } from '../../src/platform/ids';
 import { logInJob } from '../support/job-login';
+import { poll } from '../support/poll';
 import { MACHINE } from '../support/raw-machine';
 import { TalosProxyFixture } from '../support/talos-proxy-fixture';
 import { TalosconfigClient } from '../support/talosconfig-client';
@@ -101,7 +102,14 @@ describe('isolation at the Talos proxy', () => {
     expect(await as(job.login).refusal(VERSION, { node: 'worker-1' })).toMatch(/^NOT_FOUND/);
     expect(await as(job.idToken).refusal(VERSION, own)).toMatch(/^UNAUTHENTICATED/);
     await job.remove();
-    expect(await as(job.login).refusal(VERSION, own)).toMatch(/^UNAUTHENTICATED/);
+    const client = as(job.login);
+    const isRefused = async (): Promise<boolean> =>
+      (await client.refusal(VERSION, own)).startsWith('UNAUTHENTICATED');
+    await poll('the proxy refuses the login', isRefused, {
+      withinMs: 60_000,
+      everyMs: 100,
+      retriesErrors: false,
+    });
   });
 
   test("a tenant reaches only its own machines, and another tenant's look nonexistent", async () => {

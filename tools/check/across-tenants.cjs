@@ -102,6 +102,7 @@ module.exports = [
   'modules/fleet/request-set.repository.ts',
   'modules/freeze/freeze.repository.ts',
   'modules/identity/sign-in.repository.ts',
+  'modules/identity/spent-job-token.repository.ts',
   'modules/installation/job-run.repository.ts',
   'modules/invitations/invitation.repository.ts',
   'modules/link/link-replica.repository.ts',

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { explainIgnoredProxy, ProxyError } from '../../platform/network/proxy/http-proxy';
 import { CliError } from '../cli-error';
-import type { Target } from '../config/resolve-target';
+import type { Target } from './target';
 import { EXIT } from '../exit-codes';
 import { ApiError, toApiError } from './read-problem';
 import { retryWhileBusy, type Clock, type RetryTerms } from './retry-busy';

@@ -1,5 +1,6 @@
 /** Resolves the server, tenant and token. Precedence: flags, environment, context, quickstart. */
 import type { Server } from '../api/send-request';
+import type { Target } from '../api/target';
 import { CliError, usageError } from '../cli-error';
 import { EXIT } from '../exit-codes';
 import type { Terminal } from '../terminal/terminal';
@@ -15,18 +16,6 @@ export interface TargetFlags {
   readonly asOperator?: boolean | undefined;
   /** Suppresses notices: kubectl shows a credential plugin's stderr on every command. */
   readonly isQuiet?: boolean;
-}
-
-export interface Target extends Server {
-  /** Empty if no tenant is configured. */
-  readonly tenant: string;
-  readonly token: string;
-  /** Where these settings came from, for `whoami`. */
-  readonly source: string;
-  /** The context that supplied the token, if any. */
-  readonly context?: string;
-  /** When a job must replace its login, in Unix milliseconds. */
-  readonly renewAt?: number;
 }
 
 const LOG_IN = 'quorate login <url> --token-stdin';

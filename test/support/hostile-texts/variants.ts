@@ -205,7 +205,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   ...each(['createJoinToken', 'createTalosconfig', 'openSupportSession'], [{ body: { ttlSeconds } }]),
   createInvitation: [{ body: { ttlSeconds, clusters, accessTtlSeconds: ttlSeconds } }],
   createToken: async ({ operator }) => [
-    { body: { clusters, ttlSeconds } },
+    { body: { clusters, ttlSeconds, preview: true } },
     { token: operator, body: { name: 'rescue', role: 'admin', recovery: 'they lost their tokens' } },
   ],
   ...each(['revokeAccess', 'revokeAllAccess'], async (filled) => {
@@ -213,10 +213,13 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
     await filled.call('createToken', { token: leaver.body.token, body: { name: 'kept' } });
     return [{ body: { person: 'leaver', keep: ['kept'], previewed: ['acme/token/kept'] } }];
   }),
-  reissueToken: [{ body: { clusters, ttlSeconds } }],
+  reissueToken: [{ body: { clusters, ttlSeconds, preview: true } }],
   rotateToken: [{ body: { keepFormerSeconds: 60 } }],
-  ...each(['updateToken', 'updateRoleBinding'], [{ body: { role: 'operator', clusters, ttlSeconds } }]),
-  createRoleBinding: [{ body: { clusters, ttlSeconds } }],
+  ...each(
+    ['updateToken', 'updateRoleBinding'],
+    [{ body: { role: 'operator', clusters, ttlSeconds, preview: true } }],
+  ),
+  createRoleBinding: [{ body: { clusters, ttlSeconds, preview: true } }],
   createProvider: async ({ operator }) => [
     {},
     { token: operator, params: { tenant: 'platform' }, body: { name: 'rack', alias: 'second' } },

@@ -1,5 +1,5 @@
 /** Builds a kubeconfig that holds no secret and fetches its credentials through an exec plugin. */
-import type { Target } from '../../config/resolve-target';
+import type { Target } from '../../api/target';
 import { COMMAND_PATH } from '../../package-files';
 
 interface Kubeconfig {

@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { userOfEntry } from '../../../domain/shared/kubeconfig-user';
 import { isTransient } from '../../api/read-problem';
-import type { Target } from '../../config/resolve-target';
+import type { Target } from '../../api/target';
 import { cachePath, writePrivateFile } from '../../config/config-file';
 import type { Terminal } from '../../terminal/terminal';
 import type { Session } from '../session';

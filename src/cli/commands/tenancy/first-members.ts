@@ -1,4 +1,3 @@
-import { TENANT_ROLES } from '../../../domain/access/roles';
 import type { Input } from '../../api/routes';
 import { usageError } from '../../cli-error';
 import { secondsFlag } from '../session';
@@ -6,9 +5,7 @@ import { secondsFlag } from '../session';
 type FirstMember = NonNullable<Input<'post', '/tenants'>['body']['members']>[number];
 
 /** A group's name may have `=` and `,`, so it ends only where the rest is a role with its terms. */
-const MEMBER = new RegExp(
-  `^([^:]+):(.+?)=(${TENANT_ROLES.join('|')})((?:,(?:cluster=[^,]+|ttl=[^,]+|preview))*)$`,
-);
+const MEMBER = /^([^:]+):(.+?)=([a-z]+)((?:,(?:cluster=[^,]+|ttl=[^,]+|preview))*)$/;
 
 /** Reads a value of `--member`. */
 export function parseMember(text: string): FirstMember {
@@ -16,7 +13,7 @@ export function parseMember(text: string): FirstMember {
   if (issuer === undefined || group === undefined || role === undefined) {
     throw usageError(
       `--member ${text} is not in ISSUER:GROUP=ROLE format`,
-      `use a role of ${TENANT_ROLES.join(', ')}, followed by any of ,cluster=PREFIX* ,ttl=DURATION and ,preview`,
+      'use a value such as corp:developers=operator, followed by any of ,cluster=PREFIX* ,ttl=DURATION and ,preview',
     );
   }
   const terms = rest.split(',');

@@ -1,0 +1,13 @@
+import type { Server } from './send-request';
+
+export interface Target extends Server {
+  /** Empty if no tenant is configured. */
+  readonly tenant: string;
+  readonly token: string;
+  /** Where these settings came from, for `whoami`. */
+  readonly source: string;
+  /** The context that supplied the token, if any. */
+  readonly context?: string;
+  /** When a job must replace its login, in Unix milliseconds. */
+  readonly renewAt?: number;
+}
