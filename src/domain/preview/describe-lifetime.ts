@@ -16,9 +16,13 @@ export function lifetimeEffects(before: ClusterSpec, { name, ttlSeconds }: Clust
   return [{ kind: 'destroy', what: `cluster ${name} with all its machines, ${when}` }];
 }
 
-/** `before` is undefined for a new cluster. */
-export function describeLifetime(before: ClusterSpec | undefined, after: ClusterSpec): Consequence[] {
-  const [was, is] = [before?.ttlSeconds, after.ttlSeconds];
+export function describeLifetime(
+  existing: { readonly spec: ClusterSpec } | undefined,
+  after: ClusterSpec,
+): Consequence[] {
+  const before = existing?.spec;
+  const was = before?.ttlSeconds;
+  const is = after.ttlSeconds;
   if (was === is) {
     return [];
   }

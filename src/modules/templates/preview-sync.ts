@@ -80,7 +80,7 @@ export function previewSync(
       ...renewalFirst(change, actions.groups),
       ...listConsequences(before, spec, groups, machines, traits),
       ...objects,
-      ...describeLifetime(existing?.spec, spec),
+      ...describeLifetime(existing, spec),
       ...describeOrderChange(before, spec),
       ...(refused ? [] : outcome.addresses.consequences),
       ...(existing && warnOfHolds(existing).length === 0

@@ -320,6 +320,9 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   retryUpgrade: [{ refusal: 'NOTHING_TO_RETRY' }],
   ...each(['createBackupDownload', 'exportBackup'], [{ refusal: 'BACKUP_UNREADABLE' }]),
   followBackupDownload: [{ refusal: 'BACKUP_DOWNLOAD_OVER' }],
+  extendCluster: afterSql(
+    `UPDATE clusters SET expires_at = now(), expiry = jsonb_build_object('checkedAt', now(), 'noticeMs', 60000)`,
+  ),
   acknowledgeOperation: afterSql('UPDATE operations SET awaits_acknowledgement = true'),
   ...each(
     ['getIssuerConfiguration', 'getIssuerKeys'],

@@ -36,7 +36,9 @@ export class ExpiryWatch {
       return;
     }
     const isHeld =
-      (cluster['pause'] ?? cluster['recovery'] ?? database.table('platformFreeze').rows[0]) != null;
+      cluster['pause'] !== null ||
+      cluster['recovery'] !== null ||
+      database.table('platformFreeze').rows.length > 0;
     if (isHeld) {
       this.disturb();
     }
