@@ -131,10 +131,10 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 /** The CLI and the console share the labels of the API's names. */
 const LABELS =
-  '^src/domain/shared/(access-labels|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
+  '^src/domain/shared/(access-labels|cluster-expiry|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES =
-  '^src/domain/shared/(retry-after|name-inputs|kubeconfig-user|parse-duration|sort-keys)\\.ts$';
+  '^src/domain/shared/(format-time|retry-after|name-inputs|kubeconfig-user|parse-duration|sort-keys)\\.ts$';
 
 /** Facts about Node and its gRPC library, backoff and the proxy client, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';

@@ -84,6 +84,7 @@ module.exports = [
   'infrastructure/prisma/secrets/prisma-secret-key-use.ts',
   'infrastructure/prisma/secrets/prisma-secret.repository.ts',
   'infrastructure/prisma/secrets/stored-platform-configs.ts',
+  'infrastructure/prisma/usage/copy-deleted-labels.ts',
   'infrastructure/prisma/usage/record-usage.ts',
   'modules/access-review/mention.repository.ts',
   'modules/access-review/revocation.repository.ts',

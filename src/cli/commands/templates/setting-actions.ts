@@ -5,7 +5,6 @@ import type { ChangeFlags } from './run-change';
 import { parseLabelChanges } from '../../output/labels';
 import { type Edit, editTemplate } from './edit-template';
 import { usageError } from '../../cli-error';
-import { printDuration } from '../../../domain/templates/read/read-seconds';
 
 export async function labels(
   session: Session,
@@ -27,7 +26,7 @@ export async function ttl(
   length: string,
   flags: ChangeFlags,
 ): Promise<void> {
-  const value = length === 'off' ? null : printDuration(lifetimeFlag('the lifetime', length));
+  const value = length === 'off' ? null : `${lifetimeFlag('the lifetime', length)}s`;
   return editTemplate(session, cluster, () => [[['ttl'], value, 'the lifetime']], flags);
 }
 
