@@ -15,10 +15,9 @@ export const clientVersion = (): string =>
 export function readStarters(): Record<string, string> {
   const dir = path.join(ROOT, 'templates');
   return Object.fromEntries(
-    readdirSync(dir).map((file) => [
-      path.basename(file, '.yaml'),
-      readFileSync(path.join(dir, file), 'utf8'),
-    ]),
+    readdirSync(dir)
+      .filter((file) => file.endsWith('.yaml'))
+      .map((file) => [path.basename(file, '.yaml'), readFileSync(path.join(dir, file), 'utf8')]),
   );
 }
 

@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
+import { STARTER_FILES } from '../support/starter-files';
 
 const root = path.resolve(__dirname, '../..');
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
@@ -11,7 +12,7 @@ const schema = z.fromJSONSchema(
 const errorsIn = (text: string): unknown[] =>
   parseAllDocuments(text).flatMap((document) => schema.safeParse(document.toJS()).error?.issues ?? []);
 
-test.each(readdirSync(path.join(root, 'templates')))('the JSON Schema accepts %s', (file) => {
+test.each([...STARTER_FILES, 'company/shop/clusters/prod.yaml'])('the JSON Schema accepts %s', (file) => {
   expect(errorsIn(read(`templates/${file}`))).toEqual([]);
 });
 

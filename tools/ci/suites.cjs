@@ -598,6 +598,8 @@ const SUITES = [
       'deploy/terraform-provider/',
       'docs/reference/openapi.json',
       'docs/how-to/terraform.md',
+      'docs/how-to/company.md',
+      'templates/company/',
     ],
   },
   {

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { STARTER_FILES } from '../../../test/support/starter-files';
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { parseTemplate } from './parse-template';
 import { printTemplate } from './print-template';
@@ -72,7 +73,7 @@ describe("a printed template's comments", () => {
   });
 
   const folder = path.join(__dirname, '../../../templates');
-  test.each(readdirSync(folder))('of %s change nothing in its spec', (file) => {
+  test.each(STARTER_FILES)('of %s change nothing in its spec', (file) => {
     const written = readFileSync(path.join(folder, file), 'utf8');
     const spec = specOf(written);
     const { template, files } = printTemplate(spec, written);

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { STARTER_FILES } from '../../../test/support/starter-files';
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { SHIPPED_RELEASES } from '../versions/shipped-releases';
 import { checkCreate } from '../versions/check-versions';
@@ -8,7 +9,7 @@ import { parseTemplate } from './parse-template';
 import { printTemplate } from './print-template';
 
 const folder = join(__dirname, '../../../templates');
-const shipped = readdirSync(folder);
+const shipped = STARTER_FILES;
 
 function read(file: string): ClusterSpec {
   const text = readFileSync(join(folder, file), 'utf8');

@@ -1,16 +1,15 @@
 /** The page that creates a cluster from a template. */
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Page } from 'playwright-core';
+import { STARTER_FILES } from '../../support/starter-files';
 import type { Cluster } from '../../../src/cli/api/api-types';
 import { READY_MS, until } from '../../e2e/support/installation';
 import { barriers } from '../support/browser';
 import { enter, installation, LONG, order, startConsole } from './fixture';
 
 /** The reference documents every field, and is no starter. */
-const TEMPLATES = readdirSync(join(__dirname, '../../../templates'))
-  .map((file) => file.replace('.yaml', ''))
-  .filter((name) => name !== 'reference');
+const TEMPLATES = STARTER_FILES.map((file) => file.replace('.yaml', '')).filter(
+  (name) => name !== 'reference',
+);
 
 startConsole();
 

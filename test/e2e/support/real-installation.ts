@@ -1,11 +1,12 @@
 /** An installation with real control planes, and a user's shell beside it. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { secretKeys } from '../../../src/app/secret-keys';
 import { SystemPrisma } from '../../../src/database/prisma/prisma-clients';
 import type { SecretsBundle } from '../../../src/domain/machine-config/secrets/secrets-bundle';
 import { PrismaSecretRepository } from '../../../src/infrastructure/prisma/secrets/prisma-secret.repository';
+import { STARTER_FILES } from '../../support/starter-files';
 import { Installation } from './installation';
 
 const root = resolve(__dirname, '../../..');
@@ -27,7 +28,7 @@ export async function startRealInstallation(
   }));
   const templates = join(installation.dir, 'home/templates');
   mkdirSync(templates, { recursive: true });
-  for (const name of readdirSync(join(root, 'templates'))) {
+  for (const name of STARTER_FILES) {
     writeFileSync(join(templates, name), readStarter(name));
   }
   return installation;

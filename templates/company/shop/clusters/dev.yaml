@@ -1,0 +1,25 @@
+# Development gets each patch release first.
+kind: Cluster
+name: dev
+labels:
+  stage: dev
+upgradeOrder: early
+kubernetes:
+  version: v1.36
+  manifests:
+    - name: namespaces
+      mode: full
+      file: ../base/namespaces.yaml
+talos:
+  version: v1.14
+---
+kind: ControlPlane
+managed:
+  enabled: true
+  size: xs
+---
+kind: Workers
+name: general
+machineClass:
+  name: small
+  size: 1
