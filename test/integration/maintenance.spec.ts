@@ -749,6 +749,6 @@ describe('the upgrade order', () => {
     expect(release.status).toBe(200);
     await tick();
     expect((await maintenanceOf(prod)).holds).toMatchObject([{ cause: 'unfinished', cluster: staging }]);
-    expect(await eventsOf(prod, 'UpgradeReleased')).toEqual([expect.stringMatching(/^a platform operator/)]);
+    expect(await eventsOf(prod, 'OperatorAction')).toEqual([expect.stringMatching(/^a platform operator/)]);
   });
 });

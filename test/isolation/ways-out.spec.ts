@@ -256,6 +256,13 @@ describe('the cancellation of a restore', () => {
     expect([await cancel(admin), await restore(admin)].map(outcomeOf)).toEqual(['NOTHING_TO_CANCEL', 202]);
   });
 
+  test('works for an operator who is limited to the cluster', async () => {
+    const body = { name: 'only-demo', role: 'operator', clusters: ['demo'] };
+    const { token } = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body;
+    await restore(admin);
+    expect([outcomeOf(await cancel(token)), await stored()]).toEqual([200, [null]]);
+  });
+
   test("is not for a viewer, and a platform admin cancels only an operator's restore", async () => {
     await restore(admin);
     const refused = [await cancel(await api.token('acme', 'viewer')), await cancel(staff)];

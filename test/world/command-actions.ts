@@ -107,6 +107,9 @@ export const UNSIMULATED_COMMANDS: Readonly<Record<string, readonly string[]>> =
     'ControlFleetUpgrade',
     'PostponeMaintenance',
   ],
+  'It only lets a rollout begin on a cluster, which a run without an upgrade order does at once.': [
+    'ReleaseHold',
+  ],
   'A suspension stops commands and the growth of pools, and a run draws times without either.': [
     'ChangeTenant',
   ],

@@ -98,6 +98,7 @@ module.exports = [
   'modules/clusters/expiry/expiry.repository.ts',
   'modules/fleet-upgrades/config-upgrade.repository.ts',
   'modules/fleet-upgrades/fleet-upgrade-run.repository.ts',
+  'modules/fleet-upgrades/rollout-members.repository.ts',
   'modules/fleet/fleet.repository.ts',
   'modules/fleet/kernel-log.repository.ts',
   'modules/fleet/request-set.repository.ts',

@@ -1,7 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../database/audit-log';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import { isPlatformRole } from '../../domain/access/roles';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
 import type { Invocation } from '../../platform/http/invocation';
 import { ClusterOperations } from '../clusters/cluster-operations';
@@ -9,7 +8,7 @@ import { ClusterRepository } from '../clusters/cluster.repository';
 import { refuse } from '../clusters/evaluate-cluster-actions';
 import { existing } from '../clusters/existing-cluster';
 import { admitToCluster, type Caller } from '../clusters/machines/admit-to-machine';
-import { EventRepository } from '../events/event.repository';
+import { OperatorNotices } from '../clusters/operator-notices';
 
 /**
  * Lets a cluster take the platform's changes although they have failed on earlier clusters. It needs no current hold,
@@ -31,7 +30,7 @@ export class ReleaseHoldHandler implements ICommandHandler<ReleaseHold> {
     private readonly work: TenantUnitOfWork,
     private readonly clusters: ClusterRepository,
     private readonly operations: ClusterOperations,
-    private readonly events: EventRepository,
+    private readonly notices: OperatorNotices,
     private readonly audit: AuditLog,
   ) {}
 
@@ -42,9 +41,12 @@ export class ReleaseHoldHandler implements ICommandHandler<ReleaseHold> {
       refuse(refuseWhileDeleting(cluster));
       const releasedAt = new Date().toISOString();
       await this.clusters.setMaintenance(tx, cluster.id, { ...cluster.maintenance, releasedAt });
-      const by = isPlatformRole(caller.role) ? 'a platform operator' : invocation.actor;
-      const message = `${by} released the cluster: the failures of earlier clusters so far no longer hold its upgrades`;
-      await this.events.record(tx, cluster.id, { reason: 'UpgradeReleased', message });
+      await this.notices.post(
+        tx,
+        caller,
+        cluster.id,
+        'released the cluster from the failures of earlier clusters',
+      );
       await this.operations.announce(tx, cluster.id);
       await this.audit.allowed(tx, invocation, 'cluster.release-maintenance', `cluster/${name}`);
     });

@@ -18,7 +18,14 @@ const EXPLAIN = {
   refused: [],
   replacements: [],
   conditions: [],
-  maintenance: { window: null, planned: [], renewal: null, override: null },
+  maintenance: {
+    window: null,
+    planned: [],
+    upgradeOrder: 'normal',
+    holds: [],
+    renewal: null,
+    override: null,
+  },
 };
 
 test('get shows the running versions, the verdict and the command that it advises', async () => {
