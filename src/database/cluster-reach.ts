@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { ClusterScope } from '../domain/access/principal';
+import type { ClusterScope } from '../domain/access/cluster-scope';
 
 /**
  * Limits the current work to the clusters of a support session or cluster-scoped token. The unit of work enforces it on

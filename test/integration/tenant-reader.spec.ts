@@ -44,6 +44,7 @@ test('concurrent reads on one connection each see only their tenant, and leave n
     of: 'token',
     tenantId: tenantOf('a1'),
     clusterIds: [clusters['a2']?.id ?? ''],
+    patterns: [],
     readOnly: false,
   } as const;
   expect(
@@ -92,6 +93,7 @@ test('a write is refused, also for a cluster-scoped token that may write, and th
     of: 'token',
     tenantId: tenantOf('g1'),
     clusterIds: [clusters['g1']?.id ?? ''],
+    patterns: [],
     readOnly: false,
   } as const;
   await expect(read(tenantOf('g1'), write)).rejects.toMatchObject({ code: '25006' });

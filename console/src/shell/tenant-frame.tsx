@@ -1,7 +1,6 @@
 import { usePrefetchQuery } from '@tanstack/react-query';
 import { lazy } from 'react';
 import { useParams } from 'react-router';
-import { isGuest } from '../../../src/domain/access/roles';
 import { permissionsQuery } from '../api/permissions';
 import { Live } from '../live/live';
 import { loadChunk } from '../ui/load-chunk';
@@ -19,7 +18,7 @@ export function TenantFrame() {
   const { tenant = '' } = useParams();
   // Almost every page needs the permissions.
   usePrefetchQuery(permissionsQuery(tenant));
-  if (isGuest(usePrincipal().role)) {
+  if (usePrincipal().role.endsWith('guest')) {
     return (
       <Frame
         account={tenant}

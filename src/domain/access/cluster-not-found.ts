@@ -1,6 +1,7 @@
 import { DomainError } from '../shared/errors';
 import { coversName, isPattern } from './cluster-patterns';
-import type { ClusterScope, NamedCluster } from './principal';
+import type { ClusterScope } from './cluster-scope';
+import type { NamedCluster } from './principal';
 
 const HELP =
   'Your role is limited to some clusters, and does not pass from a deleted one to a new one of the same name. An admin can grant it with quorate token set-role or quorate member set-role, and --cluster.';

@@ -1,6 +1,5 @@
 /** The caller: a token, its role and its tenant. */
-import { isPattern } from './cluster-patterns';
-import { supportReach, supportRoleOn, type ClusterRef, type SupportGrant } from './support-grant';
+import { supportRoleOn, type ClusterRef, type SupportGrant } from './support-grant';
 import type { AccessRole } from './roles';
 
 export interface Principal {
@@ -47,36 +46,6 @@ export const lifetimeFor = (
 /** The caller's role on one cluster. A support session may be elevated on some clusters only. */
 export const roleOn = ({ role, support }: Principal, cluster: ClusterRef): AccessRole =>
   support === undefined ? role : supportRoleOn(support, cluster);
-
-/** The clusters that a request may access, enforced by the database. Undefined means all. */
-export interface ClusterScope {
-  readonly of: 'support' | 'token';
-  readonly clusterIds: readonly string[];
-  /** The patterns of names that it also reaches, such as `pr-*`. */
-  readonly patterns: readonly string[];
-  readonly readOnly: boolean;
-  /** A token's clusters with their names, to explain a refusal. */
-  readonly granted?: readonly NamedCluster[];
-}
-
-export function scopeOf(
-  { support, clusters }: Principal,
-  { reading }: { readonly reading: boolean },
-): ClusterScope | undefined {
-  if (support !== undefined) {
-    return { of: 'support', patterns: [], ...supportReach(support, { reading }) };
-  }
-  // Not read-only even for reads, because those that may expose secrets write an audit entry.
-  return (
-    clusters && {
-      of: 'token',
-      clusterIds: clusters.filter((one) => !isPattern(one)).map(({ id }) => id),
-      patterns: clusters.filter(isPattern).map(({ name }) => name),
-      readOnly: false,
-      granted: clusters,
-    }
-  );
-}
 
 export interface Suspension {
   readonly by: string;

@@ -1,7 +1,7 @@
 import { Injectable, type CallHandler, type ExecutionContext, type NestInterceptor } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import type { Observable } from 'rxjs';
-import { scopeOf } from '../../domain/access/principal';
+import { scopeOf } from '../../domain/access/cluster-scope';
 import { handleWithin } from '../../platform/http/handle-within';
 import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';

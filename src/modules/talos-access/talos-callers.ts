@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { LRUCache } from 'lru-cache';
-import { scopeOf, type Principal } from '../../domain/access/principal';
+import { scopeOf } from '../../domain/access/cluster-scope';
+import type { Principal } from '../../domain/access/principal';
 import { talosHas } from '../../domain/versions/talos-capabilities';
 import { clusterNotFound } from '../../domain/access/cluster-not-found';
 import type { ClusterRef, SupportGrant } from '../../domain/access/support-grant';

@@ -98,7 +98,7 @@ test('a guest gets one page with its clusters and their kubeconfigs, and no requ
   const operator = await enter(await grant('operator'));
   await operator.getByRole('link', { name: 'Clusters', exact: true }).click();
   await operator.getByRole('link', { name: 'New cluster' }).click();
-  await operator.getByRole('button', { name: 'Create pr-new', exact: true }).click();
+  await operator.getByRole('button', { name: 'Create pr-new-xs', exact: true }).click();
   await operator.getByRole('heading', { name: /pr-new/ }).waitFor();
   expect(visitors.flatMap(({ complaints }) => complaints)).toEqual([]);
 });
