@@ -6,6 +6,8 @@ import { createTestDatabase, type TestDatabase } from '../support/database';
 
 /** The tables that a token limited to some clusters may access: those clusters, and what changing them needs. */
 const OPEN_TO_CLUSTER_TOKENS = [
+  'machine_request_sets',
+  'machine_requests',
   'audit_events',
   'audit_heads',
   'backup_schedules',
