@@ -6,6 +6,7 @@ import { ACCESS_MATRIX, type AccessRow } from '../../src/domain/access/access-ma
 import { copyDeletedLabels } from '../../src/infrastructure/prisma/usage/copy-deleted-labels';
 import { BackupAvailability } from '../../src/modules/clusters/backup-availability';
 import { ClusterExpiries } from '../../src/modules/clusters/expiry/cluster-expiries';
+import { ExpiryRepository } from '../../src/modules/clusters/expiry/expiry.repository';
 import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 
 const HOUR_MS = 3_600_000;
@@ -216,6 +217,22 @@ describe('the job', () => {
     );
     await pass(1);
     expect((await read()).state).toBe('Deleting');
+  });
+
+  test("a run that cannot check all of one tenant's clusters ends, and has checked another tenant's", async () => {
+    await post('clusters', { name: `${name}-b`, ttlSeconds: 2400 });
+    await post('clusters', { name: `${name}-c`, ttlSeconds: 2400 });
+    await api.send('POST', 'tenants/globex/clusters', {
+      token: await api.token('globex', 'operator'),
+      body: { name: 'other', ttlSeconds: 2400 },
+    });
+    await api.sql.query(`UPDATE clusters SET expiry = expiry || jsonb_build_object('checkedAt',
+      now() - CASE name WHEN 'other' THEN interval '61 seconds' ELSE interval '62 seconds' END)`);
+    const checks = jest.spyOn(api.app.get(ExpiryRepository), 'surroundings');
+    const start = performance.now();
+    jest.spyOn(performance, 'now').mockImplementation(() => start + checks.mock.calls.length * 6000);
+    await api.app.get(ClusterExpiries).run();
+    expect(checks.mock.calls.map(([tx]) => tx.tenantId)).toEqual([api.tenantIds.acme, api.tenantIds.globex]);
   });
 
   test('removes the lifetime after a server of 0.8.0 has written the template', async () => {

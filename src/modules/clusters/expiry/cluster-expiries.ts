@@ -5,6 +5,7 @@ import { asStaff } from '../../../domain/access/staff-actor';
 import { lifetimeOf, type LifetimeColumns } from '../../../domain/clusters/lifetime';
 import { isCheckDue, planExpiry, type ExpiryFacts } from '../../../domain/clusters/plan-expiry';
 import { areBackupsFailing } from '../../../domain/planner/teardown/needs-deletion-waiver';
+import { SECOND_MS } from '../../../domain/shared/units';
 import { newId } from '../../../platform/ids';
 import { BackupRepository } from '../../backups/backup.repository';
 import { EventRepository } from '../../events/event.repository';
@@ -13,13 +14,16 @@ import { ClusterDeletions } from '../cluster-deletions';
 import { ClusterOperations } from '../cluster-operations';
 import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
-import { ExpiryRepository, type ExpirySurroundings } from './expiry.repository';
+import { ExpiryRepository, type ExpiringCluster, type ExpirySurroundings } from './expiry.repository';
 
 interface Installation {
   readonly hasBackupStore: boolean;
   /** A server of another release runs, through which a tenant can neither see nor extend a lifetime. */
   readonly isUpgrading: boolean;
 }
+
+/** A run leaves the rest to the next one, in which every tenant has a turn again. */
+const LONGEST_RUN_MS = 10 * SECOND_MS;
 
 /** The job that carries out `planExpiry`. It decides under the cluster's lock, so any number of workers may run it. */
 @Injectable()
@@ -47,8 +51,9 @@ export class ClusterExpiries {
       isUpgrading: await this.releases.areRunning(),
     };
     const errors: unknown[] = [];
-    for (const { tenantId, name } of due) {
-      if (signal?.aborted === true) {
+    const until = performance.now() + LONGEST_RUN_MS;
+    for (const { tenantId, name } of alternateTenants(due)) {
+      if (signal?.aborted === true || performance.now() > until) {
         break;
       }
       await this.work
@@ -99,6 +104,17 @@ export class ClusterExpiries {
       await this.operations.announce(tx, cluster.id);
     }
   }
+}
+
+/** A late check moves a cluster's end, so one tenant's many clusters must not come before another's few. */
+function alternateTenants(clusters: readonly ExpiringCluster[]): ExpiringCluster[] {
+  const counts = new Map<string, number>();
+  const turns = clusters.map((cluster) => {
+    const turn = counts.get(cluster.tenantId) ?? 0;
+    counts.set(cluster.tenantId, turn + 1);
+    return { cluster, turn };
+  });
+  return turns.sort((a, b) => a.turn - b.turn).map(({ cluster }) => cluster);
 }
 
 function holdOf(
