@@ -714,6 +714,19 @@ describe('the upgrade order', () => {
     expect(await versions()).toEqual(['1.35.12', '1.35.12', '1.35.12']);
   });
 
+  test('shows one hold when an automatic patch and an operator bring the same release', async () => {
+    await create('v1.35');
+    await tick();
+    await tick(25);
+    await settle('ComponentTimedOut');
+    const { id } = (await startUpgrade('', { kubernetesVersion: '1.35.12' })).body;
+    await api.send('POST', `fleet/upgrades/${id}:pause`, { token: staff, body: {} });
+    await tick(25);
+    await tick(25);
+    const { planned, holds } = await maintenanceOf(prod);
+    expect([planned.length, holds]).toMatchObject([2, [{ cause: 'failed', cluster: dev }]]);
+  });
+
   test("skips the clusters that a failure holds in an operator's upgrade and in the next, until they are released", async () => {
     await create('v1.35.1');
     expect((await startUpgrade('?dryRun=true')).body.clusters).toMatchObject([
@@ -742,11 +755,12 @@ describe('the upgrade order', () => {
     await startUpgrade();
     await tick();
     expect(await versions()).toEqual(['1.35.2', '1.35.2', '1.35.1']);
+    expect((await maintenanceOf(prod)).holds).toMatchObject([{ cause: 'failed' }]);
     const release = await api.send('POST', `tenants/acme/clusters/${prod}/maintenance:release`, {
       token: staff,
       body: {},
     });
-    expect(release.status).toBe(200);
+    expect(release.body.holds).toEqual([]);
     await tick();
     expect((await maintenanceOf(prod)).holds).toMatchObject([{ cause: 'unfinished', cluster: staging }]);
     expect(await eventsOf(prod, 'OperatorAction')).toEqual([expect.stringMatching(/^a platform operator/)]);

@@ -65,7 +65,7 @@ function planWait(
   const failure =
     after(standings.failed, releasedAt) ?? after(standings.unclear, releasedAt, stored.recoveredAt);
   if (failure !== undefined) {
-    return { hold: { cause: 'failed', earlierId: failure.earlierId } };
+    return { hold: { cause: 'failed', earlierId: failure.earlierId, failedAt: isoOf(failure.at) } };
   }
   const recovered = after(standings.recovered ?? standings.unclear, releasedAt);
   const recoveredAt = after(recovered, stored.recoveredAt) ? isoOf(now) : stored.recoveredAt;

@@ -52,7 +52,19 @@ function judgeSkipped(
   const hasReturned = cluster.talosReturns.some(({ from }) => from === versions.talosVersion);
   const isAborted = cause === 'Aborted' && (hasVersions(versions, cluster) || hasReturned);
   const isTakenBack = cause === 'Superseded' && lacksVersions(versions, cluster);
-  return isAborted || isTakenBack ? judgeFailure(rollout, cluster) : undefined;
+  if (!isAborted && !isTakenBack) {
+    return undefined;
+  }
+  const standing = judgeFailure(rollout, cluster);
+  // An operator's abort gives the same cause to a cluster whose turn had not come, and which may be upgraded later.
+  const hasTried =
+    isTakenBack || hasReturned || cluster.begunAt !== undefined || hasStopped(rollout, cluster);
+  return hasTried || standing === 'recovered' ? standing : 'unfinished';
+}
+
+function hasStopped({ versions }: VersionsRollout | PatchRollout, { report }: MemberCluster): boolean {
+  const progress = report && upgradeOf(versions, report).progress;
+  return progress === 'aborted' || progress === 'failed';
 }
 
 function judgeFailure(rollout: OrderedRollout, cluster: MemberCluster): Standing {

@@ -13,8 +13,14 @@ const OrderHold = z.object({
   earlierId: z.string(),
   /** When the hold ends at the latest. A failure has no such time. */
   until: z.string().optional(),
+  /** When the earlier cluster failed. */
+  failedAt: z.string().optional(),
 });
 export type OrderHold = Stored<typeof OrderHold>;
+
+/** A rollout drops such a hold only in its next run. */
+export const isReleased = ({ failedAt }: OrderHold, releasedAt: string | undefined): boolean =>
+  failedAt !== undefined && releasedAt !== undefined && Date.parse(failedAt) <= Date.parse(releasedAt);
 
 export const OrderWait = z.object({
   /** Absent once no earlier cluster holds this one. */

@@ -43,6 +43,9 @@ const prod = (cluster: Partial<GivenCluster> = {}, more: Partial<GivenMember> = 
   member('acme/prod', { order: 'late', ...cluster }, more);
 const done = (ms: number) => ({ state: 'Done', endedAt: at(-ms) }) as const;
 const FAILED = { state: 'Failed', endedAt: at(-HOUR_MS), isTenantFailure: true } as const;
+const ABORTED = { state: 'Skipped', cause: 'Aborted', endedAt: at(-1) } as const;
+const UPGRADING = { ...NEW, conditions: lacks('TalosUpToDate', 'Upgrading', 1) };
+const STOPPED = { ...NEW, conditions: lacks('TalosUpToDate', 'Aborted', 1) };
 const PAUSED = { held: 'paused' };
 
 const plan = (members: GivenMember[], more: Partial<GivenRollout> = {}, now = NOW): FleetUpgradePlan =>
@@ -142,6 +145,15 @@ describe('an earlier cluster that has not failed', () => {
     expect(plan(members, {}, at(20 * DAY_MS)).begin).toEqual(['acme/prod']);
   });
 
+  test('is no failure while it upgrades after an operator has aborted a rollout before its turn', () => {
+    const { cluster, ...skipped } = dev({ ...UPGRADING, isStartedByTenant: true }, ABORTED);
+    const others = [
+      { rollout: { kind: 'patch', versions: NEW }, member: { ...skipped, cluster: memberOf(cluster!, NOW) } },
+    ] as const;
+    const members = [prod(), dev(UPGRADING, { state: 'Upgrading' })];
+    expect(waitOf(plan(members, { others }))?.hold?.cause).toBe('unfinished');
+  });
+
   test('does not hold it again while it waits for its window after the deadline', () => {
     const passed = plan([prod(PAUSED, { orderWait }), dev(PAUSED)], {}, at(20 * DAY_MS));
     expect(plan([prod({}, { orderWait: waitOf(passed) }), dev(PAUSED)], {}, at(21 * DAY_MS)).begin).toEqual([
@@ -168,14 +180,16 @@ describe('an earlier cluster that has not failed', () => {
 });
 
 describe('an earlier cluster that has failed', () => {
-  const HELD = { hold: { cause: 'failed', earlierId: 'acme/dev' } };
+  const HELD = { hold: { cause: 'failed', earlierId: 'acme/dev', failedAt: expect.any(String) } };
 
   test.each<[string, GivenMember]>([
     ['is broken', dev(BROKEN, FAILED)],
     ['was set back', dev({}, FAILED)],
     ['has no current status', dev({ ...NEW, isObserved: false }, FAILED)],
     ['was rolled back by its tenant after it was done', dev({}, done(HOUR_MS))],
-    ['was aborted by its tenant', dev(BROKEN, { state: 'Skipped', cause: 'Aborted', endedAt: at(-1) })],
+    ['was aborted by its tenant', dev(UPGRADING, ABORTED)],
+    ['was upgraded and aborted by its tenant', dev({ ...STOPPED, isStartedByTenant: true }, ABORTED)],
+    ['broke after an abort', dev({ ...BROKEN, isStartedByTenant: true }, ABORTED)],
   ])('and %s holds later ones past every deadline, and an automatic rollout stays open', (_, earlier) => {
     const result = plan([prod({}, { orderWait: { deadline: iso(-DAY_MS) } }), earlier], {}, at(400 * DAY_MS));
     expect([result.begin, result.isOver, waitOf(result)]).toEqual([[], false, HELD]);

@@ -1,4 +1,5 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { isReleased } from '../../domain/fleet-upgrades/order-wait';
 import { isBehind } from '../../domain/fleet-upgrades/plan-fleet-upgrade';
 import { rulesOf } from '../../domain/fleet-upgrades/rollout-rules';
 import { duePatch, VERSION_PARTS } from '../../domain/versions/resolve-versions';
@@ -66,7 +67,7 @@ export class GetMaintenanceHandler implements IQueryHandler<GetMaintenance> {
           context.now,
         ),
       })),
-      holds,
+      holds: holds.filter(({ hold }) => !isReleased(hold, maintenance.releasedAt)),
       waiting: awaitingWindow(cluster),
     };
   }

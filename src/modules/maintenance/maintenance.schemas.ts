@@ -126,13 +126,15 @@ function presentWindow({ cluster, context: { now } }: ClusterMaintenance): Maint
   };
 }
 
-/** Platform operators see only managed clusters. */
-const presentHolds = ({ holds }: ClusterMaintenance, { principal }: Viewer): MaintenanceView['holds'] =>
-  holds.map(({ rollout, hold, earlier }) => {
+/** Platform operators see only managed clusters. Two rollouts of one change can have the same hold. */
+function presentHolds({ holds }: ClusterMaintenance, { principal }: Viewer): MaintenanceView['holds'] {
+  const views = holds.map(({ rollout, hold, earlier }) => {
     const name = earlier?.managed === true || !isPlatformRole(principal.role) ? earlier?.name : undefined;
     const message = `${describeChangeOf(rollout)} ${describeOrderHold(hold, name)}`;
     return { cause: hold.cause, cluster: name ?? null, until: hold.until ?? null, message };
   });
+  return [...new Map(views.map((view) => [view.message, view])).values()];
+}
 
 export function presentMaintenance(maintenance: ClusterMaintenance, viewer: Viewer): MaintenanceView {
   const { cluster, context, planned } = maintenance;
