@@ -5,6 +5,7 @@ import type { TokenRole } from '../../domain/access/roles';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
+import { startOf } from '../../database/token-start';
 import { batched } from '../../platform/batching';
 import { skipIfUnwritable } from '../../platform/unwritable-database';
 import { UncheckedCredentials } from './unchecked-credentials';
@@ -219,7 +220,7 @@ const storedToken = (row: Row): StoredToken => ({
     ...(row.suspension && { suspension: row.suspension }),
   },
   hash: row.hash,
-  validFrom: row.valid_from,
+  validFrom: startOf({ role: row.role, validFrom: row.valid_from }),
   expiresAt: row.expires_at,
   revokedAt: row.revoked_at,
   lastUsedAt: row.last_used_at,

@@ -31,15 +31,18 @@ export interface NewInvitation extends Pick<
 const omit = { hash: true } as const;
 const UNUSED = { acceptedAt: null, revokedAt: null };
 
+/** Release 0.8.0 would grant a limited role without its limits, so such an invitation has a hash that it cannot find. */
+const limitedHash = (hash: Uint8Array): Uint8Array<ArrayBuffer> => Uint8Array.of(...hash, 1);
+
 @Injectable()
 export class InvitationRepository {
   constructor(private readonly prisma: SystemPrisma) {}
 
   /** Finds the tenant of an invitation's secret. This lookup crosses tenants, because the link names none. */
   async locate(hash: Uint8Array<ArrayBuffer>): Promise<Pick<InvitationRow, 'id' | 'tenantId'> | undefined> {
+    const where = { hash: { in: [hash, limitedHash(hash)] } };
     return (
-      (await this.prisma.invitation.findUnique({ where: { hash }, select: { id: true, tenantId: true } })) ??
-      undefined
+      (await this.prisma.invitation.findFirst({ where, select: { id: true, tenantId: true } })) ?? undefined
     );
   }
 
@@ -73,7 +76,8 @@ export class InvitationRepository {
   async create(tx: TenantTx, invitation: NewInvitation): Promise<InvitationRow> {
     const { clusters, ...rest } = invitation;
     const named = clusters?.map(({ id, name }) => ({ id, name }));
-    const data = { ...rest, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) };
+    const hash = clusters === null && rest.accessSeconds === null ? rest.hash : limitedHash(rest.hash);
+    const data = { ...rest, hash, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) };
     return (await clientOf(tx).invitation.create({ data, omit })) as unknown as InvitationRow;
   }
 
