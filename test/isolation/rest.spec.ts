@@ -280,14 +280,22 @@ describe('isolation over REST', () => {
     const admin = await api.token('globex', 'admin');
     const other = managedTemplate('the-other-cluster');
     await api.send('POST', 'tenants/globex/templates:sync', { token: admin, body: { template: other } });
+    const listed = await api.send('GET', 'tenants/globex/operations?cluster=the-other-cluster', {
+      token: admin,
+    });
+    const otherOperation = listed.body.items[0].id as string;
     const { body } = await api.send('POST', 'tenants/globex/tokens', {
       token: admin,
       body: { name: `scoped-${newId()}`, role: one.role, clusters: [one.scope] },
     });
     const token = body.token as string;
     const elsewhere = [FOREIGN.provider, FOREIGN.machineClass, FOREIGN.token, 'the-other-cluster'];
-    for (const operation of operations.filter((o) => !o.isPublic && !isWatch(o) && o.method !== 'DELETE')) {
-      const allowed = findAccessRow(operation.access)?.reach[one.as] !== undefined;
+    const routes = operations.filter((o) => !o.isPublic && !isWatch(o));
+    const isAllowed = ({ access }: (typeof routes)[number]): boolean =>
+      findAccessRow(access)?.reach[one.as] !== undefined;
+    // An allowed deletion would take the walk's own objects.
+    for (const operation of routes.filter((o) => o.method !== 'DELETE' || !isAllowed(o))) {
+      const allowed = isAllowed(operation);
       const answer = await send(operation, 'globex', token);
       // The walk's new cluster has a name outside the prefix.
       const isRefused = !allowed || operation.id === 'createCluster';
@@ -300,14 +308,16 @@ describe('isolation over REST', () => {
       if (operation.path.includes('{tenant}')) {
         expect((await send(operation, 'acme', token)).body.code).toBe('TENANT_NOT_FOUND');
       }
-      if (operation.path.includes('{cluster}')) {
-        const path = urlOf(operation, 'globex').replace(FOREIGN.cluster, 'the-other-cluster');
-        const beside = await api.send(operation.method, path, {
-          token,
-          ...(hasBody(operation) ? { body: bodyOf(operation) } : {}),
-        });
-        expect([path, beside.status]).toEqual([path, allowed ? 404 : 403]);
-      }
+    }
+    for (const operation of routes.filter(({ path }) => /\{(cluster|operation)\}/.test(path))) {
+      const path = urlOf(operation, 'globex')
+        .replace(FOREIGN.cluster, 'the-other-cluster')
+        .replace(/(?<=\/operations\/)[^:/?]+/, otherOperation);
+      const beside = await api.send(operation.method, path, {
+        token,
+        ...(hasBody(operation) ? { body: bodyOf(operation) } : {}),
+      });
+      expect([path, beside.status]).toEqual([path, isAllowed(operation) ? 404 : 403]);
     }
   });
 
