@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeTerminal } from '../fakes/terminal';
 import { WorkloadIssuer } from '../fakes/workload-issuer';
-import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { createTestApi, managedTemplate, type Answered, type TestApi } from '../support/api';
 import { freePort } from '../support/free-port';
 import { BUILD_MS } from './build-provider';
 import { APPLY, DESTROY } from './fixture';
@@ -133,4 +133,32 @@ describe('onboarding', () => {
       'Deleted',
     ]);
   });
+});
+
+test('a pull request with a prefix plans a change of another cluster, which it neither applies nor forgets', async () => {
+  const members = [
+    { issuer: 'ci', group: SUBJECT, role: 'admin' },
+    { issuer: 'ci', group: 'pulls', role: 'operator', clusters: ['pr-*'], preview: true },
+  ];
+  await api.send('POST', 'tenants', { token: operator, body: { name: 'wiki', members } });
+  const jobOf = (subject: string): NodeJS.ProcessEnv => ({
+    ...issuer.gitlabJob(subject, endpoint),
+    QUORATE_TENANT: 'wiki',
+  });
+  const resource = 'resource "quorate_cluster" "prod" {\n template = file("prod.yaml")\n}';
+  const workspace = await configured(resource, jobOf(SUBJECT));
+  const template = managedTemplate('prod');
+  const body = { token: issuer.token({ sub: SUBJECT, aud: endpoint }), tenant: 'wiki' };
+  const { token } = (await api.send('POST', 'auth/job-login', { body })).body;
+  await api.send('POST', 'tenants/wiki/templates:sync', { token, body: { template } });
+  workspace.write('prod.yaml', template.replace('name: prod', 'name: prod\nlabels: {team: shop}'));
+  await workspace.succeed('import quorate_cluster.prod prod');
+  const pull = jobOf('pulls');
+  expect(await workspace.succeed('plan', pull)).toMatch(/0 to add, 1 to change.*labels\.team added/);
+  for (const command of [APPLY, DESTROY]) {
+    expect(await workspace.tofu(command, pull)).toMatch(
+      /^exit 1 .*may preview this cluster, but not change it/,
+    );
+  }
+  expect(workspace.attributes('quorate_cluster.prod')).toBeDefined();
 });

@@ -2,6 +2,9 @@ package provider
 
 import (
 	"context"
+	"errors"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
@@ -85,7 +88,8 @@ func (c cluster) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 	c.refreshed.Store(m.key(), true)
 	summary := "Cannot read cluster " + m.Name.ValueString()
 	found, err := c.find(ctx, m)
-	if reported(&resp.Diagnostics, summary, err) {
+	// The plan of a cluster that can only be previewed uses the state as it is. An import has none yet.
+	if (errors.Is(err, errOnlyPreviewed) && !m.Template.IsNull()) || reported(&resp.Diagnostics, summary, err) {
 		return
 	}
 	if found == nil {
@@ -114,8 +118,22 @@ func (c cluster) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 	}
 }
 
+var errOnlyPreviewed = errors.New("Your role may preview this cluster, but not change it.")
+
+// isOnlyPreviewed reports whether the cluster is hidden from the caller, apart from its preview.
+func (c cluster) isOnlyPreviewed(name string) bool {
+	return c.previewerScope != nil && !slices.ContainsFunc(*c.previewerScope, func(scope string) bool {
+		prefix, isPrefix := strings.CutSuffix(scope, "*")
+		return scope == name || (isPrefix && strings.HasPrefix(name, prefix))
+	})
+}
+
 // find returns nil if the cluster was deleted, even if another one has its name now.
 func (c cluster) find(ctx context.Context, m clusterModel) (*api.Cluster, error) {
+	// The server answers for a hidden cluster as for a deleted one.
+	if c.isOnlyPreviewed(m.Name.ValueString()) {
+		return nil, errOnlyPreviewed
+	}
 	found, err := c.api.GetClusterWithResponse(ctx, c.tenant, m.Name.ValueString(), nil)
 	switch {
 	case api.HasCode(err, "CLUSTER_NOT_FOUND"):

@@ -129,7 +129,7 @@ func changesNothing(preview *api.SyncPreview) bool {
 func (c cluster) planDeletion(ctx context.Context, state clusterModel, diags *diag.Diagnostics) {
 	summary := "Cannot delete cluster " + state.Name.ValueString()
 	found, err := c.find(ctx, state)
-	if reported(diags, summary, err) || found == nil {
+	if errors.Is(err, errOnlyPreviewed) || reported(diags, summary, err) || found == nil {
 		return
 	}
 	for _, refused := range found.RefusedActions {

@@ -56,7 +56,7 @@ func (c cluster) preview(ctx context.Context, m clusterModel) (*api.SyncPreview,
 // sync applies exactly the preview, and returns the ID of the operation. The server refuses it if the preview is stale.
 func (c cluster) sync(ctx context.Context, m clusterModel, preview *api.SyncPreview) (*api.SyncedTemplate, error) {
 	if preview.Reduced {
-		return nil, errors.New("Your role may preview this cluster, but not change it.")
+		return nil, errOnlyPreviewed
 	}
 	if preview.Token == nil {
 		return nil, violationList(preview.Violations)

@@ -25,6 +25,8 @@ type session struct {
 	endpoint, home string
 	// The name of the token or user.
 	caller string
+	// The clusters and prefixes of a limited role that may also preview all other clusters. Nil for other callers.
+	previewerScope *[]string
 	// The names of the machine classes that the current plan creates.
 	plannedClasses sync.Map
 	// The objects that this run has met in the state, and the clusters that it has refreshed. Both hold stateKeys.
@@ -103,6 +105,9 @@ func (p *quorate) Configure(ctx context.Context, req provider.ConfigureRequest, 
 	s := &p.session
 	s.api, s.caller, s.tenant = client, caller.JSON200.Name, tenant
 	s.endpoint, s.home = endpoint, caller.JSON200.Tenant
+	if caller.JSON200.Preview {
+		s.previewerScope = caller.JSON200.Clusters
+	}
 	if s.tenant == "" {
 		s.tenant = s.home
 	}
