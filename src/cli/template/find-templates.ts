@@ -21,13 +21,21 @@ interface Candidate extends FoundTemplate {
   readonly included: readonly string[];
 }
 
-const isDirectory = ({ cwd }: Terminal, file: string): boolean => {
+function isFolder(where: string): boolean {
   try {
-    return file !== '-' && statSync(path.resolve(cwd, file)).isDirectory();
+    return statSync(where).isDirectory();
   } catch {
     return false; // reading it as a file reports why
   }
-};
+}
+
+function isDirectory({ cwd }: Terminal, file: string): boolean {
+  // An unset variable in a script must not stand for every template below the working directory.
+  if (file === '') {
+    throw usageError('the value of -f is empty', 'name a template or a directory');
+  }
+  return file !== '-' && isFolder(path.resolve(cwd, file));
+}
 
 /** The one file that the values name; undefined if they name several, or a directory. */
 export function onlyFile(terminal: Terminal, [first, ...more]: readonly string[]): string | undefined {
@@ -71,6 +79,10 @@ async function readDirectory(terminal: Terminal, directory: string): Promise<Can
   const others = new Map<string, string>();
   for (const name of listYamlFiles(where, directory)) {
     const file = path.join(directory, name);
+    if (isDirectory(terminal, file)) {
+      terminal.err(`Skipped ${file}: it is a link to a directory; name it with another -f\n`);
+      continue;
+    }
     const realPath = folder.resolve(name);
     if (realPath === undefined) {
       throw usageError(
@@ -109,7 +121,7 @@ function isOtherYaml(realPath: string, file: string): boolean {
   }
 }
 
-/** In the order of their names. Hidden entries, `node_modules` and links to directories are left out. */
+/** In the order of their names. Hidden entries and `node_modules` are left out. A link to a directory is listed itself. */
 function listYamlFiles(folder: string, shownAs: string): string[] {
   let entries;
   try {
@@ -126,7 +138,8 @@ function listYamlFiles(folder: string, shownAs: string): string[] {
         const below = listYamlFiles(path.join(folder, name), path.join(shownAs, name));
         return below.map((file) => path.join(name, file));
       }
-      return /\.ya?ml$/i.test(name) ? [name] : [];
+      const isLinkedDirectory = entry.isSymbolicLink() && isFolder(path.join(folder, name));
+      return isLinkedDirectory || /\.ya?ml$/i.test(name) ? [name] : [];
     });
 }
 

@@ -41,7 +41,7 @@ export function mayBeTemplate(text: string): boolean {
   const report = new Report();
   const documents = readYaml({ text, file: '' }, report);
   const hasOwnKind = (document: YamlNode): boolean =>
-    nodeAt(document, 'kind') !== undefined &&
+    ['kind', 'Kind', 'KIND'].some((key) => nodeAt(document, key) !== undefined) &&
     (nodeAt(document, 'apiVersion') === undefined || textAt(document, 'kind') === 'ControlPlane');
   return report.violations.length > 0 || documents.some(hasOwnKind);
 }

@@ -83,7 +83,7 @@ test('a directory stands for its templates, which include files in it and beside
   );
 });
 
-test.each(['kind: Clutser\nname: typo\n', 'kind: Cluster\nname: [broken\n'])(
+test.each(['kind: Clutser\nname: typo\n', 'Kind: Cluster\nname: typo\n', 'kind: Cluster\nname: [broken\n'])(
   'the file %j is not skipped as a shared file',
   async (text) => {
     write('clusters/staging.yaml', text);
@@ -103,6 +103,21 @@ test('two files for one cluster, a directory without templates and a link to out
   symlinkSync(__filename, path.join(terminal.cwd, 'clusters/link.yaml'));
   expect(await terminal.run('template', 'sync', '-f', 'clusters')).toBe(2);
   expect(server.asked).toEqual([]);
+});
+
+test('an empty value does not stand for the working directory', async () => {
+  expect(await terminal.run('template', 'sync', '-f', '')).toBe(2);
+  expect(await terminal.run('template', 'sync', '-f', 'clusters', '-f', '')).toBe(2);
+  expect(server.asked).toEqual([]);
+});
+
+test('a link to a directory is not followed, and the command says so', async () => {
+  write('teams/blog.yaml', 'kind: Cluster\nname: blog\n');
+  symlinkSync('../teams', path.join(terminal.cwd, 'clusters/teams'));
+  serve();
+  expect(await terminal.run('template', 'sync', '-f', 'clusters')).toBe(0);
+  expect(synced()).toEqual(['dev', 'prod']);
+  expect(terminal.stderr).toContain('Skipped clusters/teams: it is a link to a directory');
 });
 
 test('diff reports every cluster; a failure decides the exit code before a difference', async () => {
