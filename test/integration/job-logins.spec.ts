@@ -324,6 +324,7 @@ describe("a new tenant's first members", () => {
     ['TOKEN_ROLE_INVALID', { role: 'platform-admin' }],
     ['CLUSTER_NOT_FOUND', { role: 'viewer', clusters: ['prod'] }],
     ['SUBJECT_NOT_EXACT', { group: 'repo:*' }],
+    ['REQUEST_INVALID', { issuer: 'corp', group: 'leads ' }],
     ['MEMBER_AMBIGUOUS', { issuer: 'corp', group: 'user:bob' }],
     ['ROLE_BINDING_EXISTS', { group: MAIN }],
   ])('a member that is refused with %s leaves the name free', async (code, wrong) => {

@@ -83,6 +83,12 @@ export const listTenants = declareRoute({
   response: pageOf(TenantView),
 });
 
+/** A stray space would leave the tenant with an admin who cannot log in, and without an invitation. */
+const FirstMember = MemberBody.refine(({ group }) => group === group.trim(), {
+  path: ['group'],
+  error: 'must not begin or end with a space',
+}).meta({ id: 'FirstMember' });
+
 export const createTenant = declareRoute({
   id: 'createTenant',
   method: 'POST',
@@ -96,7 +102,7 @@ export const createTenant = declareRoute({
     labels: labelsOf(LabelValue).optional().describe('They appear in the usage report.'),
     quota: FirstQuota.optional(),
     members: z
-      .array(MemberBody.meta({ id: 'FirstMember' }))
+      .array(FirstMember)
       .max(100)
       .optional()
       .describe(

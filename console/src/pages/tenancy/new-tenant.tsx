@@ -48,7 +48,8 @@ export function NewTenant() {
           members: '',
           ...firstLimitsOf(defaults),
         }}
-        act={({ values: { name, displayName, labels, issuer, members: group, ...quota } }) => {
+        act={({ values: { name, displayName, labels, issuer, members: typed, ...quota } }) => {
+          const group = typed.trim();
           const members = group === '' ? [] : [{ issuer, group, role: 'admin' as const }];
           const body = {
             name,
@@ -65,7 +66,7 @@ export function NewTenant() {
         {({ field, values }) => (
           <>
             <p>
-              {values.members === ''
+              {values.members.trim() === ''
                 ? 'You get an invitation link for the tenant’s first admin.'
                 : 'Its admins add all further members.'}
             </p>
