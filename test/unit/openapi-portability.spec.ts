@@ -32,6 +32,15 @@ test('no time or UUID has a pattern, which a client would match against the pars
   );
 });
 
+test('a number of bytes may exceed 2 GiB, because a Python client checks the limits of an answer', () => {
+  const sizes = objects.flatMap((one) => Object.entries(one)).filter(([name]) => /bytes$/i.test(name));
+  expect(sizes.length).toBeGreaterThan(10);
+  const tooSmall = sizes.filter(([, schema]) =>
+    objectsIn(schema).some(({ maximum }) => Number(maximum) < 2 ** 31),
+  );
+  expect(tooSmall).toEqual([]);
+});
+
 test('each operation has one exact status with a body, from which a client takes its type', () => {
   const ambiguous = objects.filter(({ operationId, responses = {} }) => {
     const exact = Object.entries(responses as Json).filter(([status]) => /^2\d\d$/.test(status));

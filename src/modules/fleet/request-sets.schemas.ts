@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { redactText } from '../../domain/machine-config/secrets/redact-text';
-import { Count, optionalTimeOf, PathName, Time, timeOf } from '../../platform/http/names';
+import { Bytes, Count, optionalTimeOf, PathName, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { MachineRequestRow, RequestSetRow } from './request-set.repository';
@@ -43,7 +43,7 @@ const MachineRequestSetView = z
     role: z.enum(['control-plane', 'worker']),
     provider: z.string(),
     replicas: Count,
-    shape: z.strictObject({ cpus: Count, memoryBytes: Count, diskBytes: Count }),
+    shape: z.strictObject({ cpus: Count, memoryBytes: Bytes, diskBytes: Bytes }),
     createdAt: Time,
     requests: z.array(MachineRequestView).describe('Oldest first.'),
   })

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { inPhase, type Inventory } from '../../domain/standbys/plan-pools';
 import { DEFAULT_PROVIDER } from '../../domain/templates/read/read-managed';
 import { resourcesOf } from '../../domain/sizes/size-tiers';
-import { Count, Name, PathName } from '../../platform/http/names';
+import { Bytes, Count, Name, PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { ForceEndBody } from '../clusters/machines/machine-control.schemas';
 import type { PoolRow } from '../templates/standbys/standby.repository';
@@ -27,7 +27,7 @@ const PoolView = z
     hits: Count.describe('Syncs that claimed a standby.'),
     misses: Count.describe('Syncs that fitted the pool, but found no Ready standby.'),
     idle: z
-      .strictObject({ machines: Count, cpus: Count, memoryBytes: Count, diskBytes: Count })
+      .strictObject({ machines: Count, cpus: Count, memoryBytes: Bytes, diskBytes: Bytes })
       .describe("The resources of the pool's standbys."),
     problem: z.string().nullable().describe('Why the pool cannot have standbys.'),
   })

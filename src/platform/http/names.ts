@@ -14,6 +14,7 @@ export const TenantParams = z.strictObject({ tenant: PathName });
 /** Times are UTC, ISO 8601. PostgreSQL knows no year 0. */
 export const Time = z.iso.datetime().refine((text) => !text.startsWith('0000'), 'year 0 is not valid');
 export const Count = z.int().min(0).max(2_147_483_647);
+export const Bytes = z.int().min(0);
 
 export const timeOf = (at: Date): string => at.toISOString();
 export const optionalTimeOf = (at: Date | null): string | null => at?.toISOString() ?? null;
