@@ -197,6 +197,7 @@ const GUARDS: Readonly<Record<string, string>> = {
   'gateways/talos-proxy/kubernetes-reads.ts': 'isolation/support-access.spec.ts',
   'modules/talos-access/issue-support-access.command.ts': 'isolation/support-access.spec.ts',
   'modules/talos-access/kubernetes-admission.ts': 'isolation/support-access.spec.ts',
+  'modules/tenants/tenants.query.ts': 'integration/api-lifetimes.spec.ts',
   'modules/watch/watch-hub.ts': 'integration/api-watch.spec.ts',
   'modules/watch/watch-session.ts': 'integration/api-watch.spec.ts',
 };
