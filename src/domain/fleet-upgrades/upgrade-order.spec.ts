@@ -265,3 +265,12 @@ test("a preview puts each tenant's clusters in order, and moves no other tenant'
     ['acme/prod', 'acme/staging'],
   ]);
 });
+
+test.each(['Outdated', 'OutsideWindow', 'Paused'] as const)(
+  'dev is not done while its kube-proxy waits as %s',
+  (reason) => {
+    const conditions = lacks('BootstrapManifestsUpToDate', reason, HOUR_MS);
+    const result = plan([prod(), dev({ ...NEW, conditions }, { state: 'Upgrading' })]);
+    expect(waitOf(result)?.hold?.cause).toBe('unfinished');
+  },
+);

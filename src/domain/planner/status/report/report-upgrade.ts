@@ -12,6 +12,9 @@ import { isGivenUp, isHeldUpByTenant, stuckMachines, unmet, type ReportedStatus 
 /** The reasons of an unfinished upgrade that only the tenant can remove. */
 const TENANT_WAITS: readonly ConditionReason[] = ['Locked', 'DroppedApisInUse', 'DisruptionBudget'];
 
+/** The reasons with which the bootstrap manifests have yet to be tried. */
+const MANIFEST_WAITS: readonly ConditionReason[] = ['Outdated', 'OutsideWindow', 'Paused'];
+
 type Progress = Pick<Change, 'progress' | 'message' | 'fault'>;
 
 export function reportUpgrade(status: ReportedStatus, part: VersionPart): Change {
@@ -58,13 +61,14 @@ function reportProgress(status: ReportedStatus, unfinished: readonly Condition[]
   const { state, describe, conditions } = status;
   // kube-proxy and CoreDNS are the last part of an upgrade, and follow the conditions of the machines.
   const manifests = unmet(status, ['BootstrapManifestsUpToDate']).filter(
-    ({ reason }) => reason === 'Outdated' && !areManifestsHeld(conditions),
+    ({ reason }) => MANIFEST_WAITS.includes(reason) && !areManifestsHeld(conditions),
   );
-  const [next] = [...unfinished, ...manifests];
+  const open = [...unfinished, ...manifests];
+  const [next] = open;
   if (next === undefined) {
     return { progress: state === 'Ready' || state === 'Scaling' ? 'done' : 'applying', message: '' };
   }
-  const isDeferred = unfinished.some(({ reason }) => reason === 'OutsideWindow');
+  const isDeferred = open.some(({ reason }) => reason === 'OutsideWindow');
   return { progress: isDeferred ? 'deferred' : 'applying', message: describe(next) };
 }
 
