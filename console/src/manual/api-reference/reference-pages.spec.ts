@@ -39,7 +39,7 @@ test.each([
   ['create-tenant', '-d \'{"name":"NAME"}\''],
   ['create-tenant', 'Roles: platform-admin curl'],
   ['create-tenant', 'name · string · Required. At most 63 characters.'],
-  ['create-tenant', 'quota.sizes · map of integer or null'],
+  ['firstquota-object', 'sizes · map of integer or null'],
   ['update-quota', 'clusters · integer or "default"'],
   ['update-quota', '-d \'{"clusters":1}\''],
   ['delete-tenant', 'Response 204: no body'],

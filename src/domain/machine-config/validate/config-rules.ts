@@ -176,6 +176,7 @@ export function checkTogether(documents: readonly ConfigMap[]): Finding[] {
   }
   const auto = hostname['auto'];
   const both = isFilled(hostname['hostname']) && isFilled(auto) && textOf(auto ?? '').toLowerCase() !== 'off';
+  const isStatic = isFilled(valueAt(v1alpha1, 'machine.network.hostname'));
   const conflicts: [boolean, string, string, string][] = [
     [
       both,
@@ -183,14 +184,9 @@ export function checkTogether(documents: readonly ConfigMap[]): Finding[] {
       'cannot be used with a static hostname',
       'Set auto: off, or remove the hostname.',
     ],
+    [isStatic, 'HostnameConfig', 'the host name is already set in the v1alpha1 config', 'Set it once.'],
     [
-      isFilled(valueAt(v1alpha1, 'machine.network.hostname')),
-      'HostnameConfig',
-      'the host name is already set in the v1alpha1 config',
-      'Set it once.',
-    ],
-    [
-      valueAt(v1alpha1, 'machine.features.stableHostname') === true,
+      !isStatic && valueAt(v1alpha1, 'machine.features.stableHostname') === true,
       'machine.features.stableHostname',
       'cannot be used with a HostnameConfig, which names each machine from Talos 1.12 on',
       'Remove it. The name that a machine gets is already stable.',
