@@ -148,7 +148,8 @@ test('a later migration that renames a column and rewrites data runs over the re
   mkdirSync(path.join(dir, '9_future'));
   writeFileSync(
     path.join(dir, '9_future/migration.sql'),
-    'ALTER TABLE clusters RENAME name TO title; ALTER TABLE clusters ALTER title TYPE text USING upper(title)',
+    `ALTER TABLE clusters RENAME name TO label; ALTER TABLE clusters ADD title text;
+     ALTER TABLE clusters ALTER title TYPE text USING upper(label)`,
   );
   await deploy();
   await applyAsOwner(dir, { '9_future': '' });
