@@ -83,7 +83,15 @@ describe('tenancy', () => {
     const { status, body } = await api.send('GET', 'whoami', { token: await api.token(tenant, role) });
     expect([status, body]).toEqual([
       200,
-      { name: expect.stringContaining(role), role, tenant, clusters: null, expiresAt: null, support: null },
+      {
+        name: expect.stringContaining(role),
+        role,
+        tenant,
+        clusters: null,
+        preview: false,
+        expiresAt: null,
+        support: null,
+      },
     ]);
   });
 

@@ -86,6 +86,7 @@ test('a dry run lists the clusters of each stage and starts nothing', async () =
         kubernetesVersion: '1.31.1',
         stage,
         minor: false,
+        upgradeOrder: 'normal',
       })),
       warnings: [],
       consequences: [

@@ -189,5 +189,7 @@ test('a bad patch stops at dev, also after an operator has resumed the rollout',
 
 test('the usage report has the labels of the teams and of the cluster that expired', async () => {
   const [command = ''] = /(?<=^quorate )fleet usage.*$/m.exec(GUIDE) ?? [];
-  expect(await asOperator(...command.split(' '))).toMatch(/^shop,.*pr-7.*1100.*preview/m);
+  const report = await asOperator(...command.split(' '));
+  expect(report).toMatch(/^shop,.*\bxs\b.*1100.*preview/m);
+  expect(report).toMatch(/^shop,.*\bsmall\b.*1100.*prod/m);
 });
