@@ -66,7 +66,9 @@ const projects = {
   install: {},
   compose: {},
   terraform: { ...database, globals: { TERRAFORM_PROGRAM: 'tofu' } },
-  ...(isOnPath('terraform') && { 'hashicorp-terraform': { ...database, globals: { TERRAFORM_PROGRAM: 'terraform' } } }),
+  ...(isOnPath('terraform') && {
+    'hashicorp-terraform': { ...database, globals: { TERRAFORM_PROGRAM: 'terraform' } },
+  }),
 };
 
 /** A suite that names single files has them in a folder of another suite of its project. */

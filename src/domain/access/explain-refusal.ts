@@ -92,7 +92,8 @@ function adviseToken({ role, access, tenantName, ownTenant }: AccessRefusal): st
     const isForAll = isClusterRole(role) && reach['cluster-operator'] === undefined;
     const orPrefix = reach['prefix-operator'] === undefined ? '' : ' or for a prefix';
     const token = isForAll ? `a token for the whole tenant${orPrefix}` : 'a token';
-    const orRight = findAccessRow(access)?.byPreviewRight === true ? ' The right --preview is enough too.' : '';
+    const orRight =
+      findAccessRow(access)?.byPreviewRight === true ? ' The right --preview is enough too.' : '';
     return `Ask an admin of tenant ${tenantName} for ${token} with the role ${listed(tenantRoles)}.${orRight}`;
   }
   const whose = ownTenant ? 'a tenant other than the platform' : `tenant ${tenantName}`;

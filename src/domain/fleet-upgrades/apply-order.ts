@@ -28,10 +28,9 @@ export function applyOrder<M extends FleetMember>(
       return member;
     }
     const orderWait = waitOf(member, member.cluster);
-    const { hold } = orderWait;
+    const { hold, recoveredAt } = orderWait;
     const message = hold && `the change ${describeOrderHold(hold, names.get(hold.earlierId))}`;
-    const isUnordered =
-      member.orderWait === undefined && Object.values(orderWait).every((value) => value === undefined);
+    const isUnordered = (member.orderWait ?? hold ?? recoveredAt) === undefined;
     return isUnordered ? member : { ...member, orderWait, message: message ?? member.message };
   });
 }

@@ -4,7 +4,9 @@ import * as expiry from '../../../src/domain/clusters/plan-expiry';
 
 const { planExpiry } = expiry;
 
-const ignoring = (facts: Partial<expiry.ExpiryFacts>): readonly { module: object; by: Record<string, unknown> }[] => [
+const ignoring = (
+  facts: Partial<expiry.ExpiryFacts>,
+): readonly { module: object; by: Record<string, unknown> }[] => [
   { module: expiry, by: { planExpiry: (given: expiry.ExpiryFacts) => planExpiry({ ...given, ...facts }) } },
 ];
 
