@@ -3,6 +3,7 @@
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 import { maxCodeLines } from './tools/check/max-code-lines.mjs';
+import { noGuessedData } from './tools/check/no-guessed-data.mjs';
 import { noMessageReading } from './tools/check/no-message-reading.mjs';
 import { sqlHasAHome } from './tools/check/sql-has-a-home.mjs';
 
@@ -102,6 +103,7 @@ export default defineConfig(
       quorate: {
         rules: {
           'max-code-lines': maxCodeLines,
+          'no-guessed-data': noGuessedData,
           'no-message-reading': noMessageReading,
           'sql-has-a-home': sqlHasAHome,
         },
@@ -142,6 +144,21 @@ export default defineConfig(
       'src/domain/support-bundles/placeholders.ts',
     ],
     rules: { 'quorate/no-message-reading': 'error' },
+  },
+  {
+    files: ['console/src/**/*.{ts,tsx}'],
+    ignores: ['console/src/api/mutation.ts'],
+    rules: {
+      'quorate/no-guessed-data': 'error',
+      'no-restricted-imports': [
+        'error',
+        {
+          name: '@tanstack/react-query',
+          importNames: ['useMutation'],
+          message: 'Use useAction or useWrite, which act once.',
+        },
+      ],
+    },
   },
   {
     files: ['src/**/*.ts'],

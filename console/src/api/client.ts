@@ -2,7 +2,8 @@
 import createClient, { type Middleware } from 'openapi-fetch';
 import type { components, paths } from '../generated/api';
 import { SUPPORT_HEADER, supportSession } from './support-context';
-import { noteServerVersion, problemOf, unreachable } from './problem';
+import { noteServerVersion, problemOf, unreachable, type ApiProblem } from './problem';
+import { idempotencyKeyOf, isActing } from './write-attempts';
 
 export type Schemas = components['schemas'];
 
@@ -18,8 +19,27 @@ export function onSignedOut(listener: () => void): () => void {
 }
 export const notifySignedOut = (): void => listeners.forEach((listener) => listener());
 
+/** The last word of a route, such as `machine classes` or, for one object, `cluster`. */
+const subjectOf = (schemaPath: string): string =>
+  schemaPath
+    .slice(schemaPath.lastIndexOf('/') + 1)
+    .replaceAll(/[{}]|:.*/g, '')
+    .replaceAll('-', ' ');
+
+/** Adds what the request was for. Only a refusal proves that a write has not taken effect. */
+function describe(problem: ApiProblem, { method, headers }: Request, schemaPath: string): ApiProblem {
+  if (method === 'GET') {
+    problem.subject = subjectOf(schemaPath);
+  } else if (isActing() && (problem.status === 0 || problem.status >= 500)) {
+    // The server ignores the key of a request that needs no sign-in.
+    const isGuarded = method !== 'POST' || (headers.has('Idempotency-Key') && csrfToken !== '');
+    problem.doubt = isGuarded ? 'once' : 'unguarded';
+  }
+  return problem;
+}
+
 const conventions: Middleware = {
-  onRequest({ request }) {
+  async onRequest({ request }) {
     if (supportSession !== undefined && !request.headers.has(SUPPORT_HEADER)) {
       request.headers.set(SUPPORT_HEADER, supportSession);
     }
@@ -27,8 +47,12 @@ const conventions: Middleware = {
       request.headers.set('X-Quorate-CSRF', csrfToken);
       request.headers.set('X-Quorate-Writer', 'console');
     }
+    const key = request.method === 'POST' ? await idempotencyKeyOf(request) : undefined;
+    if (key !== undefined) {
+      request.headers.set('Idempotency-Key', key);
+    }
   },
-  async onResponse({ response, schemaPath }) {
+  async onResponse({ request, response, schemaPath }) {
     noteServerVersion(response);
     if (response.ok) {
       return;
@@ -36,10 +60,10 @@ const conventions: Middleware = {
     if (response.status === 401 && !schemaPath.endsWith('/session')) {
       notifySignedOut();
     }
-    throw await problemOf(response);
+    throw describe(await problemOf(response), request, schemaPath);
   },
-  onError({ error }) {
-    return error instanceof TypeError ? unreachable() : undefined;
+  onError({ error, request, schemaPath }) {
+    return error instanceof TypeError ? describe(unreachable(), request, schemaPath) : undefined;
   },
 };
 

@@ -15,8 +15,16 @@ interface Items<T> {
 /** The data of a list query, paged or not. */
 export type ListData<T> = Items<T> | { readonly pages: readonly Items<T>[] };
 
-export const rowsOf = <T>(data: ListData<T> | undefined): readonly T[] =>
-  data === undefined ? [] : 'pages' in data ? data.pages.flatMap(({ items }) => items) : data.items;
+export const rowsOf = <T>(data: ListData<T>): readonly T[] =>
+  'pages' in data ? data.pages.flatMap(({ items }) => items) : data.items;
+
+/** For choices and lookups. It is empty until the list has loaded, so no count or empty state may come from it. */
+export function rowsSoFar<T>(data: ListData<T> | readonly T[] | undefined): readonly T[] {
+  if (data === undefined) {
+    return [];
+  }
+  return 'length' in data ? data : rowsOf(data);
+}
 
 const PAGE_SIZE = 100;
 
@@ -49,5 +57,5 @@ export function useAllRows<T>(query: UseInfiniteQueryResult<ListData<T>>): reado
       void fetchNextPage();
     }
   }, [data, hasNextPage, isFetching, isError, fetchNextPage]);
-  return rowsOf(data);
+  return rowsSoFar(data);
 }

@@ -1,5 +1,6 @@
 /** The caller's permissions in the tenant, with a reason for each denial. */
 import { queryOptions, useQuery, useSuspenseQuery } from '@tanstack/react-query';
+import { rowsSoFar } from './paging';
 import { unwrap, api, type Schemas } from './client';
 import { plainRefusal } from './console-help';
 
@@ -14,7 +15,7 @@ export const permissionsQuery = (tenant: string) =>
 type Refusals = (resource: string, verb: string) => string | undefined;
 
 const refusalsIn =
-  (items: Schemas['Permissions']['items']): Refusals =>
+  (items: Readonly<Schemas['Permissions']['items']>): Refusals =>
   (resource, verb) => {
     const refused = items.find((item) => item.resource === resource && item.verb === verb)?.refused;
     return refused ? `${plainRefusal(refused.reason)}. ${refused.help}`.trimEnd() : undefined;
@@ -32,7 +33,7 @@ export function useMay(tenant: string, resource: string, verb: string): boolean 
 
 /** Like `useRefusals`, but does not suspend: everything is allowed until permissions load. */
 export const useOptimisticRefusals = (tenant: string): Refusals =>
-  refusalsIn(useQuery(permissionsQuery(tenant)).data?.items ?? []);
+  refusalsIn(rowsSoFar(useQuery(permissionsQuery(tenant)).data));
 
 /** A permission that a page needs. */
 export type Needs = readonly [resource: string, verb: string];
@@ -43,7 +44,7 @@ export function useOffered(tenant: string): {
   isOffered: (needs: Needs | undefined) => boolean;
 } {
   const { data, isPending } = useQuery(permissionsQuery(tenant));
-  const refused = refusalsIn(data?.items ?? []);
+  const refused = refusalsIn(rowsSoFar(data));
   return {
     isKnown: !isPending,
     isOffered: (needs) => needs === undefined || (!isPending && refused(...needs) === undefined),

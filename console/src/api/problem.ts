@@ -26,6 +26,11 @@ export const missingOf = (violations: readonly Violation[], code: string): reado
 
 /** An API error response, or a client-side failure in the same format. */
 export class ApiProblem extends Error {
+  /** For a read, what it was of, such as `machine classes`. */
+  subject?: string;
+  /** Set for a write whose outcome is unknown. `once` means that sending it again cannot act twice. */
+  doubt?: 'once' | 'unguarded';
+
   constructor(readonly problem: Partial<Problem> & Pick<Problem, 'title' | 'code' | 'help'>) {
     super(problem.detail ?? problem.title);
   }
@@ -83,7 +88,7 @@ export const unreachable = (): ApiProblem =>
   new ApiProblem({
     title: 'Cannot connect to Quorate',
     code: 'UNREACHABLE',
-    help: 'Your clusters keep running. Check your network connection. This page retries automatically.',
+    help: 'Your clusters keep running. Check your network connection.',
     retryable: true,
   });
 

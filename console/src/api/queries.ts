@@ -18,7 +18,11 @@ function retryFailedQueries(): void {
 export const queries = new QueryClient({
   queryCache: new QueryCache({ onSuccess: retryFailedQueries }),
   defaultOptions: {
+    // By default, a browser that is offline would load for ever, and send a write whenever it is online again.
+    mutations: { networkMode: 'always' },
     queries: {
+      networkMode: 'always',
+      refetchOnReconnect: true,
       // No refetch on focus: the watch invalidates stale queries.
       staleTime: 60_000,
       refetchOnWindowFocus: false,

@@ -1,6 +1,6 @@
 import { queryOptions } from '@tanstack/react-query';
 import { unwrap, api, type Schemas } from './client';
-import { pagedQuery, rowsOf } from './paging';
+import { pagedQuery, rowsSoFar } from './paging';
 
 export type Webhook = Schemas['Webhook'];
 
@@ -23,6 +23,6 @@ export const deliveriesQuery = (tenant: string, webhook: string) =>
       }),
     {
       refetchInterval: ({ state }) =>
-        rowsOf(state.data).some((delivery) => delivery.state === 'Pending') ? 2_000 : 15_000,
+        rowsSoFar(state.data).some((delivery) => delivery.state === 'Pending') ? 2_000 : 15_000,
     },
   );

@@ -1,5 +1,6 @@
 import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { rowsSoFar } from '../api/paging';
 import { loadChunk } from '../ui/load-chunk';
 import type { Reader } from './contents';
 import type { Match } from './search-index';
@@ -23,5 +24,5 @@ export function useManualSearch(text: string, reader: Reader | undefined): Manua
   });
   return wanted.length < SHORTEST_QUERY
     ? { matches: [], isPending: false, isFailed: false }
-    : { matches: data ?? [], isPending: isFetching || query !== wanted, isFailed: isError };
+    : { matches: rowsSoFar(data), isPending: isFetching || query !== wanted, isFailed: isError };
 }

@@ -1,7 +1,8 @@
 /** The page behind an invitation link. Opening it does not use the invitation, so link previews do no harm. */
 import { Button } from '@mantine/core';
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { api, unwrap, type Schemas } from '../api/client';
+import { useWrite } from '../api/mutation';
 import { beginLogin, finishLogin, type FinishedLogin } from '../api/login';
 import { signIn } from '../api/session';
 import { issuersQuery } from '../api/tenant';
@@ -71,8 +72,8 @@ export function AcceptInvitation({ code }: { code: string }) {
 }
 
 function WithToken({ code }: { code: string }) {
-  const accepted = useMutation({ mutationFn: () => accept(code) });
-  const entered = useMutation({ mutationFn: enter });
+  const accepted = useWrite({ mutationFn: () => accept(code) });
+  const entered = useWrite({ mutationFn: enter });
 
   const token = accepted.data?.token;
   return token === undefined ? (

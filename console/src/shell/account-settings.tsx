@@ -1,6 +1,7 @@
 import { Button, SegmentedControl, useMantineColorScheme, type MantineColorScheme } from '@mantine/core';
-import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import { signOut } from '../api/session';
+import { useWrite } from '../api/mutation';
 import { setPreference, usePreferences } from '../theme/preferences';
 import classes from './account-menu.module.css';
 import { IconLogout } from '../ui/icons';
@@ -9,7 +10,7 @@ export function AccountSettings() {
   const { colorScheme, setColorScheme } = useMantineColorScheme();
   const { density, clock } = usePreferences();
   const queries = useQueryClient();
-  const leave = useMutation({
+  const leave = useWrite({
     mutationFn: signOut,
     onSuccess: () => {
       queries.clear();

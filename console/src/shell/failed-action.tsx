@@ -2,12 +2,13 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, useEffect } from 'react';
 import { SHOWS_ERROR } from '../api/mutation';
+import { asProblem } from '../api/problem';
 import { Dialog } from '../ui/forms/dialog';
 import { ProblemNotice } from '../ui/problem-notice';
 
 export function FailedAction() {
   const mutations = useQueryClient().getMutationCache();
-  const [error, setError] = useState<unknown>();
+  const [failed, setFailed] = useState<{ error: unknown; retry: () => void }>();
   useEffect(
     () =>
       mutations.subscribe((event) => {
@@ -16,14 +17,23 @@ export function FailedAction() {
           event.action.type === 'error' &&
           event.mutation.meta !== SHOWS_ERROR
         ) {
-          setError(event.action.error);
+          const { mutation } = event;
+          const retry = (): void => {
+            setFailed(undefined);
+            // Another failure comes back here.
+            mutation.execute(mutation.state.variables).catch(() => undefined);
+          };
+          setFailed({ error: event.action.error, retry });
         }
       }),
     [mutations],
   );
-  return error === undefined ? null : (
-    <Dialog title="The action failed" onClose={() => setError(undefined)}>
-      <ProblemNotice error={error} />
+  return failed === undefined ? null : (
+    <Dialog title="The action failed" onClose={() => setFailed(undefined)}>
+      <ProblemNotice
+        error={failed.error}
+        retry={asProblem(failed.error).doubt === 'once' ? failed.retry : undefined}
+      />
     </Dialog>
   );
 }

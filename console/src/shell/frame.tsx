@@ -3,6 +3,7 @@ import { NavLink, Outlet, useLocation } from 'react-router';
 import { useOffered } from '../api/permissions';
 import { PLATFORM } from '../api/platform';
 import { manualUrlFor } from '../manual/topics';
+import { FailedReads } from '../ui/failed-reads';
 import { Loading } from '../ui/page';
 import { AccountMenu } from './account-menu';
 import { FreezeNotice } from './freeze-notice';
@@ -78,6 +79,9 @@ export function Frame({ account, destinations: all, banner, onlyPage }: FramePro
         {banner}
         {onlyPage === undefined && <FreezeNotice isOperator={account === PLATFORM} />}
         <LiveNotice />
+        <div className={classes.failures}>
+          <FailedReads />
+        </div>
         <Suspense fallback={<Loading />}>{onlyPage ?? <Outlet />}</Suspense>
       </main>
       {isSearching && (

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
-import { useMutation } from '@tanstack/react-query';
 import { endSupport } from '../api/support';
+import { useWrite } from '../api/mutation';
 import type { Schemas } from '../api/client';
 import { useTimeUntil } from '../ui/time';
 import classes from './inside-support.module.css';
@@ -11,7 +11,7 @@ type Grant = NonNullable<Schemas['Caller']['support']>;
 /** Banner shown to the operator on every page of a support session. */
 export function InsideSupport({ tenant, grant }: { tenant: string; grant: Grant }) {
   const left = useTimeUntil(grant.expiresAt);
-  const leave = useMutation({
+  const leave = useWrite({
     mutationFn: () => endSupport(tenant, grant.session),
     onSuccess: () => location.assign(`/platform/tenants/${encodeURIComponent(tenant)}`),
   });

@@ -3,6 +3,7 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useEffect, useId, useRef, useState, type KeyboardEvent } from 'react';
 import { useNavigate, useParams } from 'react-router';
+import { rowsSoFar } from '../api/paging';
 import { healthLabel } from '../ui/verdict';
 import { findClusters } from '../api/clusters';
 import type { Reader } from '../manual/contents';
@@ -152,7 +153,7 @@ function useClusters(text: string): readonly Entry[] {
   });
   return search === '' || tenant === undefined
     ? []
-    : (data?.items ?? []).map(({ name, state, verdict }) => ({
+    : rowsSoFar(data).map(({ name, state, verdict }) => ({
         label: name,
         hint: healthLabel({ state, verdict }),
         to: `/t/${tenant}/clusters/${name}`,

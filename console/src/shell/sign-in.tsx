@@ -1,8 +1,8 @@
 import { Button, PasswordInput } from '@mantine/core';
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState, type SyntheticEvent } from 'react';
 import { beginLogin } from '../api/login';
-import { SHOWS_ERROR } from '../api/mutation';
+import { SHOWS_ERROR, useWrite } from '../api/mutation';
 import { sessionQuery, signIn } from '../api/session';
 import { issuersQuery } from '../api/tenant';
 import { SIGN_IN_HELP } from '../manual/topics';
@@ -15,7 +15,7 @@ export function SignIn({ error, hasEnded }: { error: unknown; hasEnded: boolean 
   const queries = useQueryClient();
   const [token, setToken] = useState('');
   const issuers = useQuery(issuersQuery);
-  const enter = useMutation({
+  const enter = useWrite({
     mutationFn: signIn,
     meta: SHOWS_ERROR,
     onSuccess: (session) => queries.setQueryData(sessionQuery.queryKey, session),

@@ -70,7 +70,7 @@ export function Empty({
   );
 }
 
-export function Loading({ rows = 4 }: { rows?: number }) {
+export function Loading({ rows = 4 }: { rows?: number | undefined }) {
   return (
     <div className={classes.loading} aria-busy="true">
       <span className="q-hidden">Loading</span>

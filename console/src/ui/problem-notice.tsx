@@ -5,6 +5,7 @@ import { helpOf } from '../api/console-help';
 import { asProblem, fieldOf, fileOf, type Violation } from '../api/problem';
 import { CopyText } from './copy';
 import { labelOfPath } from './field-labels';
+import { useShowsError } from './shown-errors';
 import { Glyph } from './state';
 import classes from './notice.module.css';
 
@@ -18,8 +19,21 @@ const labelOf = (field: string): string =>
 export const fieldSentence = (label: string, { reason }: Violation): string =>
   `${label}${/^[a-z]/.test(reason) ? '' : ':'} ${reason}.`;
 
-export function ProblemNotice({ error, retry }: { error: unknown; retry?: (() => unknown) | undefined }) {
-  const { problem, violations, status } = asProblem(error);
+const DOUBTS = {
+  once: 'The change may have taken effect. You can send it again, because it is not carried out twice.',
+  unguarded: 'The change may have taken effect. Check that before you send it again.',
+};
+
+interface ProblemNoticeProps {
+  readonly error: unknown;
+  readonly retry?: (() => unknown) | undefined;
+  /** The data of an earlier read is still shown. */
+  readonly isStale?: boolean;
+}
+
+export function ProblemNotice({ error, retry, isStale = false }: ProblemNoticeProps) {
+  const { problem, violations, status, doubt } = asProblem(error);
+  useShowsError(error);
   if (problem.code === 'REQUEST_INVALID' && violations.length > 0 && violations.every(fieldOf)) {
     return (
       <div className={classes.notice} data-tone="bad" role="alert">
@@ -40,6 +54,8 @@ export function ProblemNotice({ error, retry }: { error: unknown; retry?: (() =>
         {problem.detail !== undefined && problem.detail !== problem.title && <p>{problem.detail}</p>}
         <Violations violations={violations} />
         {helpOf(problem) !== '' && <p>{helpOf(problem)}</p>}
+        {doubt !== undefined && <p>{DOUBTS[doubt]}</p>}
+        {isStale && <p>What is shown below may be out of date.</p>}
         {problem.requestId !== undefined && (
           <p className={classes.small}>
             {problem.code} · request <CopyText text={problem.requestId} />

@@ -60,6 +60,32 @@ describe('the console’s connection', () => {
     await asked;
   });
 
+  test('says that a write whose answer is lost may have taken effect, and sending it again creates nothing twice', async () => {
+    const page = await enter(undefined, NETWORK_ERROR);
+    await page.goto(`${installation.quickstart.url}/t/demo/access`);
+    await page.route('**/invitations', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await page.getByRole('button', { name: 'Invite', exact: true }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Name').fill('once');
+    await dialog.getByRole('button', { name: 'Create link' }).click();
+    await dialog.getByText('The change may have taken effect').waitFor();
+    await dialog.getByRole('button', { name: 'Create link' }).click();
+    await page.getByRole('dialog').getByText('/invite#').waitFor();
+    expect(await installation.sql("SELECT FROM invitations WHERE name = 'once'")).toHaveLength(1);
+  });
+
+  test('two clicks on "Accept invitation" at once show the token', async () => {
+    const body = JSON.stringify({ name: 'hasty', role: 'viewer', method: 'token' });
+    const made = await installation.api('/tenants/demo/invitations', { method: 'POST', body });
+    const page = await enter();
+    await page.goto((made.body as { url: string }).url);
+    await page.getByRole('button', { name: 'Accept invitation' }).evaluate((button: { click(): void }) => {
+      button.click();
+      button.click();
+    });
+    await page.getByText('Save this token now').waitFor();
+  });
+
   test('retries a failed request automatically', async () => {
     const page = await enter(undefined, NETWORK_ERROR);
     await page.route('**/backups?*', (route) => route.abort());

@@ -1,9 +1,25 @@
 /** Lists, keyboard use, sessions, and what each role sees. */
 import type { Request } from 'playwright-core';
+import { READY_MS, until } from '../../e2e/support/installation';
 import { barriersBehind, visit } from '../support/browser';
+import { FAILED_READ, guessesOf } from '../support/missing-reads';
 import { browser, enter, installation, LONG, order, startConsole, visitors } from './fixture';
 
 startConsole();
+
+// A sample of missing-reads.spec.ts.
+test.each(['/t/demo', '/t/demo/clusters/sampled'])('%s claims nothing that it has not read', async (path) => {
+  await order('sampled', '---\nkind: Workers\nmachineClass: { name: small, size: 1 }\n');
+  await until('sampled has its worker', READY_MS, async () => {
+    const { items } = (await installation.api('/tenants/demo/operations?cluster=sampled')).body as {
+      items: { state: string }[];
+    };
+    return items.every(({ state }) => state === 'Succeeded');
+  });
+  expect(await guessesOf(await enter(undefined, FAILED_READ), installation.quickstart.url + path)).toEqual(
+    [],
+  );
+});
 
 describe('navigation in the console', () => {
   test('saves list filters as a named view, and restores them', async () => {

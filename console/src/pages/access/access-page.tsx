@@ -14,7 +14,7 @@ export function AccessPage() {
     <Page
       title={tenant === PLATFORM ? 'Staff' : 'Access'}
       lead={
-        useIssuers(tenant)?.length === 0
+        useIssuers(tenant).data?.length === 0
           ? 'No identity provider is configured. Users and automation sign in with API tokens.'
           : 'Users sign in through your identity provider. Use API tokens for automation.'
       }

@@ -1,6 +1,7 @@
 import { Checkbox } from '@mantine/core';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import { rowsSoFar } from '../../api/paging';
 import { labelOf, warningsOf } from '../../../../src/domain/shared/access-labels';
 import { revokeAccess, type AccessScope } from '../../api/access';
 import type { Schemas } from '../../api/client';
@@ -41,7 +42,7 @@ export function RemovePerson({ tenant, person, close, onRevoked }: RemovePersonP
       (one.kind === 'invitation' && one.tenant === entry.tenant && one.createdBy === entry.holder);
     setKept(keep.includes(entry.key) ? kept.filter((one) => !goesWith(one)) : [...kept, entry]);
   };
-  const previewed = data?.tenants.flatMap(({ items }) => items.map(({ entry }) => entry.key)) ?? [];
+  const previewed = rowsSoFar(data?.tenants).flatMap(({ items }) => items.map(({ entry }) => entry.key));
   return (
     <ConfirmDialog
       title={`Remove ${data?.address ?? data?.person ?? person}`}

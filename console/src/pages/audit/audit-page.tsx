@@ -1,8 +1,9 @@
 import { Button, NativeSelect, TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
-import { useInfiniteQuery, useMutation } from '@tanstack/react-query';
+import { useInfiniteQuery } from '@tanstack/react-query';
 import { useParams } from 'react-router';
 import { unwrap, api, type Schemas } from '../../api/client';
+import { useWrite } from '../../api/mutation';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { auditQuery, type AuditListParams } from '../../api/tenant';
@@ -93,7 +94,7 @@ export function AuditPage() {
 }
 
 function Verify({ tenant }: { tenant: string }) {
-  const verify = useMutation({
+  const verify = useWrite({
     mutationFn: () =>
       unwrap(api.GET('/api/v1/tenants/{tenant}/audit:verify', { params: { path: { tenant } } })),
   });

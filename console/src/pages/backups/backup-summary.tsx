@@ -1,8 +1,8 @@
 /** Backup coverage by day, and the last restore drill. */
 import { useQuery } from '@tanstack/react-query';
 import { backupSummaryQuery, type Backup, type BackupDay } from '../../api/backups';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { ReadState } from '../../ui/known';
+import { Section } from '../../ui/page';
 import { Glyph, State, type Tone } from '../../ui/state';
 import { Age, Moment } from '../../ui/time';
 import classes from './backup-summary.module.css';
@@ -15,8 +15,7 @@ export function BackupSummary({ tenant, cluster }: { tenant: string; cluster?: s
   const { data, error, refetch } = useQuery(backupSummaryQuery(tenant, cluster));
   return (
     <Section title="Last two weeks">
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined && error === null && <Loading />}
+      <ReadState of={{ data, error, refetch }} />
       {data !== undefined && (
         <div className={classes.summary}>
           <Calendar days={data.days} />

@@ -3,7 +3,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { backupsQuery } from '../../api/backups';
 import { unwrap, api } from '../../api/client';
 import { useAction } from '../../api/mutation';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { ActionButton } from '../../ui/forms/action-button';
 import { Listing } from '../../ui/lists/listing';
@@ -35,7 +35,7 @@ function Backups() {
   const take = useAction(() =>
     unwrap(api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:back-up', { params })),
   );
-  const backups = rowsOf(list.data);
+  const backups = rowsSoFar(list.data);
   const troubles = found.conditions.filter(
     (one) =>
       one.status === 'False' && ['BackedUp', 'BackupsRestore'].includes(one.type) && !isFirstBackupDue(one),

@@ -7,12 +7,12 @@ import { capacityQuery } from '../../api/fleet';
 import { useAllRows } from '../../api/paging';
 import { PLATFORM } from '../../api/platform';
 import { providersQuery } from '../../api/tenant';
+import { Known } from '../../ui/known';
 import { bytes, grouped } from '../../ui/format';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Meter, toneOfUse } from '../../ui/meter';
 import { Notice } from '../../ui/notice';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
 import { ProviderHealth } from '../../ui/state';
 import { TimedText } from '../../ui/time';
 import { ClosureButton } from './closure-button';
@@ -118,8 +118,9 @@ function CapacitySection({ children }: { children: (capacity: Schemas['FleetCapa
       title="Capacity"
       aside={<span className="q-dim">Allocated to VMs, including those that are not Quorate’s</span>}
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined ? error === null && <Loading rows={2} /> : children(data)}
+      <Known of={{ data, error, refetch }} rows={2}>
+        {children}
+      </Known>
     </Section>
   );
 }

@@ -4,14 +4,13 @@ import { useQuery } from '@tanstack/react-query';
 import { api, unwrap, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { displayLabel, grouped, sentence } from '../../ui/format';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { DRY_RUN } from '../../ui/forms/dry-run';
 import { useBlocking } from '../../ui/forms/use-blocking';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
-import { Loading } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { State } from '../../ui/state';
 import classes from '../moves/provider-preview.module.css';
 
@@ -81,7 +80,7 @@ function Preview(target: Omit<Props, 'isClosed'>) {
   });
   useBlocking(data === undefined);
   if (data === undefined) {
-    return error === null ? <Loading rows={2} /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} rows={2} />;
   }
   const { summary, warnings, clusters } = data;
   return (

@@ -1,8 +1,7 @@
 import { Button, SegmentedControl, TextInput } from '@mantine/core';
-import { useMutation } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import { runCheck, type ClusterCheck } from '../../api/checks';
-import { SHOWS_ERROR } from '../../api/mutation';
+import { SHOWS_ERROR, useWrite } from '../../api/mutation';
 import { ActionButton, refusalOf } from '../../ui/forms/action-button';
 import { Dialog } from '../../ui/forms/dialog';
 import { Notice } from '../../ui/notice';
@@ -45,7 +44,7 @@ function CheckDialog({ context, onClose }: { context: ClusterContext; onClose: (
   const [progress, setProgress] = useState('');
   const stopped = useRef<AbortController>(null);
   useEffect(() => () => stopped.current?.abort(), []);
-  const check = useMutation({
+  const check = useWrite({
     meta: SHOWS_ERROR,
     mutationFn: () => {
       stopped.current = new AbortController();

@@ -3,7 +3,7 @@ import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { explainQuery, machinesQuery } from '../../api/cluster';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { isIncident } from '../../api/verdict';
 import { isFirstBackupDue } from '../backups/last-backup';
 import { useCluster } from './cluster-context';
@@ -58,6 +58,6 @@ export function Diagnostics({ isChanging }: { isChanging: boolean }) {
 function Status() {
   const { tenant, cluster } = useCluster();
   const { data } = useQuery(explainQuery({ tenant, cluster }));
-  const machines = rowsOf(useQuery(machinesQuery({ tenant, cluster })).data);
+  const machines = rowsSoFar(useQuery(machinesQuery({ tenant, cluster })).data);
   return data && <Explanation explain={data} notYours={machines.filter(({ managed }) => managed)} />;
 }

@@ -50,5 +50,5 @@ export function HaltNotices({
 export function TenantHalts() {
   const { tenant, cluster } = useCluster();
   const { data } = useQuery(explainQuery({ tenant, cluster }));
-  return <HaltNotices advice={data?.advice ?? []} reader="tenant" />;
+  return data && <HaltNotices advice={data.advice} reader="tenant" />;
 }

@@ -1,8 +1,7 @@
 import { Button, Modal, SegmentedControl } from '@mantine/core';
-import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { unwrap, api } from '../../api/client';
-import { SHOWS_ERROR } from '../../api/mutation';
+import { SHOWS_ERROR, useWrite } from '../../api/mutation';
 import { GetTheCli } from '../../shell/get-the-cli';
 import { Command } from '../../ui/copy';
 import { ActionButton, refusalOf } from '../../ui/forms/action-button';
@@ -18,7 +17,7 @@ const HOURS = { '1': '1 hour', '8': '8 hours', '12': '12 hours' };
 export function Kubeconfig({ context: { tenant, cluster, found } }: { context: ClusterContext }) {
   const [isOpen, setOpen] = useState(false);
   const [hours, setHours] = useState('1');
-  const issue = useMutation({
+  const issue = useWrite({
     meta: SHOWS_ERROR,
     mutationFn: () =>
       unwrap(

@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
+import { rowsSoFar } from '../../api/paging';
 import { operationsQuery, type Operation } from '../../api/cluster';
 import type { Cluster } from '../../api/clusters';
 import { CopyText } from '../../ui/copy';
@@ -26,7 +27,7 @@ export function OverviewPage() {
   const operations = useQuery(operationsQuery(tenant, { cluster }));
   const last = operations.data?.items[0];
   // A restore and a CA rotation go on beside a later change.
-  const shown = (operations.data?.items ?? [])
+  const shown = rowsSoFar(operations.data)
     .filter((one) => one === last || (['restore', 'rotate-ca'].includes(one.kind) && one.finishedAt === null))
     .filter(concernsTenant);
   return (

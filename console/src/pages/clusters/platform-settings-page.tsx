@@ -1,18 +1,18 @@
 /** The fields of a machine's config that the tenant's patches cannot set. */
 import { useQuery } from '@tanstack/react-query';
 import { machineConfigsQuery } from '../../api/cluster';
+import { ReadState } from '../../ui/known';
 import { FieldList } from '../../ui/field-list';
 import { describeField, sentence } from '../../ui/format';
 import { PlainTable } from '../../ui/lists/plain-table';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
 import { useCluster } from './cluster-context';
 import classes from './settings.module.css';
 
 export function PlatformSettingsPage() {
   const { data, error, refetch } = useQuery(machineConfigsQuery(useCluster()));
   if (data === undefined) {
-    return error === null ? <Loading rows={6} /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} rows={6} />;
   }
   return data.platformSettings.map(({ role, reserved, exceptions }) => (
     <Section

@@ -3,10 +3,11 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { machinesQuery, type ClusterMachine } from '../../api/cluster';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { useMay } from '../../api/permissions';
 import { classesQuery } from '../../api/templates';
 import { maintenanceQuery } from '../../api/upgrades';
+import { Known } from '../../ui/known';
 import { Facts } from '../../ui/facts';
 import { bytes, counted, sentence } from '../../ui/format';
 import { Note } from '../../ui/lists/plain-table';
@@ -21,15 +22,23 @@ import { plannedWork } from '../maintenance/planned-work';
 export function Summary() {
   const context = useCluster();
   const { tenant, cluster, found } = context;
-  const machines = rowsOf(useQuery(machinesQuery(context)).data);
-  const { data: maintenance } = useQuery(maintenanceQuery(context));
+  const machines = useQuery(machinesQuery(context));
+  const maintenance = useQuery(maintenanceQuery(context));
   const ends = useSupportEnds({ tenant, talos: found.talosVersion, kubernetes: found.kubernetesVersion });
   return (
     <Section title="Summary" aside={<Link to={`/t/${tenant}/clusters/${cluster}/settings`}>Edit</Link>}>
       <Facts
         facts={{
-          Capacity: <Capacity machines={machines} />,
-          'Next maintenance': maintenance && <NextMaintenance {...maintenance} />,
+          Capacity: (
+            <Known inline of={machines}>
+              {({ items }) => <Capacity machines={items} />}
+            </Known>
+          ),
+          'Next maintenance': (
+            <Known inline of={maintenance}>
+              {(known) => <NextMaintenance {...known} />}
+            </Known>
+          ),
           Support:
             ends.length === 0
               ? undefined
@@ -48,7 +57,7 @@ export function Summary() {
 /** Adds up the ready workers. Only a class that creates machines says how large they are. */
 function Capacity({ machines }: { machines: readonly ClusterMachine[] }) {
   const { tenant, found } = useCluster();
-  const classes = rowsOf(
+  const classes = rowsSoFar(
     useQuery({ ...classesQuery(tenant), enabled: useMay(tenant, 'machine-class', 'list') }).data,
   );
   const ready = machines.filter(({ role, ready }) => role === 'worker' && ready);

@@ -9,13 +9,13 @@ import {
 } from '../../api/fleet-upgrades';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { ClusterLink } from '../../ui/cluster-link';
 import { Facts } from '../../ui/facts';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { HealthBar } from '../../ui/health-bar';
 import { DataTable, type Column } from '../../ui/lists/data-table';
-import { Empty, Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page, Section } from '../../ui/page';
 import { State, toneOf, type Tone } from '../../ui/state';
 import { Age, Moment, formatDuration } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
@@ -97,7 +97,7 @@ export function FleetUpgradePage() {
   if (upgrade === undefined) {
     return (
       <Page title="Rollout" back={back}>
-        {error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />}
+        <ReadState of={{ data: upgrade, error, refetch }} />
       </Page>
     );
   }

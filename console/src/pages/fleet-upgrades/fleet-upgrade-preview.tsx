@@ -2,11 +2,12 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../api/client';
 import { type FleetUpgradeRequest, upgradePreviewQuery } from '../../api/fleet-upgrades';
+import { Known } from '../../ui/known';
 import { counted } from '../../ui/format';
 import { Consequences } from '../../ui/forms/consequences';
 import { useBlocking } from '../../ui/forms/use-blocking';
 import { PlainTable, type PlainTableProps } from '../../ui/lists/plain-table';
-import { ProblemNotice, Violations } from '../../ui/problem-notice';
+import { Violations } from '../../ui/problem-notice';
 import { Tag } from '../../ui/state';
 import { Fold } from '../../ui/fold';
 
@@ -25,26 +26,24 @@ export function FleetUpgradePreview({ typed }: { typed: string }) {
   const [settled] = useDebouncedValue(typed, 400);
   const request = JSON.parse(settled) as FleetUpgradeRequest;
   const isComplete = (request.talosVersion ?? request.kubernetesVersion) !== undefined;
-  const { data, error } = useQuery({ ...upgradePreviewQuery(request), enabled: isComplete });
+  const { data, error, refetch } = useQuery({ ...upgradePreviewQuery(request), enabled: isComplete });
   const isCurrent = isComplete && settled === typed;
   // No minor upgrade starts before its preview was shown.
   useBlocking((JSON.parse(typed) as FleetUpgradeRequest).patchOnly !== true && !(isCurrent && data));
   if (!isCurrent) {
     return null;
   }
-  if (error !== null) {
-    return <ProblemNotice error={error} />;
-  }
-  const { consequences = [], clusters = [], warnings = [] } = data ?? {};
   return (
-    data && (
-      <>
-        <Violations violations={warnings} />
-        <Consequences consequences={consequences} />
-        <Fold title={`List ${counted(clusters.length, 'cluster')}`}>
-          <PlainTable cells={CELLS} rows={clusters} idOf={({ name }) => name} />
-        </Fold>
-      </>
-    )
+    <Known of={{ data, error, refetch }} rows={2}>
+      {({ consequences, clusters = [], warnings = [] }) => (
+        <>
+          <Violations violations={warnings} />
+          <Consequences consequences={consequences} />
+          <Fold title={`List ${counted(clusters.length, 'cluster')}`}>
+            <PlainTable cells={CELLS} rows={clusters} idOf={({ name }) => name} />
+          </Fold>
+        </>
+      )}
+    </Known>
   );
 }

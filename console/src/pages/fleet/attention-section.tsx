@@ -24,7 +24,8 @@ export function AttentionSection() {
     <Section
       title="Needs attention"
       aside={
-        (items?.length ?? 0) > SHOWN && <Link to="/platform/clusters?needsAttention=true">Show all</Link>
+        items !== undefined &&
+        items.length > SHOWN && <Link to="/platform/clusters?needsAttention=true">Show all</Link>
       }
     >
       <Listing

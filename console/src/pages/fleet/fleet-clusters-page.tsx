@@ -2,6 +2,7 @@ import { Button, Checkbox, NativeSelect } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Fragment } from 'react';
 import { Link } from 'react-router';
+import { rowsSoFar } from '../../api/paging';
 import {
   capacityQuery,
   fleetClustersQuery,
@@ -103,7 +104,7 @@ export function FleetClustersPage() {
   const found = useInfiniteQuery(fleetClustersQuery(request));
   const { data: fleet } = useQuery(fleetQuery);
 
-  const providers = useQuery(capacityQuery).data?.providers ?? [];
+  const providers = rowsSoFar(useQuery(capacityQuery).data?.providers);
   const domains = providers
     .filter(({ name }) => name === (url.provider ?? name))
     .flatMap(({ failureDomains }) => failureDomains.flatMap(({ name }) => name ?? []));
@@ -159,7 +160,7 @@ export function FleetClustersPage() {
           ),
         )}
         {choice('Provider', 'provider', named(providers.map(({ name }) => name)))}
-        {(domains.length > 0 || url.failureDomain !== undefined) &&
+        {(domains[0] !== undefined || url.failureDomain !== undefined) &&
           choice('Failure domain', 'failureDomain', named(domains))}
         <Checkbox
           label="Needs attention"

@@ -3,12 +3,12 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { fleetAgentsQuery, fleetQuery } from '../../api/fleet';
+import { ReadState } from '../../ui/known';
 import { counted } from '../../ui/format';
 import { HealthBar } from '../../ui/health-bar';
 import { ListTable } from '../../ui/lists/listing';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
-import { Empty, Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page, Section } from '../../ui/page';
 import { Glyph, ProviderHealth } from '../../ui/state';
 import { Age, LastTime } from '../../ui/time';
 import { BreakersSection } from '../remediation/breakers-section';
@@ -47,8 +47,7 @@ export function FleetPage() {
       <BreakersSection />
       <OfflineProviders />
       <CapacityWarnings />
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {fleet === undefined && error === null && <Loading rows={8} />}
+      <ReadState of={{ data: fleet, error, refetch }} rows={8} />
       {fleet !== undefined && (
         <>
           <HealthBar to={CLUSTERS} by="verdict" shares={fleet.clusters.verdicts} />

@@ -3,12 +3,12 @@ import { api } from '../../api/client';
 import { freezeQuery } from '../../api/freeze';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { Command } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
 import { RequestButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Moment } from '../../ui/time';
 
@@ -16,7 +16,7 @@ export function FreezeSection() {
   const { data: freeze, error, refetch } = useQuery(freezeQuery);
   const refused = useRefusals(PLATFORM);
   if (freeze === undefined) {
-    return error === null ? <Loading rows={2} /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data: freeze, error, refetch }} rows={2} />;
   }
   return (
     <Section

@@ -1,6 +1,8 @@
 import { NativeSelect, TextInput } from '@mantine/core';
+import { rowsSoFar } from '../../api/paging';
 import { api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
+import { Known } from '../../ui/known';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Empty } from '../../ui/page';
 import { GrantFields, PreviewField, grantOf, readerIn } from '../access/grant';
@@ -10,8 +12,9 @@ import { useIssuers } from './use-issuers';
 const PATH = '/api/v1/tenants/{tenant}/role-bindings';
 
 export function AddGroup({ tenant }: { tenant: string }) {
-  const workloads = useIssuers(tenant, 'workloads') ?? [];
-  const issuers = [...(useIssuers(tenant) ?? []), ...workloads];
+  const workloads = rowsSoFar(useIssuers(tenant, 'workloads').data);
+  const ofPeople = useIssuers(tenant);
+  const issuers = [...rowsSoFar(ofPeople.data), ...workloads];
   return (
     <ConfirmButton
       look="plain"
@@ -28,10 +31,14 @@ export function AddGroup({ tenant }: { tenant: string }) {
       }
       instead={
         issuers.length > 0 ? undefined : (
-          <Empty title="No identity provider is configured">
-            A platform operator can add one with the setting OIDC_ISSUERS. Until then, invite colleagues one
-            by one.
-          </Empty>
+          <Known of={ofPeople}>
+            {() => (
+              <Empty title="No identity provider is configured">
+                A platform operator can add one with the setting OIDC_ISSUERS. Until then, invite colleagues
+                one by one.
+              </Empty>
+            )}
+          </Known>
         )
       }
     >

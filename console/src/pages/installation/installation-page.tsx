@@ -3,13 +3,13 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { installationQuery } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { Command } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
 import { grouped } from '../../ui/format';
 import { PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
-import { Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Page, Section } from '../../ui/page';
 import { State, type Tone } from '../../ui/state';
 import { Age, Moment } from '../../ui/time';
 import { FreezeSection } from '../freeze/freeze-section';
@@ -45,7 +45,7 @@ const BACKUPS: Readonly<Record<Schemas['Installation']['backups']['standing'], [
 function PlatformStatus() {
   const { data, error, refetch } = useQuery(installationQuery);
   if (data === undefined) {
-    return error === null ? <Loading rows={6} /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} rows={6} />;
   }
   const { key, backups, settings } = data;
   const [state, tone] = BACKUPS[backups.standing];

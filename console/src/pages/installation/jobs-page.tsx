@@ -3,11 +3,11 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { jobsQuery } from '../../api/fleet';
+import { Known } from '../../ui/known';
 import { grouped } from '../../ui/format';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
-import { Empty, Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page, Section } from '../../ui/page';
 import { State, type Tone } from '../../ui/state';
 import { Age, formatDuration } from '../../ui/time';
 
@@ -47,8 +47,9 @@ export function JobsPage() {
       back={<Link to="/platform/installation">Platform</Link>}
       lead="The workers’ BullMQ queues and periodic jobs"
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined ? error === null && <Loading rows={6} /> : <Jobs {...data} />}
+      <Known of={{ data, error, refetch }} rows={6}>
+        {(known) => <Jobs {...known} />}
+      </Known>
     </Page>
   );
 }

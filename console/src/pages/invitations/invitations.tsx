@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { api, unwrap, type Schemas } from '../../api/client';
 import { invitationsQuery } from '../../api/invitations';
 import { useRefusals } from '../../api/permissions';
+import { ReadState } from '../../ui/known';
 import { RequestButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ShownOnce } from '../../ui/forms/shown-once';
@@ -58,7 +59,8 @@ export function RevokeInvitation(path: { tenant: string; invitation: string }) {
 
 export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFirstAdmin?: boolean }) {
   const [created, setCreated] = useState<Created>();
-  const hasIssuer = (useIssuers(tenant) ?? []).length > 0;
+  const issuers = useIssuers(tenant);
+  const hasIssuer = issuers.data?.[0] !== undefined;
   return (
     <>
       <ConfirmButton<
@@ -68,6 +70,7 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
         text={isFirstAdmin ? 'Invite the first admin' : 'Invite'}
         refused={useRefusals(tenant)('invitation', 'create')}
         title="New invitation"
+        instead={issuers.data === undefined ? <ReadState of={issuers} /> : undefined}
         label="Create link"
         initial={{
           name: '',

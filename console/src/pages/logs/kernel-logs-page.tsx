@@ -2,10 +2,10 @@ import { Button } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { kernelLogQuery, kernelLogsQuery, type LoggedMachine } from '../../api/fleet';
+import { ReadState } from '../../ui/known';
 import { ClusterLink } from '../../ui/cluster-link';
 import { DataTable, type Column } from '../../ui/lists/data-table';
-import { Empty, Loading, Page } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page } from '../../ui/page';
 import { Age } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import classes from './logs.module.css';
@@ -76,8 +76,7 @@ function KernelLog({ machine }: { machine: string }) {
         </Button>
       }
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined && error === null && <Loading rows={8} />}
+      <ReadState of={{ data, error, refetch }} rows={8} />
       {data?.text === '' && <Empty title="No log lines" />}
       {data !== undefined && data.text !== '' && (
         <div role="log" aria-live="off" aria-label="Kernel log" tabIndex={0} className={classes.log}>

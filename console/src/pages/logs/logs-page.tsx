@@ -4,9 +4,9 @@ import { useState } from 'react';
 import { useParams, Link } from 'react-router';
 import { logsQuery } from '../../api/monitoring';
 import { useRefusals } from '../../api/permissions';
+import { ReadState } from '../../ui/known';
 import { Notice } from '../../ui/notice';
-import { Empty, Loading } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty } from '../../ui/page';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
 import classes from './logs.module.css';
@@ -39,10 +39,9 @@ function Logs() {
     ...logsQuery(useCluster(), { component }),
     refetchInterval: follows && FOLLOW_MS,
   });
-  const lines =
-    data?.lines
-      .map((line, index) => ({ ...line, key: data.dropped + index }))
-      .filter(({ machine, text }) => `${machine} ${text}`.toLowerCase().includes(filter.toLowerCase())) ?? [];
+  const lines = data?.lines
+    .map((line, index) => ({ ...line, key: data.dropped + index }))
+    .filter(({ machine, text }) => `${machine} ${text}`.toLowerCase().includes(filter.toLowerCase()));
   return (
     <>
       <div className={classes.toolbar}>
@@ -60,7 +59,7 @@ function Logs() {
         />
         <Checkbox label="Follow" checked={follows} onChange={({ target }) => setFollows(target.checked)} />
       </div>
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
+      <ReadState of={{ data, error, refetch }} rows={8} />
       {data?.warnings.map((warning) => (
         <Notice key={warning} tone="warn">
           {warning}
@@ -73,11 +72,8 @@ function Logs() {
           </Link>
         </p>
       )}
-      {data === undefined ? (
-        error === null && <Loading rows={8} />
-      ) : lines.length === 0 ? (
-        <Empty title={filter === '' ? 'No log lines' : 'No lines match the filter'} />
-      ) : (
+      {lines?.length === 0 && <Empty title={filter === '' ? 'No log lines' : 'No lines match the filter'} />}
+      {data !== undefined && lines !== undefined && lines.length > 0 && (
         <div role="log" aria-live="off" aria-label={`${component} log`} tabIndex={0} className={classes.log}>
           <div>
             {lines.map(({ key, machine, text }) => (

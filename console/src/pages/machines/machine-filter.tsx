@@ -1,6 +1,6 @@
 import { NativeSelect } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { providersQuery } from '../../api/tenant';
 import { Search } from '../../ui/lists/search';
 import type { UrlState } from '../../ui/use-url-state';
@@ -31,7 +31,7 @@ export function MachineFilter({
   choose: (change: Partial<Record<Filter, string>>) => void;
 }) {
   const { data: providers } = useInfiniteQuery(providersQuery(tenant));
-  const names = rowsOf(providers).map(({ name }) => ({ value: name, label: name }));
+  const names = rowsSoFar(providers).map(({ name }) => ({ value: name, label: name }));
   const selects = [
     { field: 'free', label: 'Allocation', data: CHOICES.free },
     { field: 'contact', label: 'Status', data: CHOICES.contact },

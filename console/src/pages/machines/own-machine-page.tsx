@@ -3,11 +3,11 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link, useParams } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { ownMachinesQuery } from '../../api/tenant';
+import { ReadState } from '../../ui/known';
 import { CopyText } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
 import { bytes } from '../../ui/format';
-import { Empty, Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page, Section } from '../../ui/page';
 import { Age, LastTime } from '../../ui/time';
 import { labelsText } from './labels';
 import { MachineActions, MachineStatus } from './machine-table';
@@ -22,8 +22,7 @@ export function OwnMachinePage() {
       back={<Link to={`/t/${tenant}/machines`}>Machines</Link>}
       actions={machine && <MachineActions tenant={tenant} machine={machine} />}
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined && error === null && <Loading />}
+      <ReadState of={{ data, error, refetch }} />
       {data !== undefined && machine === undefined && (
         <Empty title="Machine not found">It may have been removed.</Empty>
       )}

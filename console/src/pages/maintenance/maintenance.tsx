@@ -2,13 +2,13 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { maintenanceQuery } from '../../api/upgrades';
+import { ReadState } from '../../ui/known';
 import { Facts } from '../../ui/facts';
 import { sentence } from '../../ui/format';
 import { refusalOf } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { Moment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { ORDERS } from './upgrade-orders';
@@ -36,7 +36,7 @@ export function Maintenance() {
   const { tenant, cluster } = useCluster();
   const { data, error, refetch } = useQuery(maintenanceQuery({ tenant, cluster }));
   if (data === undefined) {
-    return error === null ? null : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} />;
   }
   const work = plannedWork(data);
   const actions = [

@@ -2,12 +2,11 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../api/client';
 import { providerPreviewQuery, type ProviderAction } from '../../api/fleet';
+import { ReadState } from '../../ui/known';
 import { displayLabel, sentence } from '../../ui/format';
 import { useBlocking } from '../../ui/forms/use-blocking';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
-import { Loading } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { State, type Tone } from '../../ui/state';
 import { Age, TimedText } from '../../ui/time';
 import classes from './provider-preview.module.css';
@@ -35,7 +34,7 @@ export function ProviderPreview({ provider, action }: { provider: string; action
   const { data, error, refetch } = useQuery(providerPreviewQuery(provider, action));
   useBlocking(data?.refusal !== null);
   if (data === undefined) {
-    return error === null ? <Loading rows={2} /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} rows={2} />;
   }
   const { refusal, summary, warnings, room, clusters } = data;
   const losesData = clusters.some(({ outcome }) => outcome === 'restore');

@@ -11,7 +11,7 @@ export function ProviderSelect({ source, ...select }: NativeSelectProps & { sour
   const targets = useAllRows(providers)
     .filter(({ name, takesControlPlanes }) => takesControlPlanes && name !== source)
     .map(({ name }) => name);
-  return providers.isSuccess && targets.length === 0 ? (
+  return providers.isSuccess && !providers.hasNextPage && targets[0] === undefined ? (
     <Notice tone="warn">
       No other provider can take control planes now. One needs an agent that answers, and must not offer
       workers, be drained or be lost.

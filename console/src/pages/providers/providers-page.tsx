@@ -2,7 +2,7 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { TextInput } from '@mantine/core';
 import { api, type Schemas } from '../../api/client';
-import { rowsOf } from '../../api/paging';
+import { rowsOf, rowsSoFar } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { providersQuery } from '../../api/tenant';
@@ -21,7 +21,7 @@ export function ProvidersPage() {
   const providers = useInfiniteQuery({ ...providersQuery(PLATFORM), refetchInterval: 10_000 });
   const rollouts = useInfiniteQuery(fleetUpgradesQuery('providers'));
   const { data: capacity } = useQuery(capacityQuery);
-  const forWorkers = rowsOf(providers.data).filter(({ alias, loss }) => alias === null && loss === null);
+  const forWorkers = rowsSoFar(providers.data).filter(({ alias, loss }) => alias === null && loss === null);
   return (
     <Page
       title="Providers"
@@ -42,7 +42,7 @@ export function ProvidersPage() {
           }}
         />
       </Section>
-      {rowsOf(rollouts.data).length > 0 && (
+      {rollouts.data !== undefined && rowsOf(rollouts.data).length > 0 && (
         <Section title="Drains and losses">
           <RolloutTable query={rollouts} empty={null} />
         </Section>

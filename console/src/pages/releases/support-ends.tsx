@@ -1,7 +1,7 @@
 /** When the support of a minor version ends. */
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { useMay } from '../../api/permissions';
 import { releasesQuery, kubernetesReleasesQuery } from '../../api/platform';
 import type { Violation } from '../../api/problem';
@@ -30,8 +30,8 @@ interface SupportEnd {
 /** A Talos minor version has a date once the next one is released, and then the policy's grace period. */
 export function useSupportEnds({ tenant, talos, kubernetes }: Versions): readonly SupportEnd[] {
   const enabled = useMay(tenant, 'release', 'list');
-  const releases = rowsOf(useQuery({ ...releasesQuery, enabled }).data);
-  const minors = rowsOf(useQuery({ ...kubernetesReleasesQuery, enabled }).data);
+  const releases = rowsSoFar(useQuery({ ...releasesQuery, enabled }).data);
+  const minors = rowsSoFar(useQuery({ ...kubernetesReleasesQuery, enabled }).data);
   const graceDays = useQuery({ ...optionsQuery, enabled }).data?.versionPolicy.supportGraceDays;
   const [now] = useState(Date.now);
   const describe = (

@@ -1,6 +1,6 @@
 import { NativeSelect, type NativeSelectProps } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { releasesQuery, kubernetesReleasesQuery } from '../../api/platform';
 import { minorOf } from './support-ends';
 
@@ -11,7 +11,7 @@ export function useVersions(part: Part): string[] {
   const talos = useQuery({ ...releasesQuery, enabled: part === 'talos' });
   const kubernetes = useQuery({ ...kubernetesReleasesQuery, enabled: part === 'kubernetes' });
   const all =
-    part === 'talos' ? rowsOf(talos.data) : rowsOf(kubernetes.data).flatMap(({ releases }) => releases);
+    part === 'talos' ? rowsSoFar(talos.data) : rowsSoFar(kubernetes.data).flatMap(({ releases }) => releases);
   return all
     .filter(({ withdrawn }) => withdrawn === null)
     .map(({ version }) => version)

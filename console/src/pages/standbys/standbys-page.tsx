@@ -1,7 +1,7 @@
 import { SimpleGrid, NativeSelect } from '@mantine/core';
 import { useQuery, useInfiniteQuery } from '@tanstack/react-query';
 import { unwrap, api, type Schemas } from '../../api/client';
-import { useAllRows } from '../../api/paging';
+import { rowsSoFar, useAllRows } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { optionsQuery } from '../../api/templates';
@@ -30,7 +30,7 @@ export function StandbysPage() {
     queryFn: ({ signal }) => unwrap(api.GET('/api/v1/standby-pools', { signal })),
     refetchInterval: REFRESH_MS,
   });
-  const { retiring = 0, held = 0 } = pools.data ?? {};
+  const { data } = pools;
   return (
     <Page
       title="Standbys"
@@ -72,10 +72,10 @@ export function StandbysPage() {
           }}
           actions={(pool) => <EditPool pool={pool} />}
         />
-        {retiring > 0 && <Note>Standbys being deleted: {retiring}.</Note>}
-        {held > 0 && (
+        {data !== undefined && data.retiring > 0 && <Note>Standbys being deleted: {data.retiring}.</Note>}
+        {data !== undefined && data.held > 0 && (
           <Note>
-            Standbys on hold after a restore: {held}. See <code>quorate-admin platform clusters</code>.
+            Standbys on hold after a restore: {data.held}. See <code>quorate-admin platform clusters</code>.
           </Note>
         )}
       </Section>
@@ -84,7 +84,7 @@ export function StandbysPage() {
 }
 
 function EditPool({ pool }: { pool?: Pool }) {
-  const sizes = useQuery(optionsQuery).data?.sizes.map(({ name }) => name) ?? [];
+  const sizes = rowsSoFar(useQuery(optionsQuery).data?.sizes).map(({ name }) => name);
   // A pool names its provider by the alias, as a template does.
   const providers = useAllRows(useInfiniteQuery(providersQuery(PLATFORM))).flatMap(({ name, alias }) =>
     alias === null ? [] : { value: alias, label: `${name} (${alias})` },

@@ -4,7 +4,7 @@ import { useSearchParams } from 'react-router';
 import { TextInput, Button, MultiSelect } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { unwrap, api } from '../../api/client';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { enterSupport, type SupportSession, endSupport } from '../../api/support';
 import { supportSessionsQuery } from '../../api/tenant';
@@ -26,7 +26,7 @@ export function OpenSession({ tenant }: { tenant: string }) {
   const refused = useRefusals(tenant)('support-session', 'open');
   const initial = { reason: '', clusters: useSearchParams()[0].getAll('cluster') };
 
-  const names = rowsOf(useTenantClusters(tenant).data).map(({ name }) => name);
+  const names = rowsSoFar(useTenantClusters(tenant).data).map(({ name }) => name);
   const { field, submit, isPending, error } = useRequestForm(initial, async (body) => {
     enterSupport(tenant, (await unwrap(api.POST(SESSIONS, { params: { path: { tenant } }, body }))).id);
   });

@@ -4,10 +4,11 @@ import { useParams } from 'react-router';
 import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { consentQuery, supportSessionsQuery } from '../../api/tenant';
+import { derived } from '../../ui/known';
+import { Listing } from '../../ui/lists/listing';
 import { RequestButton } from '../../ui/forms/action-button';
 import { PlainTable } from '../../ui/lists/plain-table';
-import { Empty, Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page, Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age, Moment, useEachMinute } from '../../ui/time';
 import { isOpen } from './is-open';
@@ -17,32 +18,25 @@ const PATH = '/api/v1/tenants/{tenant}';
 
 export function SupportPage() {
   const { tenant = '' } = useParams();
-  const { data, error, refetch } = useQuery(supportSessionsQuery(tenant));
+  const sessions = useQuery(supportSessionsQuery(tenant));
   useEachMinute();
-  const open = (data?.items ?? []).filter(isOpen);
-  const over = (data?.items ?? []).filter((session) => !isOpen(session));
+  const only = (isWanted: (session: Schemas['SupportSession']) => boolean) =>
+    derived(sessions, ({ items }) => ({ items: items.filter(isWanted) }));
   return (
     <Page
       title="Support access"
       lead="Platform operators need a time-limited support session to access your clusters. Their reason and actions are recorded in your audit log."
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
       <Section title="Active sessions">
-        {data === undefined ? (
-          error === null && <Loading rows={2} />
-        ) : open.length === 0 ? (
-          <p className={list.line}>No active sessions</p>
-        ) : (
-          <Sessions tenant={tenant} sessions={open} />
-        )}
+        <Listing query={only(isOpen)} empty={<p className={list.line}>No active sessions</p>}>
+          {(open) => <Sessions tenant={tenant} sessions={open} />}
+        </Listing>
       </Section>
       <Consent tenant={tenant} />
       <Section title="Past sessions">
-        {over.length === 0 ? (
-          <Empty title="No past sessions" />
-        ) : (
-          <Sessions tenant={tenant} sessions={over} />
-        )}
+        <Listing query={only((session) => !isOpen(session))} empty={<Empty title="No past sessions" />}>
+          {(over) => <Sessions tenant={tenant} sessions={over} />}
+        </Listing>
       </Section>
     </Page>
   );

@@ -4,6 +4,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { backupsQuery, type Backup, type Origin } from '../../api/backups';
 import { rowsOf } from '../../api/paging';
+import { ReadState } from '../../ui/known';
 import { useMoment } from '../../ui/time';
 import { readField, writeField, type Place } from './template-text';
 
@@ -33,9 +34,12 @@ export function BackupField({
   error: string | undefined;
 }) {
   const list = useInfiniteQuery(backupsQuery(tenant));
-  const backups = rowsOf(list.data).filter(({ broken }) => broken === null);
+  const backups = list.data && rowsOf(list.data).filter(({ broken }) => broken === null);
+  if (backups === undefined) {
+    return <ReadState of={list} rows={1} />;
+  }
   const chosen = backups.find(({ id }) => id === readField(text, BACKUP));
-  if (list.isSuccess && backups.length === 0) {
+  if (backups.length === 0) {
     return (
       <p>
         No backups to restore yet. Control planes are backed up by default. You can also select “Back up now”

@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
 import { ORIGIN, type Origin } from '../../api/backups';
 import type { Schemas } from '../../api/client';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { useMay, useRefusals } from '../../api/permissions';
 import type { Violation } from '../../api/problem';
 import { optionsQuery, type Draft, classesQuery } from '../../api/templates';
@@ -119,7 +119,7 @@ function CreateWithDefaults({ tenant }: { tenant: string }) {
     <CreateCluster
       tenant={tenant}
       options={options}
-      workerClass={defaultClassOf(rowsOf(machineClasses.data))}
+      workerClass={defaultClassOf(rowsSoFar(machineClasses.data))}
     />
   ) : (
     <Page title="New cluster" back={<Back tenant={tenant} />}>

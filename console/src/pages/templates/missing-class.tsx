@@ -13,9 +13,12 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import classes from './template.module.css';
 
 export function MissingClass({ tenant, name }: { tenant: string; name: string }) {
-  const providers = rowsOf(useInfiniteQuery(providersQuery(tenant)).data).map((one) => one.name);
+  const { data } = useInfiniteQuery(providersQuery(tenant));
+  const providers = data && rowsOf(data).map((one) => one.name);
   // Without a provider the tenant cannot create the class, and the template's error names the classes that it can use.
-  return providers.length === 0 ? null : <NewClass tenant={tenant} name={name} providers={providers} />;
+  return providers === undefined || providers.length === 0 ? null : (
+    <NewClass tenant={tenant} name={name} providers={providers} />
+  );
 }
 
 function NewClass({

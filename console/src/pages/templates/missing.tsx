@@ -6,6 +6,7 @@ import { rowsOf } from '../../api/paging';
 import { missingOf } from '../../api/problem';
 import { optionsQuery, type Draft } from '../../api/templates';
 import { ownMachinesQuery } from '../../api/tenant';
+import { derived, Known } from '../../ui/known';
 import { Notice } from '../../ui/notice';
 import { matchFiles } from './match-files';
 import { MissingClass } from './missing-class';
@@ -107,34 +108,38 @@ function MissingMachines({
   isNamed: (id: string) => boolean;
   replace: (id: string, by: string) => void;
 }) {
-  const { data } = useInfiniteQuery(ownMachinesQuery(tenant, { free: 'true' }));
+  const machines = useInfiniteQuery(ownMachinesQuery(tenant, { free: 'true' }));
   const { data: options } = useQuery(optionsQuery);
-  const free = rowsOf(data).filter(({ id }) => !isNamed(id));
+  const available = derived(machines, (data) => rowsOf(data).filter(({ id }) => !isNamed(id)));
   return (
     <Notice tone="warn">
       <strong>Some machines are not available</strong>
       <p>The cluster will wait for them, or you can select other machines.</p>
-      {free.length === 0 ? (
-        <p>
-          No machines are available. They appear here when your provider discovers them
-          {options?.machineJoining === true && ', or when they join with a token'}.
-        </p>
-      ) : (
-        <div className={classes.pair}>
-          {ids.map((id) => (
-            <NativeSelect
-              key={id}
-              label={`Replacement for ${id}`}
-              value=""
-              onChange={(event) => replace(id, event.currentTarget.value)}
-              data={[
-                { value: '', label: 'Wait for this machine' },
-                ...free.map((machine) => ({ value: machine.id, label: machine.hostname ?? machine.id })),
-              ]}
-            />
-          ))}
-        </div>
-      )}
+      <Known of={available} rows={1}>
+        {(free) =>
+          free.length === 0 ? (
+            <p>
+              No machines are available. They appear here when your provider discovers them
+              {options?.machineJoining === true && ', or when they join with a token'}.
+            </p>
+          ) : (
+            <div className={classes.pair}>
+              {ids.map((id) => (
+                <NativeSelect
+                  key={id}
+                  label={`Replacement for ${id}`}
+                  value=""
+                  onChange={(event) => replace(id, event.currentTarget.value)}
+                  data={[
+                    { value: '', label: 'Wait for this machine' },
+                    ...free.map((machine) => ({ value: machine.id, label: machine.hostname ?? machine.id })),
+                  ]}
+                />
+              ))}
+            </div>
+          )
+        }
+      </Known>
     </Notice>
   );
 }

@@ -1,6 +1,7 @@
 /** Form for common template fields. The rest are edited as YAML. */
 import { NativeSelect, Radio, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { rowsSoFar } from '../../api/paging';
 import type { Schemas } from '../../api/client';
 import type { Violation } from '../../api/problem';
 import { optionsQuery } from '../../api/templates';
@@ -151,7 +152,7 @@ export function ControlPlaneFields({ tenant, text, setText, violations }: FormPr
   if (hasField(text, MANAGED)) {
     return (
       <Sizes
-        sizes={options?.sizes ?? []}
+        sizes={rowsSoFar(options?.sizes)}
         value={readField(text, SIZE) ?? ''}
         choose={(size) => setText(writeField(text, SIZE, size))}
         error={fault('ControlPlane.managed')}
@@ -198,7 +199,7 @@ function Sizes({
   choose,
   error,
 }: {
-  sizes: Schemas['Options']['sizes'];
+  sizes: Readonly<Schemas['Options']['sizes']>;
   value: string;
   choose: (value: string) => void;
   error: string | undefined;

@@ -2,7 +2,7 @@
 import { Button, TagsInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { ChangeEvent } from 'react';
-import { rowsOf } from '../../api/paging';
+import { rowsSoFar } from '../../api/paging';
 import { useMay } from '../../api/permissions';
 import { classesQuery } from '../../api/templates';
 import { PoolSizeFields, type PoolSize } from '../clusters/machines/pool-size';
@@ -36,7 +36,7 @@ export function WorkerFields(props: FieldsProps) {
   const { tenant, text, setText } = props;
   const { data } = useQuery({ ...classesQuery(tenant), enabled: useMay(tenant, 'machine-class', 'list') });
   const hint = useClassHint();
-  const first = defaultClassOf(rowsOf(data))?.name;
+  const first = defaultClassOf(rowsSoFar(data))?.name;
   const names = poolNames(text);
   const unused =
     ['workers', ...names.map((_, index) => `workers-${index + 2}`)].find((name) => !names.includes(name)) ??
@@ -172,7 +172,7 @@ export function ClassField({
   return chosen === undefined ? null : (
     <ClassSelect
       label="Machine class"
-      classes={data?.items ?? []}
+      classes={rowsSoFar(data)}
       value={chosen}
       onChange={({ target }) => setText(writeField(text, place, target.value))}
       error={error}

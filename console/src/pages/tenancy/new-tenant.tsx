@@ -2,6 +2,7 @@ import { NativeSelect, SimpleGrid, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useNavigate } from 'react-router';
+import { rowsSoFar } from '../../api/paging';
 import { api, unwrap, type Schemas } from '../../api/client';
 import { quotaDefaultsQuery } from '../../api/fleet';
 import { useMay, useRefusals } from '../../api/permissions';
@@ -18,7 +19,7 @@ import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 export function NewTenant() {
   const navigate = useNavigate();
   const [created, setCreated] = useState<Schemas['CreatedTenant']>();
-  const issuers = useIssuers('') ?? [];
+  const issuers = rowsSoFar(useIssuers('').data);
   const refused = useRefusals(PLATFORM)('tenant', 'create');
   const { data: defaults, error } = useQuery({
     ...quotaDefaultsQuery,
@@ -80,7 +81,7 @@ export function NewTenant() {
               />
               <TextInput label="Display name" description="Defaults to the name." {...field('displayName')} />
             </SimpleGrid>
-            {issuers.length > 0 && (
+            {issuers[0] !== undefined && (
               <SimpleGrid cols={{ base: 1, xs: 2 }}>
                 <NativeSelect label="Identity provider" data={issuers} {...field('issuer')} />
                 <TextInput label="Group of its admins" placeholder="None" {...field('members')} />

@@ -1,18 +1,19 @@
 /** Upgrade progress per machine. */
 import { useQuery } from '@tanstack/react-query';
 import { machinesQuery } from '../../api/cluster';
-import { PlainTable } from '../../ui/lists/plain-table';
+import { ListTable } from '../../ui/lists/listing';
 import { State } from '../../ui/state';
 import { useCluster } from '../clusters/cluster-context';
 import { toneOfMachine } from '../clusters/machines/machine-tone';
 
 export function Rollout() {
   const context = useCluster();
-  const { data } = useQuery(machinesQuery(context));
+  const query = useQuery(machinesQuery(context));
   const { found } = context;
-  return data === undefined ? null : (
-    <PlainTable
-      rows={data.items}
+  return (
+    <ListTable
+      query={query}
+      empty={null}
       idOf={({ id }) => id}
       cells={{
         Machine: ({ name }) => name,

@@ -3,10 +3,11 @@ import { Radio } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../api/client';
 import { upgradesQuery, type UpgradeTarget } from '../../api/upgrades';
+import { ReadState } from '../../ui/known';
 import { Fold } from '../../ui/fold';
 import { counted } from '../../ui/format';
-import { Loading, Section } from '../../ui/page';
-import { HidesTemplate, ProblemNotice } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
+import { HidesTemplate } from '../../ui/problem-notice';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
 import { groupByRefusal, offersOf, refusalKey, type Target } from './arrange-targets';
@@ -19,7 +20,7 @@ export function UpgradeChoice({ isUnderWay }: { isUnderWay: boolean }) {
   const { data, error, refetch } = useQuery(upgradesQuery(context));
   const [{ talos, kubernetes }, choose] = useUrlState(['talos', 'kubernetes'] as const);
   if (data === undefined) {
-    return error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} />;
   }
   const request: UpgradeTarget = {
     ...(talos !== undefined && { talosVersion: talos }),

@@ -4,14 +4,15 @@ import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { consentTo } from '../../api/templates';
 import { upgradePlanQuery, type UpgradeTarget } from '../../api/upgrades';
+import { ReadState } from '../../ui/known';
 import { Command } from '../../ui/copy';
 import { Fold } from '../../ui/fold';
 import { counted, displayLabel } from '../../ui/format';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Consequences } from '../../ui/forms/consequences';
 import { Notice } from '../../ui/notice';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice, Violations } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
+import { Violations } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
 import { useCluster } from '../clusters/cluster-context';
 import { UndoNotice } from '../templates/undo-notice';
@@ -34,7 +35,7 @@ export function UpgradePlan({ request, isReturn, done }: PlanProps) {
     placeholderData: keepPreviousData,
   });
   if (plan.data === undefined) {
-    return plan.error === null ? <Loading /> : <ProblemNotice error={plan.error} retry={plan.refetch} />;
+    return <ReadState of={plan} />;
   }
   const { refusal, violations, warnings, checks, machines, consequences, effects } = plan.data;
   const start = () =>

@@ -1,10 +1,11 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import { rowsSoFar } from '../../api/paging';
 import { operationsQuery } from '../../api/cluster';
 import { upgradeRunQuery } from '../../api/upgrades';
+import { ReadState } from '../../ui/known';
 import { Notice } from '../../ui/notice';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
 import { State, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
 import { nameOfOperation, type NamedOperation } from '../../ui/format';
@@ -36,11 +37,11 @@ export function UpgradesPage() {
   const [asked, ask] = useState<Hold>();
   const run = useQuery(upgradeRunQuery(context));
   const operations = useQuery(operationsQuery(context.tenant, { cluster: context.cluster }));
-  const running = (operations.data?.items ?? []).filter(
+  const running = rowsSoFar(operations.data).filter(
     ({ kind, finishedAt }) => kind.startsWith('upgrade') && finishedAt === null,
   );
   if (run.data === undefined) {
-    return run.error === null ? <Loading /> : <ProblemNotice error={run.error} retry={run.refetch} />;
+    return <ReadState of={run} />;
   }
   const { state, hold, conditions } = run.data;
   const openWork = conditions
@@ -65,7 +66,7 @@ export function UpgradesPage() {
             {[...new Set(openWork)].map((text) => (
               <p key={text}>{text}</p>
             ))}
-            <UpgradeActions isPaused={state === 'Paused'} isRunning={running.length > 0} ask={ask} />
+            <UpgradeActions isPaused={state === 'Paused'} isRunning={running[0] !== undefined} ask={ask} />
           </div>
           <Rollout />
         </Section>

@@ -23,7 +23,7 @@ export function UsagePage() {
   const { clusterLabels } = state;
   const request = { from, to, ...(clusterLabels !== undefined && { clusterLabels }) };
   const query = useQuery(usageQuery(tenant, request));
-  const workers = query.data?.workers ?? [];
+  const workers = query.data?.workers;
   const csv = `/api/v1/${isFleet ? 'fleet' : `tenants/${tenant}`}/usage:export?${new URLSearchParams(request).toString()}`;
   const ofTenant = isFleet && { Tenant: (row: { tenant: string }) => row.tenant };
   return (
@@ -91,7 +91,7 @@ export function UsagePage() {
           }}
         />
       </Section>
-      {workers.length > 0 && (
+      {workers !== undefined && workers.length > 0 && (
         <Section
           title="Workers of offered classes"
           aside={

@@ -1,15 +1,11 @@
 import type { ReactNode } from 'react';
 import { Button } from '@mantine/core';
 import { type ListData, rowsOf } from '../../api/paging';
-import { Loading } from '../page';
-import { ProblemNotice } from '../problem-notice';
+import { derived, Known, type Read } from '../known';
 import { type PlainTableProps, PlainTable } from './plain-table';
 
 /** The common result type of `useQuery` and `useInfiniteQuery`. */
-export interface ListQuery<T> {
-  readonly data: ListData<T> | undefined;
-  readonly error: Error | null;
-  readonly refetch: () => unknown;
+export interface ListQuery<T> extends Read<ListData<T>> {
   readonly hasNextPage?: boolean;
   readonly isFetching?: boolean;
   readonly isFetchingNextPage?: boolean;
@@ -26,12 +22,10 @@ interface ListingProps<T> {
 
 /** Renders a list's loading, error, empty and paginated states. */
 export function Listing<T>({ query, empty, more = 'Load more', children }: ListingProps<T>) {
-  const { data, error, refetch, hasNextPage, isFetchingNextPage = false, fetchNextPage } = query;
-  const rows = rowsOf(data);
+  const { hasNextPage, isFetchingNextPage = false, fetchNextPage } = query;
   return (
     <>
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {data === undefined ? error === null && <Loading /> : rows.length === 0 ? empty : children(rows)}
+      <Known of={derived(query, rowsOf)}>{(rows) => (rows.length === 0 ? empty : children(rows))}</Known>
       {hasNextPage === true && more !== null && (
         <Button
           variant="subtle"

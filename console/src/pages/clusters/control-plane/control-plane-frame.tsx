@@ -6,10 +6,10 @@ import { controlPlaneQuery, type ControlPlane } from '../../../api/control-plane
 import { useOffered } from '../../../api/permissions';
 import { PLATFORM } from '../../../api/platform';
 import { asProblem } from '../../../api/problem';
+import { ReadState } from '../../../ui/known';
 import { supportPath } from '../../../ui/cluster-link';
 import { Notice } from '../../../ui/notice';
-import { Empty, Loading, Page } from '../../../ui/page';
-import { ProblemNotice } from '../../../ui/problem-notice';
+import { Empty, Page } from '../../../ui/page';
 import { Age } from '../../../ui/time';
 import { WaitingRestore } from '../../backups/waiting-restore';
 import { BundleButton } from '../../support-bundles/bundle-button';
@@ -79,8 +79,7 @@ export function ControlPlaneFrame() {
         )
       }
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {plane === undefined && error === null && <Loading rows={8} />}
+      <ReadState of={{ data: plane, error, refetch }} rows={8} />
       {plane && plane.cluster.verdict.status !== 'available' && (
         <VerdictBanner verdict={plane.cluster.verdict} reader="operator" />
       )}

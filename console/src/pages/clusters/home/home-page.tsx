@@ -6,10 +6,10 @@ import { Link, useParams } from 'react-router';
 import { operationsQuery, type Operation } from '../../../api/cluster';
 import { clusterListParams, clustersQuery, clusterSummaryQuery } from '../../../api/clusters';
 import { eventsQuery, stuckQuery } from '../../../api/tenant';
+import { derived, ReadState, together, type Read } from '../../../ui/known';
 import { HealthBar } from '../../../ui/health-bar';
 import { NewCluster } from '../new-cluster';
-import { Empty, Loading, Page, Section } from '../../../ui/page';
-import { ProblemNotice } from '../../../ui/problem-notice';
+import { Empty, Page, Section } from '../../../ui/page';
 import { Glyph } from '../../../ui/state';
 import { Age, TimedText } from '../../../ui/time';
 import { nameOfOperation, displayLabel } from '../../../ui/format';
@@ -23,8 +23,7 @@ export function HomePage() {
   const { data: summary, error, refetch } = useQuery(clusterSummaryQuery(tenant));
   return (
     <Page title="Home" tab={tenant} actions={<NewCluster tenant={tenant} />}>
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
-      {summary === undefined && error === null && <Loading />}
+      <ReadState of={{ data: summary, error, refetch }} />
       {summary?.total === 0 && (
         <Empty title="No clusters yet" command="quorate cluster create NAME --recommended --wait">
           Select New cluster, then choose a name, a size and the number of workers.
@@ -47,19 +46,21 @@ export function HomePage() {
 const SHOWN = 6;
 const UNHEALTHY = 'unavailable,unknown,at-risk,restoring';
 
-/** Undefined while it loads. */
-function useAttention(tenant: string): AttentionRow[] | undefined {
+function useAttention(tenant: string): Read<AttentionRow[]> {
   const unhealthy = useInfiniteQuery(clustersQuery(tenant, { verdict: UNHEALTHY }));
   const listed = useInfiniteQuery(clustersQuery(tenant, clusterListParams({})));
   const stuck = useQuery(stuckQuery(tenant));
-  const clusters = [unhealthy, listed].flatMap(({ data }) => data?.pages[0]?.items ?? []);
-  return unhealthy.isPending || stuck.isPending
-    ? undefined
-    : attentionRows(clusters, stuck.data?.items ?? []);
+  return derived(together(unhealthy, listed, stuck), ([worst, first, { items }]) =>
+    attentionRows(
+      [worst, first].flatMap(({ pages }) => pages[0]?.items ?? []),
+      items,
+    ),
+  );
 }
 
 function Attention({ tenant }: { tenant: string }) {
-  const rows = useAttention(tenant);
+  const attention = useAttention(tenant);
+  const rows = attention.data;
   const [showsAll, setShowsAll] = useState(false);
   return (
     <Section
@@ -74,9 +75,8 @@ function Attention({ tenant }: { tenant: string }) {
         )
       }
     >
-      {rows === undefined ? (
-        <Loading rows={2} />
-      ) : rows.length === 0 ? (
+      <ReadState of={attention} rows={2} />
+      {rows === undefined ? null : rows.length === 0 ? (
         <p className={classes.line}>
           <Glyph tone="ok" /> No clusters need attention
         </p>
@@ -109,8 +109,8 @@ function Attention({ tenant }: { tenant: string }) {
 
 function Running({ tenant }: { tenant: string }) {
   const { data } = useQuery(operationsQuery(tenant, { state: 'Running' }));
-  const running = (data?.items ?? []).filter(({ finishedAt }) => finishedAt === null);
-  return running.length === 0 ? null : (
+  const running = data?.items.filter(({ finishedAt }) => finishedAt === null);
+  return running === undefined || running.length === 0 ? null : (
     <Section title="Running operations">
       <ul className={classes.list}>
         {running.map((operation) => (
@@ -153,13 +153,13 @@ const CONTROL_PLANE_DETAILS: readonly string[] = [
 
 function Recent({ tenant }: { tenant: string }) {
   const { data } = useQuery(eventsQuery(tenant));
-  const listed = new Set<string | null>(useAttention(tenant)?.map(({ cluster }) => cluster));
+  const listed = new Set<string | null>(useAttention(tenant).data?.map(({ cluster }) => cluster));
   // Routine events belong to a cluster's timeline, as do those of a problem that is listed above.
-  const warnings = (data?.items ?? [])
+  const warnings = data?.items
     .filter(({ type, reason }) => type === 'Warning' && !CONTROL_PLANE_DETAILS.includes(reason))
     .filter(({ cluster }) => !listed.has(cluster))
     .slice(0, SHOWN);
-  return warnings.length === 0 ? null : (
+  return warnings === undefined || warnings.length === 0 ? null : (
     <Section title="Recent warnings">
       <ul className={classes.list}>
         {warnings.map(({ id, cluster, reason, message, lastAt }) => (

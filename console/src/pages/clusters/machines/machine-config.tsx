@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../../api/client';
 import { machineConfigsQuery } from '../../../api/cluster';
+import { Known } from '../../../ui/known';
 import { displayLabel } from '../../../ui/format';
 import { State, type Tone } from '../../../ui/state';
 import { useCluster } from '../cluster-context';
@@ -21,6 +22,12 @@ export const useMachineConfig = (name: string): MachineConfig | undefined =>
   useQuery(machineConfigsQuery(useCluster())).data?.machines.find((one) => one.name === name);
 
 export function ConfigState({ machine }: { machine: string }) {
-  const config = useMachineConfig(machine)?.config;
-  return config === undefined ? '–' : <State state={displayLabel(config)} tone={TONES[config]} />;
+  return (
+    <Known inline of={useQuery(machineConfigsQuery(useCluster()))}>
+      {({ machines }) => {
+        const config = machines.find(({ name }) => name === machine)?.config;
+        return config === undefined ? '–' : <State state={displayLabel(config)} tone={TONES[config]} />;
+      }}
+    </Known>
+  );
 }

@@ -4,12 +4,12 @@ import { Link, useParams } from 'react-router';
 import { machinesQuery, type ClusterMachine } from '../../../api/cluster';
 import { useMay } from '../../../api/permissions';
 import { classesQuery } from '../../../api/templates';
+import { ReadState } from '../../../ui/known';
 import { Command, CopyText } from '../../../ui/copy';
 import { Facts } from '../../../ui/facts';
 import { describeImage, displayLabel, shapeText } from '../../../ui/format';
 import { Notice } from '../../../ui/notice';
-import { Empty, Loading, Section } from '../../../ui/page';
-import { ProblemNotice } from '../../../ui/problem-notice';
+import { Empty, Section } from '../../../ui/page';
 import { State } from '../../../ui/state';
 import { Age } from '../../../ui/time';
 import { useCluster } from '../cluster-context';
@@ -26,7 +26,7 @@ export function MachinePage() {
   const { data, error, refetch } = useQuery(machinesQuery(context));
   const machine = data?.items.find((one) => one.name === name);
   if (data === undefined) {
-    return error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} />;
   }
   return machine === undefined ? (
     <Empty

@@ -3,12 +3,13 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { TextInput } from '@mantine/core';
 import { api } from '../../../api/client';
-import { rowsOf } from '../../../api/paging';
+import { rowsSoFar } from '../../../api/paging';
 import { useMay, useOptimisticRefusals } from '../../../api/permissions';
 import { classesQuery, consentTo, type Preview } from '../../../api/templates';
+import { ReadState } from '../../../ui/known';
 import { ActionButton } from '../../../ui/forms/action-button';
 import { ConfirmDialog, ConfirmButton } from '../../../ui/forms/confirm-dialog';
-import { Empty, Loading } from '../../../ui/page';
+import { Empty } from '../../../ui/page';
 import { ClassSelect, useClassHint, defaultClassOf } from '../../machines/machine-classes';
 import { EditPool } from '../../templates/settings/edit-pool';
 import { UndoNotice } from '../../templates/undo-notice';
@@ -47,7 +48,8 @@ function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () =
   const { tenant, cluster, found } = useCluster();
   // A token for single clusters cannot list the classes, but can name one.
   const mayList = useMay(tenant, 'machine-class', 'list');
-  const { data, isLoading } = useQuery({ ...classesQuery(tenant), enabled: mayList, staleTime: 0 });
+  const classes = useQuery({ ...classesQuery(tenant), enabled: mayList, staleTime: 0 });
+  const { data } = classes;
   const hint = useClassHint();
   const name = taken.includes('workers') ? `workers-${taken.length + 1}` : 'workers';
   const none =
@@ -60,8 +62,8 @@ function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () =
     <ConfirmDialog
       title="Add workers"
       label="Add"
-      initial={{ name, machineClass: defaultClassOf(rowsOf(data))?.name ?? '', ...initialSize(2) }}
-      instead={isLoading ? <Loading rows={3} /> : none}
+      initial={{ name, machineClass: defaultClassOf(rowsSoFar(data))?.name ?? '', ...initialSize(2) }}
+      instead={mayList && data === undefined ? <ReadState of={classes} rows={3} /> : none}
       act={({ values: { isAutoscaled, size, min, max, ...pool } }) =>
         api.POST(`${PATH}:add-pool`, {
           params: { path: { tenant, cluster } },

@@ -2,10 +2,9 @@ import { useIsMutating, useQuery } from '@tanstack/react-query';
 import { useId, useLayoutEffect } from 'react';
 import { unwrap } from '../../../api/client';
 import type { Preview } from '../../../api/templates';
+import { ReadState } from '../../../ui/known';
 import { Consequences } from '../../../ui/forms/consequences';
 import { useBlocking } from '../../../ui/forms/use-blocking';
-import { Loading } from '../../../ui/page';
-import { ProblemNotice } from '../../../ui/problem-notice';
 import { useCluster } from '../cluster-context';
 
 export interface ChangeQuery {
@@ -40,7 +39,7 @@ export function PoolPreview({ input, send, onShown }: PoolPreviewProps) {
     return () => onShown(undefined);
   }, [data, onShown]);
   if (data === undefined) {
-    return error === null ? <Loading rows={1} /> : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} rows={1} />;
   }
   return <Consequences consequences={data.consequences} />;
 }

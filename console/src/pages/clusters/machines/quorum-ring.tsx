@@ -2,7 +2,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { machinesQuery, type ClusterMachine, type ClusterRef } from '../../../api/cluster';
 import type { Schemas } from '../../../api/client';
-import { Empty, Loading, Section } from '../../../ui/page';
+import { Known } from '../../../ui/known';
+import { Empty, Section } from '../../../ui/page';
 import { State, Tag, type Tone } from '../../../ui/state';
 import { useSpanSince } from '../../../ui/time';
 import { displayLabel } from '../../../ui/format';
@@ -24,15 +25,34 @@ export function QuorumRing({
   conditions,
   ...ref
 }: ClusterRef & { conditions: readonly Schemas['Condition'][] }) {
-  const { data, isPending } = useQuery(machinesQuery(ref));
-  const members = data?.items.filter(({ role }) => role === 'control-plane') ?? [];
+  const query = useQuery(machinesQuery(ref));
+  return (
+    <Section title="Control plane">
+      <Known of={query}>
+        {({ items }) => (
+          <Ring
+            cluster={ref.cluster}
+            conditions={conditions}
+            members={items.filter(({ role }) => role === 'control-plane')}
+          />
+        )}
+      </Known>
+    </Section>
+  );
+}
+
+interface RingProps {
+  readonly cluster: string;
+  readonly conditions: readonly Schemas['Condition'][];
+  readonly members: readonly ClusterMachine[];
+}
+
+function Ring({ cluster, conditions, members }: RingProps) {
   const ready = members.filter((machine) => machine.ready).length;
   const etcd = conditions.find(({ type }) => type === 'EtcdHealthy');
   return (
-    <Section title="Control plane">
-      {isPending ? (
-        <Loading />
-      ) : members.length === 0 ? (
+    <>
+      {members.length === 0 ? (
         <Empty title="No machines yet">Machines appear here when provisioning starts.</Empty>
       ) : (
         <div className={classes.ring}>
@@ -68,7 +88,7 @@ export function QuorumRing({
             {members.map((machine) => (
               <li key={machine.id}>
                 <span title={machine.name}>
-                  {machine.name.replace(`${ref.cluster}-`, '')} <Leads machine={machine} />
+                  {machine.name.replace(`${cluster}-`, '')} <Leads machine={machine} />
                 </span>
                 <span>
                   <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />
@@ -81,7 +101,7 @@ export function QuorumRing({
       {etcd !== undefined && members.length > 0 && (
         <p className={`${classes.summary ?? ''} q-dim`}>etcd: {etcd.message}</p>
       )}
-    </Section>
+    </>
   );
 }
 

@@ -1,6 +1,8 @@
 /** Worker status by pool, with one icon per machine. */
 import { useQuery } from '@tanstack/react-query';
+import { rowsSoFar } from '../../../api/paging';
 import { machinesQuery, type ClusterMachine } from '../../../api/cluster';
+import { Known, ReadState } from '../../../ui/known';
 import { Empty, Section } from '../../../ui/page';
 import { Glyph, State } from '../../../ui/state';
 import { displayLabel } from '../../../ui/format';
@@ -19,9 +21,13 @@ export function Workers() {
   const context = useCluster();
   const { pools, managed, conditions } = context.found;
   const blocked = conditions.find(({ type, status }) => type === 'Autoscaling' && status === 'False');
-  const { data } = useQuery(machinesQuery(context));
+  const query = useQuery(machinesQuery(context));
+  const { data } = query;
   const dataDiskOf = useDataDisks();
-  const bySet = Map.groupBy(data?.items.filter(({ role }) => role === 'worker') ?? [], ({ set }) => set);
+  const bySet = Map.groupBy(
+    rowsSoFar(data).filter(({ role }) => role === 'worker'),
+    ({ set }) => set,
+  );
   // A pool that was removed from the template stays until its machines are gone.
   const names = [...new Set([...pools.map(({ name }) => name), ...bySet.keys()])];
   const rows = names.map((name) => ({
@@ -29,9 +35,10 @@ export function Workers() {
     pool: pools.find((one) => one.name === name),
     machines: bySet.get(name) ?? [],
   }));
-  const hasNone = bySet.size === 0 && pools.every((pool) => mostWorkers(pool) === 0);
+  const hasNone = data !== undefined && bySet.size === 0 && pools.every((pool) => mostWorkers(pool) === 0);
   return (
     <Section title="Workers" aside={<AddPool taken={names} />}>
+      {rows.length === 0 && <ReadState of={query} rows={1} />}
       {hasNone && (
         <Empty title="No workers">
           {managed
@@ -60,18 +67,25 @@ export function Workers() {
                 )}
               </>
             ),
-            Ready: ({ pool, machines }) =>
-              `${machines.filter(({ ready }) => ready).length}/${pool ? currentSize(pool, machines.length) : machines.length}`,
+            Ready: ({ pool, machines }) => (
+              <Known inline of={query}>
+                {() =>
+                  `${machines.filter(({ ready }) => ready).length}/${pool ? currentSize(pool, machines.length) : machines.length}`
+                }
+              </Known>
+            ),
             Machines: ({ machines }) =>
               machines.length === 0 ? (
-                '–'
+                data && '–'
               ) : machines.length > MAX_ICONS ? (
                 <Counts machines={machines} />
               ) : (
                 <Marks machines={machines} />
               ),
           }}
-          actions={({ pool, machines }) => pool && <PoolActions pool={pool} running={machines.length} />}
+          actions={({ pool, machines }) =>
+            pool && data && <PoolActions pool={pool} running={machines.length} />
+          }
         />
       )}
       {blocked && <p className="q-dim">Autoscaling: {blocked.message}</p>}
