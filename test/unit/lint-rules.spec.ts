@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { ROOT } from '../support/ci-tool';
 
-/** Lints the lines as a file of the domain, and returns each problem with its line. */
-function lint(lines: string[]): [string | undefined, string][] {
+/** Lints the lines as a new file, by default of the domain, and returns each problem with its line. */
+function lint(lines: string[], file = 'src/domain/new.ts'): [string | undefined, string][] {
   const { stdout } = spawnSync(
     process.execPath,
-    ['node_modules/eslint/bin/eslint.js', '--format=json', '--stdin', '--stdin-filename=src/domain/new.ts'],
+    ['node_modules/eslint/bin/eslint.js', '--format=json', '--stdin', `--stdin-filename=${file}`],
     { cwd: ROOT, input: lines.join('\n'), encoding: 'utf8' },
   );
   const [{ messages }] = JSON.parse(stdout);
@@ -53,4 +53,28 @@ test('a file with 400 lines of code, long types and the forms that resemble bann
     "type Short = 'a' | 'b';",
   ];
   expect(lint([...types, ...code, ...statements(400 - code.length)])).toEqual([]);
+});
+
+test('in the console, a default for unread data is refused, and one for a field of known data is not', () => {
+  const reads = [
+    'const { data } = useQuery(a);',
+    'const list = useInfiniteQuery(b);',
+    'const items = data?.items;',
+  ];
+  const refused = [
+    "import { useMutation } from '@tanstack/react-query';",
+    'call(data?.items.length ?? 0);',
+    'call(list.data ?? []);',
+    "call(useQuery(c).data?.state || 'Healthy');",
+    'call(items ?? []);',
+    'const { data: rows = [] } = useQuery(d);',
+    'call(rowsSoFar(data).filter(isReady).length);',
+  ];
+  const allowed = [
+    "call(data && (data.networks?.join() ?? 'All'));",
+    "call(data?.notice ?? '');",
+    'call(other?.items ?? []);',
+  ];
+  const found = lint([...reads, ...refused, ...allowed], 'console/src/pages/new.ts');
+  expect(found.map(([line]) => line)).toEqual(refused);
 });

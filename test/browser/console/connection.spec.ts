@@ -70,7 +70,7 @@ describe('the console’s connection', () => {
     await dialog.getByRole('button', { name: 'Create link' }).click();
     await dialog.getByText('The change may have taken effect').waitFor();
     await dialog.getByRole('button', { name: 'Create link' }).click();
-    await page.getByRole('dialog').getByText('/invite#').waitFor();
+    await page.getByRole('dialog').getByText('#invitation=').waitFor();
     expect(await installation.sql("SELECT FROM invitations WHERE name = 'once'")).toHaveLength(1);
   });
 
@@ -78,6 +78,7 @@ describe('the console’s connection', () => {
     const body = JSON.stringify({ name: 'hasty', role: 'viewer', method: 'token' });
     const made = await installation.api('/tenants/demo/invitations', { method: 'POST', body });
     const page = await enter();
+    await page.goto('about:blank');
     await page.goto((made.body as { url: string }).url);
     await page.getByRole('button', { name: 'Accept invitation' }).evaluate((button: { click(): void }) => {
       button.click();

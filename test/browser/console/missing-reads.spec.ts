@@ -39,7 +39,7 @@ beforeAll(async () => {
     clusters: ['shop'],
     reason: 'a past ticket',
   });
-  await asOperator(`${sessions}/${past}:end`, {});
+  await installation.api(`${sessions}/${past}`, { method: 'DELETE' });
   await asOperator(sessions, { clusters: ['shop'], reason: 'an open ticket' });
   await call('/tenants/demo/clusters/shop:pause', { reason: 'so that no upgrade begins' });
   await call('/tenants/demo/clusters/lab:pause', { reason: 'so that no upgrade begins' });

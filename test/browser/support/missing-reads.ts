@@ -2,8 +2,9 @@
 import type { Page, Route } from 'playwright-core';
 import { settle } from './pages';
 
-export const FAILED_READ = /status of 500/;
 const TITLE = 'This read was broken on purpose';
+/** The browser logs the answer, and React a failure that replaces the whole page. */
+export const FAILED_READ = new RegExp(`status of 500|${TITLE}`);
 const FAILURE = {
   status: 500,
   contentType: 'application/problem+json',
