@@ -31,7 +31,15 @@ export function endSteps(operation: EndedOperation, at: Date): OperationStep[] {
   const lacksFailure =
     operation.state === 'Failed' && operation.steps.every(({ state }) => state !== 'failed');
   const steps = lacksFailure ? withFailedStep(operation, at) : operation.steps;
-  return steps.map((step) => (step.state === 'running' ? finishStep(step, 'stopped', at) : step));
+  return steps.map((step) =>
+    step.state === 'running' ? finishStep(step, 'stopped', at) : withoutFullCountIfFailed(step),
+  );
+}
+
+/** A step can fail after all of its machines were counted. The count then says nothing about its successes. */
+function withoutFullCountIfFailed(step: OperationStep): OperationStep {
+  const { count, ...uncounted } = step;
+  return step.state === 'failed' && count?.done === count?.total ? uncounted : step;
 }
 
 const isOpen = ({ state }: OperationStep): boolean => state === 'running' || state === 'pending';

@@ -118,6 +118,35 @@ describe("with the planner's progress", () => {
     expect(steps.filter((step) => !step.endsWith('pending'))).toEqual(['secrets running 0']);
   });
 
+  test.each<[string, Key, ReturnType<typeof aCluster>]>([
+    [
+      'that is back on its last good patches',
+      'config',
+      serving().set({
+        id: 'cps',
+        name: 'control-planes',
+        replicas: 1,
+        revert: { hash: 'new', message: 'bad', at: T0, rolledBack: true },
+      }),
+    ],
+    [
+      'that runs the Talos release with which it did not come back',
+      'talos',
+      serving().marked('a', {
+        upgrade: {
+          kind: 'upgrade',
+          target: serving().build().cluster.spec.talosVersion,
+          bootId: 'earlier',
+          sentAt: T0,
+          failure: 'UpgradeTimedOut',
+        },
+      }),
+    ],
+  ])('a machine %s is no success of the %s step', (_, key, cluster) => {
+    const work = planCluster(cluster.build()).progress.find(({ name }) => name === STEP[key]);
+    expect(work?.machines).toEqual({ left: 1, total: 1 });
+  });
+
   test('a deletion destroys no machine while it wipes the control plane', () => {
     expect(stepsOf('delete', serving().with({ deleteRequestedAt: T0 }))).toEqual([
       'wipeWorkers done 0 0',
@@ -164,6 +193,16 @@ describe('an operation that has ended', () => {
     const ended = endSteps(operation, at(5));
     expect(outline(ended)).toEqual(expected);
     expect(endSteps({ ...operation, steps: ended }, at(9))).toEqual(ended);
+  });
+
+  test.each([
+    [5, undefined],
+    [2, { done: 2, total: 5 }],
+  ])('with a step that fails after %d of 5 machines has the count %j', (done, count) => {
+    const step = { name: STEP.config, state: 'running', message: '', count: { done, total: 5 } } as const;
+    const error = { code: 'CONFIG_REJECTED' };
+    const [failed] = endSteps({ kind: 'update', state: 'Failed', steps: [step], error }, T0);
+    expect([failed?.state, failed?.count]).toEqual(['failed', count]);
   });
 
   test.each(OPERATION_KINDS)('a %s that fails before its first step has a failed step', (kind) => {

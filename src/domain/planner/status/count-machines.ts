@@ -4,7 +4,7 @@ import { awaitedWorkers } from '../autoscaling/autoscaling-condition';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../model/cluster-snapshot';
 import { waitsForReboot } from '../observe/changes/waits-for-reboot';
 import { observeKubernetes } from '../observe/changes/observe-kubernetes';
-import { isUpgrading, talosVersionState } from '../observe/changes/observe-talos-versions';
+import { isUpgrading, observeRollout, talosVersionState } from '../observe/changes/observe-talos-versions';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { controlPlaneRemovals } from '../observe/etcd/control-plane-removals';
 import { isMachineReady } from '../observe/health/machine-health';
@@ -39,9 +39,11 @@ export const isUpgradingByReplacement = (snapshot: ClusterSnapshot): boolean =>
 
 export function countTalos(snapshot: ClusterSnapshot): Count {
   const isReplacing = isUpgradingByReplacement(snapshot);
+  const { failed } = observeRollout(snapshot);
   return countRollout(
     snapshot,
     (machine) =>
+      failed.includes(machine) ||
       (isReplacing && machine.role === 'control-plane') ||
       (isUpgrading(machine) && machine.upgrade?.kind === 'upgrade') ||
       talosVersionState(machine, snapshot.cluster.spec.talosVersion, machine.wantedSchematic) !== 'current',
@@ -54,15 +56,19 @@ export function countKubernetes(snapshot: ClusterSnapshot): Count {
   return countRollout(snapshot, (machine) => left.has(machine));
 }
 
+const lacksConfig: MachineTest = (machine) =>
+  machine.configHash !== machine.desiredConfigHash ||
+  machine.configChange !== undefined ||
+  waitsForReboot(machine) ||
+  isUpgrading(machine);
+
+/** A rotation goes on with a set's last good patches. */
+export const countRotation = (snapshot: ClusterSnapshot): Count => countRollout(snapshot, lacksConfig);
+
+/** The machines of a set that has reverted to its last good patches have their desired config, but not the template's. */
 export function countConfigs(snapshot: ClusterSnapshot): Count {
-  return countRollout(
-    snapshot,
-    (machine) =>
-      machine.configHash !== machine.desiredConfigHash ||
-      machine.configChange !== undefined ||
-      waitsForReboot(machine) ||
-      isUpgrading(machine),
-  );
+  const reverted = new Set(snapshot.sets.filter(({ revert }) => revert !== undefined).map(({ id }) => id));
+  return countRollout(snapshot, (machine) => reverted.has(machine.setId) || lacksConfig(machine));
 }
 
 export function countControlPlane(snapshot: ClusterSnapshot, isFinished: MachineTest): Count {

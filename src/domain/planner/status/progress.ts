@@ -17,6 +17,7 @@ import {
   countControlPlane,
   countKubernetes,
   countLeavingWorkers,
+  countRotation,
   countTalos,
   countWorkers,
   isUpgradingByReplacement,
@@ -38,7 +39,7 @@ export function progressOf(snapshot: ClusterSnapshot, conditions: Conditions): W
     progress.push(runningIf(isTrue(conditions, 'Ready'), manifests));
   }
   if (snapshot.cluster.caRotation !== undefined) {
-    progress.push({ ...workOf(STEP.rotation, conditions, CA_ROTATION), machines: countConfigs(snapshot) });
+    progress.push({ ...workOf(STEP.rotation, conditions, CA_ROTATION), machines: countRotation(snapshot) });
   }
   return progress;
 }
