@@ -95,6 +95,9 @@ export const StoredVerdict = Verdict.extend({
   /** When the status began, in ISO 8601. A fault dates from its first failed probe. */
   since: z.string().optional(),
   downtime: RecordedDowntime.optional(),
+  /** What the open alarm has announced, so that a cluster that flaps does not announce it again. */
+  wasDown: z.literal(true).optional(),
+  wasOverloaded: z.literal(true).optional(),
   openActions: z.array(OpenAction).optional(),
   /** The latest periods in which a hold withheld steps, oldest first. */
   heldPeriods: z.array(HeldPeriod).optional(),

@@ -9,6 +9,7 @@ const VERDICTS = {
   late: { status: 'at-risk', alarm: 'at-risk', failingSince: later(500) },
   doubt: { status: 'unknown', reason: 'Unconfirmed', alarm: 'unknown' },
   down: { status: 'unavailable', alarm: 'unavailable' },
+  overload: { status: 'unavailable', reason: 'Overloaded', alarm: 'unavailable' },
   reboot: { status: 'unavailable', planned: true },
   restore: { status: 'restoring' },
   new: { status: 'unknown', reason: 'Creating' },
@@ -32,7 +33,10 @@ test.each([
   ['up blip doubt down doubt down up', ['Unreachable', 'Unavailable', 'Recovered']],
   ['up reboot down restore risk up', ['Unavailable', 'Recovered']],
   ['up risk doubt risk doubt risk up', ['AtRisk', 'Recovered']],
-  ['up risk down risk down up', ['AtRisk', 'Unavailable', 'Unavailable', 'Recovered']],
+  ['up risk down risk down up', ['AtRisk', 'Unavailable', 'Recovered']],
+  ['up down risk doubt down up risk down', ['Unavailable', 'Recovered', 'AtRisk', 'Unavailable']],
+  ['up overload down overload risk overload up', ['Unavailable', 'Recovered']],
+  ['up down overload down overload', ['Unavailable', 'Unavailable']],
 ])('the verdicts %s announce %j', (names, events) => {
   expect(record(names).events).toEqual(events);
 });

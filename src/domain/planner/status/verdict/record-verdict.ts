@@ -1,4 +1,4 @@
-/** Compares a verdict with the stored one. Only an escalation is announced, and a recovery after an alarm. */
+/** Compares a verdict with the stored one. Each escalation is announced once, and a recovery after an alarm. */
 import type { Alarm } from '../../model/alarm';
 import type { StoredVerdict, Verdict } from '../../model/verdict';
 import { recordDowntime } from '../../../monitoring/recorded-downtime';
@@ -18,9 +18,6 @@ export interface RecordedVerdict {
   readonly event?: EventDraft;
 }
 
-/** `unknown` is no worse than `at-risk`: both send the same notification. */
-const SEVERITY: Readonly<Record<Alarm, number>> = { 'at-risk': 1, unknown: 1, unavailable: 2 };
-
 export function recordVerdict(
   before: StoredVerdict | undefined,
   verdict: Verdict,
@@ -30,15 +27,14 @@ export function recordVerdict(
   const alarm = openAlarm(before?.alarm, verdict);
   const since = startOf(before, verdict, now);
   const downtime = recordDowntime(before?.downtime, { isDown, isPlanned: verdict.planned === true }, now);
+  const current = { ...shown, ...(alarm && { alarm }) };
   const stored = {
-    ...shown,
-    ...(alarm && { alarm }),
+    ...current,
+    ...(alarm && { ...announcedBy(before), ...announcedBy(current) }),
     ...(since !== undefined && { since }),
     ...(downtime && { downtime }),
   };
-  // An overload is often known only after its outage was announced, and then the tenant must act.
-  const isNewOverload = verdict.reason === 'Overloaded' && before?.reason !== 'Overloaded';
-  if (!isNews(before?.alarm, alarm) && !isNewOverload) {
+  if (!isNews(before, current)) {
     return { stored };
   }
   const message = `${verdict.message} ${verdict.next}`.trim();
@@ -46,11 +42,21 @@ export function recordVerdict(
   return { stored, event: { type, reason: VERDICT_EVENTS[alarm ?? 'available'], message } };
 }
 
-function isNews(before: Alarm | undefined, after: Alarm | undefined): boolean {
-  if (before === undefined || after === undefined) {
-    return before !== after;
+function announcedBy(verdict: StoredVerdict | undefined): Pick<StoredVerdict, 'wasDown' | 'wasOverloaded'> {
+  const { wasDown, wasOverloaded, alarm, reason } = verdict ?? {};
+  return {
+    ...((wasDown === true || alarm === 'unavailable') && { wasDown: true }),
+    ...((wasOverloaded === true || reason === 'Overloaded') && { wasOverloaded: true }),
+  };
+}
+
+/** An overload is often known only after its outage was announced, and then the tenant must act. */
+function isNews(before: StoredVerdict | undefined, after: StoredVerdict): boolean {
+  if (before?.alarm === undefined || after.alarm === undefined) {
+    return before?.alarm !== after.alarm;
   }
-  return SEVERITY[after] > SEVERITY[before];
+  const { wasDown = false, wasOverloaded = false } = announcedBy(before);
+  return (after.alarm === 'unavailable' && !wasDown) || (after.reason === 'Overloaded' && !wasOverloaded);
 }
 
 const isSilent = ({ status, reason }: Verdict): boolean =>
