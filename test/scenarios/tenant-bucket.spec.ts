@@ -1,5 +1,6 @@
 /** Tests backups in a tenant's own bucket: which go there, for how long, and that a hung bucket delays no other tenant. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { createServer as createWebServer } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -109,6 +110,21 @@ describe('in the API', () => {
     expect((await put(more)).body).toMatchObject({ code: 'BUCKET_REFUSED', detail });
     expect(await get()).toBeNull();
   });
+
+  test.each([1, 36, 100_000])(
+    'a web server that answers everything with %d bytes is refused',
+    async (bytes) => {
+      const web = createWebServer((request, response) => {
+        request.resume().on('end', () => response.end('x'.repeat(bytes)));
+      });
+      await new Promise<void>((resolve) => web.listen(0, '127.0.0.1', resolve));
+      const { body } = await put({ endpoint: `http://127.0.0.1:${(web.address() as AddressInfo).port}` });
+      web.close();
+      web.closeAllConnections();
+      expect(body.code).toBe('BUCKET_REFUSED');
+      expect(await get()).toBeNull();
+    },
+  );
 
   test.each([
     'file:///etc/passwd',

@@ -6,7 +6,7 @@ export interface BucketPlace {
 }
 
 export abstract class BackupBuckets {
-  /** Writes, reads and removes a small object. @throws BUCKET_REFUSED */
+  /** Writes, reads back, compares and removes a small object. @throws BUCKET_REFUSED */
   abstract probe(place: BucketPlace, secretAccessKey: string): Promise<void>;
   abstract keepSecret(bucketId: string, secretAccessKey: string): Promise<void>;
   /** Deletes former buckets that hold no backups, with their secrets. */

@@ -4,6 +4,7 @@ import type { AuditBuckets } from '../../../modules/logs/audit-delivery';
 import { newId } from '../../../platform/ids';
 import { guardedAgents } from '../../../platform/network/guarded-agents';
 import type { OpenNetworks } from '../../../platform/network/open-networks';
+import { readAtMost } from '../../../platform/plumbing/read-at-most';
 import { within } from '../../../platform/within';
 import type { BackupStore } from '../../../reconcile/ports/backup-store';
 import type { SecretRepository } from '../../../reconcile/ports/secret.repository';
@@ -48,11 +49,13 @@ export class TenantBuckets extends BackupBuckets implements AuditBuckets {
     const store = this.open(place, secretAccessKey);
     const name = `quorate-check/${newId()}`;
     const tried = (async () => {
-      await store.put(name, one(Buffer.from('quorate')));
-      for await (const _ of store.get(name)) {
-        // Only check that the object can be read.
-      }
+      const content = Buffer.from(newId());
+      await store.put(name, one(content));
+      const read = await readAtMost(store.get(name), content.length);
       await store.delete(name);
+      if (read?.equals(content) !== true) {
+        throw new DomainError('refused', 'BUCKET_REFUSED', 'the bucket returned other data than was written');
+      }
     })();
     await within(PROBE_MS, tried).catch((error: unknown) => {
       const failure = asBucketError(error);
