@@ -3,6 +3,7 @@
  * every machine. Reverting a version that no machine received is not a downgrade.
  */
 import type { Violation, CheckVerdict } from '../shared/errors';
+import { checkKubernetesWithdrawal } from './check-kubernetes-withdrawal';
 import { checkChange } from './check-versions';
 import { readVersion, sameVersion, compareVersions, minorOf } from './parse-version';
 import {
@@ -34,7 +35,15 @@ export function checkClusterVersionChange(
     return { ...verdict, violations: verdict.violations.map((one) => blame(one, pair, change)) };
   });
   const refused = verdicts.find(({ violations }) => violations.length > 0);
-  return { warnings: verdicts[0]?.warnings ?? [], violations: refused?.violations ?? [] };
+  const withdrawal = isNewKubernetes(change) ? checkKubernetesWithdrawal(to.kubernetesVersion, context) : [];
+  return { warnings: verdicts[0]?.warnings ?? [], violations: refused?.violations ?? withdrawal };
+}
+
+/** A cluster keeps a withdrawn release that its template names, and may return to one that all of its machines run. */
+function isNewKubernetes({ from, to, kubernetesSpan: span }: ClusterVersionChange): boolean {
+  const isTarget = (version: string): boolean => sameVersion(version, to.kubernetesVersion);
+  const isRunning = span !== undefined && isTarget(span.lowest) && isTarget(span.highest);
+  return !isTarget(from.kubernetesVersion) && !isRunning;
 }
 
 /** Whether the template returns to the release that every machine runs. Configs keep the form of the first minor version. */

@@ -5,6 +5,7 @@
 import { readVersion, sameVersion } from './parse-version';
 import { checkKubernetesStep } from './check-kubernetes-step';
 import { checkKubernetesVersion } from './check-kubernetes-version';
+import { checkKubernetesWithdrawal } from './check-kubernetes-withdrawal';
 import { checkTalosStep } from './check-talos-step';
 import { checkTalosVersion } from './check-talos-version';
 import { offeredRange } from './kubernetes-range';
@@ -25,7 +26,9 @@ export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
 export function checkCreate(pair: VersionPair, context: VersionContext): CheckVerdict {
   const findings = new VersionFindings(context);
   checkTalosVersion({ ...pair, version: pair.talosVersion }, context, findings);
-  checkKubernetesVersion(pair, context, findings);
+  if (checkKubernetesVersion(pair, context, findings)) {
+    findings.violations.push(...checkKubernetesWithdrawal(pair.kubernetesVersion, context));
+  }
   if (findings.violations.length === 0) {
     warnOfKubernetesSupport(pair, context, findings);
   }

@@ -47,6 +47,18 @@ test("an operator's withdrawal applies, but does not override a shipped one", ()
   expect(findRelease(catalogue, '1.13.1')?.withdrawn).toMatchObject({ use: '1.13.2' });
 });
 
+test.each([
+  ['1.13.7', '1.13.7'],
+  ['1.13.9', SHIPPED_RELEASES.releases.at(-1)?.version],
+])('if the replacement of a withdrawn release is withdrawn for %s, the advice is %s', (use, advised) => {
+  const withdrawals = [
+    { version: '1.13.9', reason: 'it eats disks', use: '1.13.8' },
+    { version: '1.13.8', reason: 'so does this', use },
+  ];
+  const catalogue = extendCatalogue(SHIPPED_RELEASES, { discovered: [], withdrawals });
+  expect(findRelease(catalogue, '1.13.9')?.withdrawn).toEqual({ reason: 'it eats disks', use: advised });
+});
+
 test('the first final release of a newer minor version ends the support of the newest one, which is warned of and never refused', () => {
   const seen = { '1.15.0-rc.1': '2026-12-01', '1.15.1': '2027-01-20', '1.15.0': '2027-01-03' };
   const discovered = Object.entries(seen).map(([version, day]) => ({ version, at: new Date(day) }));

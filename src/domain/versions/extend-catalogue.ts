@@ -53,8 +53,23 @@ export function extendCatalogue(
     ...shipped,
     ...(kubernetes && { kubernetes }),
     newerMinors: listNewerMinors(shipped, discovered),
-    releases: releases.sort((a, b) => compareVersions(a.version, b.version)),
+    releases: withOfferedReplacements(releases.sort((a, b) => compareVersions(a.version, b.version))),
   };
+}
+
+/** A replacement that was withdrawn later gives way to its own. Two withdrawals at once can name each other. */
+function withOfferedReplacements(releases: readonly TalosRelease[]): TalosRelease[] {
+  const newest = releases.findLast(({ version, withdrawn }) => !withdrawn && !isPrerelease(version));
+  const follow = (use: string, passed: readonly string[]): string => {
+    if (passed.includes(use)) {
+      return newest?.version ?? use;
+    }
+    const next = releases.find(({ version }) => version === use)?.withdrawn?.use;
+    return next === undefined ? use : follow(next, [...passed, use]);
+  };
+  return releases.map(({ withdrawn, ...release }) =>
+    withdrawn ? { ...release, withdrawn: { ...withdrawn, use: follow(withdrawn.use, []) } } : release,
+  );
 }
 
 /** A minor version counts as released when its first final release is discovered. */
