@@ -31,7 +31,6 @@ describe('a template that is not applied', () => {
         ],
         consequences: [
           { what: '3 machines of the control plane: config changed without a reboot', destructive: false },
-          {},
         ],
       });
       expect(JSON.stringify(body)).toContain('+    a.example/b: \\"y\\"');

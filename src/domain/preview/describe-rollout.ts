@@ -76,10 +76,14 @@ function skippedMachines(groups: readonly GroupWithAction[]): string[] {
 
 /** The config gets no line of its own if an upgrade does more to the same machines. */
 function configChange(
-  { machineSet, machine, effect, action, reboot, machines, skipped, role }: GroupWithAction,
+  { machineSet, machine, effect, action, reboot, machines, skipped, added, role }: GroupWithAction,
   upgradesTalos: boolean,
 ): string[] {
-  const who = machine ?? `${counted(machines - skipped.length, 'machine')} of ${describeSet(machineSet)}`;
+  const changed = machines - added - skipped.length;
+  if (changed <= 0) {
+    return [];
+  }
+  const who = machine ?? `${counted(changed, 'machine')} of ${describeSet(machineSet)}`;
   if (action === 'live') {
     return [`${who}: config changed without a reboot`];
   }

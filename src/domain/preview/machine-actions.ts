@@ -1,4 +1,5 @@
 /** Gives each machine, and each group of machines, the one action that a change means for it. */
+import { rangeOf } from '../clusters/autoscale-range';
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { listMachineSets } from '../clusters/list-machine-sets';
 import { findReplacementObstacle, isPatchUpgrade } from '../clusters/upgrade-by-replacement';
@@ -38,6 +39,8 @@ export interface GroupWithAction extends ConfigGroup {
   readonly action: ConfigEffect | 'replace' | 'skip';
   /** The locked machines that the change leaves out. If it leaves out all, the action is `skip`. */
   readonly skipped: readonly string[];
+  /** How many of its machines are new, and so start with the changed config. */
+  readonly added: number;
 }
 
 export const hasMark = (machine: PreviewedMachine, kind: MarkKind): boolean =>
@@ -120,15 +123,40 @@ export function withActions(change: PreviewedChange, groups: readonly ConfigGrou
   };
   const locked = change.machines.filter((one) => one.state !== 'Deleting' && isLocked(after, one));
   return groups.map((group) => {
-    const action = actionOf(group);
+    const added = countAdded(change, group, groups);
+    const action = added > 0 && added === group.machines ? 'install' : actionOf(group);
     const isChanged = action === 'live' || action === 'reboot';
     const skipped = isChanged ? locked.filter((one) => groupOf(one, groups) === group) : [];
-    const areAllSkipped = skipped.length > 0 && skipped.length >= group.machines;
-    return { ...group, action: areAllSkipped ? 'skip' : action, skipped: skipped.map(({ name }) => name) };
+    const areAllSkipped = skipped.length > 0 && skipped.length >= group.machines - added;
+    const names = skipped.map(({ name }) => name);
+    return { ...group, action: areAllSkipped ? 'skip' : action, skipped: names, added };
   });
 }
 
-function groupOf({ id, setName }: PreviewedMachine, groups: readonly ConfigGroup[]): ConfigGroup | undefined {
+function countAdded(
+  { before, after, machines }: PreviewedChange,
+  group: ConfigGroup,
+  groups: readonly ConfigGroup[],
+): number {
+  const [old, next] = [before, after].map((spec) =>
+    listMachineSets(spec).find(({ name }) => name === group.machineSet),
+  );
+  if (old === undefined || next === undefined) {
+    return group.machines;
+  }
+  if (next.source.kind === 'machines') {
+    const known = new Set(old.source.kind === 'machines' ? old.source.machineIds : []);
+    const added = next.source.machineIds.filter((id) => !known.has(id));
+    return added.filter((id) => groupOf({ id, setName: next.name }, groups) === group).length;
+  }
+  const running = machines.filter(({ setName, state }) => setName === old.name && state !== 'Deleting');
+  return Math.max(0, group.machines - (rangeOf(old.source) === undefined ? old.replicas : running.length));
+}
+
+function groupOf(
+  { id, setName }: Pick<PreviewedMachine, 'id' | 'setName'>,
+  groups: readonly ConfigGroup[],
+): ConfigGroup | undefined {
   const ofSet = groups.filter(({ machineSet }) => machineSet === setName);
   return (
     ofSet.find(({ machine }) => machine !== undefined && machine === id) ??

@@ -255,3 +255,27 @@ describe('a config change that needs a reboot', () => {
     );
   });
 });
+
+describe('a patch together with a change of size', () => {
+  const SYSCTL = patches('{machine: {sysctls: {a: "1"}}}');
+  const pool = (size: number, more = ''): string =>
+    `---\nkind: Workers\nmachineClass: {name: small, size: ${size}}\n${more}`;
+
+  test.each([
+    ['from 2 to 3', pool(2), pool(3, SYSCTL), ['2 machines']],
+    ['from 3 to 2', pool(3), pool(2, SYSCTL), ['2 machines']],
+    ['from 0 to 2', pool(0), pool(2, SYSCTL), []],
+    ['by a listed machine', workers('', B), workers(SYSCTL), ['1 machine']],
+    [
+      'by a listed machine with its own patch',
+      workers('', B),
+      workers() + machine(C, '{machine: {nodeLabels: {a: b}}}'),
+      [],
+    ],
+  ])('%s changes the config of only the machines that stay', (_, from, to, expected) => {
+    const [before, after] = [spec(OWN + from), spec(OWN + to)];
+    const lines = listConsequences(before, after, preview(before, after), []).map(({ what }) => what);
+    const changed = lines.filter((line) => line.includes('config changed'));
+    expect(changed.map((line) => line.split(' of ')[0])).toEqual(expected);
+  });
+});

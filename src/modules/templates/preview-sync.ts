@@ -101,7 +101,12 @@ function actionsOf(
 ): Pick<SyncPreview, 'groups' | 'upgradeActions'> {
   return change === undefined
     ? {
-        groups: groups.map((group) => ({ ...group, action: group.effect, skipped: [] })),
+        groups: groups.map((group) => ({
+          ...group,
+          action: group.effect,
+          skipped: [],
+          added: group.machines,
+        })),
         upgradeActions: new Map(),
       }
     : { groups: withActions(change, groups), upgradeActions: listUpgradeActions(change) };

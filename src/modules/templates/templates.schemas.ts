@@ -152,11 +152,13 @@ export function presentPreview(preview: SyncPreview, isReduced = false): z.outpu
     formatOnly: preview.isFormatOnly,
     ...presentChanges(plan, isReduced),
     violations: [...(refusal?.violations ?? [])],
-    groups: groups.map(({ machine = null, reboot, restartsApiServer: _, skipped: _skipped, ...group }) => ({
-      ...group,
-      machine,
-      reboot: [...reboot],
-    })),
+    groups: groups.map(
+      ({ machine = null, reboot, restartsApiServer: _, skipped: _skipped, added: _added, ...group }) => ({
+        ...group,
+        machine,
+        reboot: [...reboot],
+      }),
+    ),
     consequences: consequences.map((consequence) => ({ ...consequence })),
     effects: [...effects],
     ...(plan?.standby && {
