@@ -118,6 +118,11 @@ async function replacesOnRequest(id: string): Promise<void> {
   await world.hint(id);
   await eventually('it is refused', async () => ((await asked()) as { state: string }).state === 'Failed');
   expect(await asked()).toEqual({ state: 'Failed', code: 'REPLACEMENT_REFUSED' });
+  const { rows: refusals } = await world.sql.query(
+    `SELECT message FROM events WHERE cluster_id = $1 AND reason = 'ReplacementRefused'`,
+    [id],
+  );
+  expect(refusals).toEqual([{ message: expect.stringMatching(/cannot be replaced: .*unprotect it\.$/) }]);
 
   await world.sql.query('DELETE FROM machine_marks WHERE cluster_id = $1', [id]);
   await mark('replace');

@@ -22,6 +22,7 @@ const cluster = (rest: object = {}): ClusterRow =>
     id: 'c1',
     name: 'shop',
     spec: {},
+    maintenance: {},
     upgradeHold: null,
     restore: null,
     caRotation: null,
@@ -40,6 +41,7 @@ const machine = (rest: object = {}): ClusterMachineRow =>
     role: 'worker',
     managed: false,
     state: 'Running',
+    marks: [],
     ...rest,
   }) as unknown as ClusterMachineRow;
 
@@ -169,6 +171,12 @@ test.each([
     by: viewer('operator'),
     refused: { remediate: 'MACHINE_LEAVING' },
   },
+  ...['keep', 'lock'].map((kind) => ({
+    name: `a worker with the mark ${kind}`,
+    row: machine({ marks: [{ kind }] }),
+    by: viewer('operator'),
+    refused: { remediate: 'REPLACEMENT_REFUSED' },
+  })),
   {
     name: "a tenant's own control-plane machine",
     row: machine({ role: 'control-plane' }),

@@ -18,7 +18,7 @@ import type { ClusterMachineRow, ClusterOverview, ClusterRow } from './cluster-r
 import { isHalted, isUpgradeOpen, upgradeHoldOf, isRetryable, isTalosWithdrawn } from './upgrade-run';
 import type { Refusal } from '../../domain/shared/refusal';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
-import { refuseReplacement } from '../../domain/planner/status/refuse-replacement';
+import { refuseMarked, refuseReplacement } from '../../domain/planner/status/refuse-replacement';
 import { refuseRestoreCancel } from './refuse-restore-cancel';
 import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import type { ConditionReason, ConditionType } from '../../domain/shared/condition-names';
@@ -236,7 +236,7 @@ const ofMachine = {
   unlock: () => undefined,
   keep: () => undefined,
   unkeep: () => undefined,
-  remediate: refuseReplacement,
+  remediate: (row: ClusterMachineRow) => refuseReplacement(row) ?? refuseMarked(row.name, row.marks),
 } as const;
 export const MACHINE_ACTIONS = Object.keys(ofMachine) as (keyof typeof ofMachine)[];
 export type MachineAction = (typeof MACHINE_ACTIONS)[number];

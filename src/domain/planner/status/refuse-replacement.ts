@@ -1,5 +1,6 @@
 /** The checks of a requested replacement that need no probe. The planner makes the others. */
 import { refuseWhileDeleting } from '../../clusters/refuse-maintenance';
+import type { MachineMark } from '../../machines/machine-marks';
 import type { Refusal } from '../../shared/refusal';
 import type { StuckObject } from '../model/cluster-plan';
 import { STRANDED_DATA } from './stuck-drains';
@@ -80,5 +81,16 @@ export function refuseSecondReplacement(
 export function refuseReplacement({ name, state }: Machine): Refusal | undefined {
   return state === 'Deleting'
     ? { code: 'MACHINE_LEAVING', reason: `machine ${name} is already being removed` }
+    : undefined;
+}
+
+/** The planner refuses these too, but only after the request has been accepted. */
+export function refuseMarked(name: string, marks: readonly Pick<MachineMark, 'kind'>[]): Refusal | undefined {
+  const code = 'REPLACEMENT_REFUSED';
+  if (marks.some(({ kind }) => kind === 'keep')) {
+    return { code, reason: `machine ${name} is protected from replacement; unprotect it first` };
+  }
+  return marks.some(({ kind }) => kind === 'lock')
+    ? { code, reason: `machine ${name} is locked; unlock it first` }
     : undefined;
 }

@@ -10,6 +10,7 @@ import { findMachine, findSet, targetOf } from '../step-target';
 import { nodeNameOf, reportedHostname } from '../../../domain/machines/reported-names';
 import { recordsOf } from './execute-discovery';
 import { REBUILD_ACTOR } from '../../../domain/planner/observe/etcd/observe-restore';
+import { REFUSALS } from '../../../domain/planner/status/causes/refusal-table';
 
 export async function leaveEtcd(
   tools: StepTools,
@@ -110,7 +111,8 @@ export function refuseReplacement(
   rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  const message = `${hostname} cannot be replaced (${reason}): ${because}`;
+  const remedy = REFUSALS[reason].remedy ?? 'Try again later.';
+  const message = `${hostname} cannot be replaced: ${because}. ${remedy}`;
   // Only staff can ask to replace a managed machine, and their refused request is no warning for the tenant.
   const isManaged = rows.projections.some(({ name, managed }) => name === hostname && managed);
   return tools.store

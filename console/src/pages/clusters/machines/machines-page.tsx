@@ -32,11 +32,11 @@ const ACTS = {
   },
   unlock: { label: 'Unlock' },
   keep: {
-    label: 'Disable auto-replacement',
+    label: 'Protect from replacement…',
     title: 'Protect',
-    text: 'The machine will not be replaced automatically, even if it is unhealthy.',
+    text: 'The machine is not repaired or replaced until you unprotect it, even if it is unhealthy.',
   },
-  unkeep: { label: 'Enable auto-replacement' },
+  unkeep: { label: 'Unprotect' },
   remediate: {
     label: 'Replace now…',
     title: 'Replace',
@@ -160,7 +160,7 @@ export function MachineMenu({ machine }: { machine: ClusterMachine }) {
           close={() => setAsked(undefined)}
         >
           <p>{question.text}</p>
-          {(asked === 'lock' || asked === 'keep') && (
+          {(asked === 'lock' || asked === 'keep' || asked === 'remediate') && (
             <DryRun run={() => unwrap(api.POST(`${PATH}:${asked}`, dryRun))} />
           )}
         </ConfirmDialog>
