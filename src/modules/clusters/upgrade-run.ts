@@ -3,6 +3,7 @@ import { CONFIG_HALTS } from '../../domain/planner/config/config-conditions';
 import { heldReason } from '../../domain/planner/observe/changes/upgrade-hold';
 import { DEFERRALS, hasStopped, UPGRADES } from '../../domain/planner/status/condition-queries';
 import type { Condition } from '../../domain/shared/condition';
+import type { ConditionType } from '../../domain/shared/condition-names';
 import { RESIZE_HALTED } from '../../domain/planner/observe/changes/standing-failures';
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import { upgradeHoldOf as holdOf } from '../../domain/planner/observe/changes/requested-hold';
@@ -26,6 +27,9 @@ const HALTED = [
 export const RUN_STATES = ['Idle', 'Running', 'Paused', 'Aborted', 'Halted'] as const;
 export type RunState = (typeof RUN_STATES)[number];
 
+export const RUN_CHANGES = ['talos', 'kubernetes', 'config', 'size'] as const;
+export type RunChange = (typeof RUN_CHANGES)[number];
+
 export function upgradeHoldOf({
   spec,
   upgradeHold,
@@ -46,14 +50,14 @@ const runConditions = ({ conditions }: ClusterOverview): readonly Condition[] =>
  */
 export function currentRunConditions(cluster: ClusterOverview): readonly Condition[] {
   const hold = upgradeHoldOf(cluster);
-  const isOutdated = ({ reason }: Condition): boolean => {
+  const isObsolete = ({ reason }: Condition): boolean => {
     if (cluster.observedGeneration < cluster.generation) {
       return !HALTED.includes(reason);
     }
     return (reason === 'Paused' || reason === 'Aborted') && reason !== (hold && heldReason(hold));
   };
   return runConditions(cluster).map((condition) =>
-    isOutdated(condition) ? unchecked(condition) : condition,
+    isObsolete(condition) ? unchecked(condition) : condition,
   );
 }
 
@@ -72,9 +76,43 @@ export const withoutHalts = (cluster: ClusterOverview): ClusterOverview => ({
   ),
 });
 
-/** Whether an upgrade is unfinished: a machine is outdated, or the latest template change is not reconciled yet. */
+/** A halt that was just retried is `NotReconciled`. A machine that is ahead of the template gets no upgrade. */
+const isOutdated = ({ conditions }: ClusterOverview, type: ConditionType): boolean =>
+  conditions
+    .filter((one) => one.type === type)
+    .some(
+      ({ status, reason }) => reason === 'NotReconciled' || (status === 'False' && reason !== 'VersionAhead'),
+    );
+
+/** A condition says nothing about a sync that it has not seen, or while no machine answers. The stored versions do. */
+function lacksVersion(
+  cluster: ClusterOverview,
+  type: ConditionType,
+  reached: string | undefined,
+  target: string,
+): boolean {
+  const isUnchecked =
+    cluster.observedGeneration < cluster.generation ||
+    cluster.conditions.some((one) => one.type === type && one.status === 'Unknown');
+  const wasBehind = reached !== undefined && compareVersions(reached, target) < 0;
+  return isOutdated(cluster, type) || (isUnchecked && wasBehind);
+}
+
+/** The changes that some machine is known to lack. An outage is none. */
+export function openChanges(cluster: ClusterOverview): RunChange[] {
+  const { spec, maintenance, kubernetesSpan } = cluster;
+  const isLeft: Readonly<Record<RunChange, boolean>> = {
+    talos: lacksVersion(cluster, 'TalosUpToDate', maintenance.reachedTalos, spec.talosVersion),
+    kubernetes: lacksVersion(cluster, 'KubernetesUpToDate', kubernetesSpan?.lowest, spec.kubernetesVersion),
+    config: isOutdated(cluster, 'ConfigUpToDate'),
+    size: cluster.conditions.some(({ reason }) => reason === RESIZE_HALTED),
+  };
+  return RUN_CHANGES.filter((change) => isLeft[change]);
+}
+
+/** Whether a rollout is unfinished: a machine is outdated, or the latest template change is not reconciled yet. */
 export const isUpgradeOpen = (cluster: ClusterOverview): boolean =>
-  cluster.observedGeneration < cluster.generation || runConditions(cluster).some((c) => c.status !== 'True');
+  cluster.observedGeneration < cluster.generation || openChanges(cluster).some((change) => change !== 'size');
 
 /** Describes the platform's work that waits for the maintenance window or a disruption budget. */
 export function awaitingWindow({ conditions }: ClusterOverview): string[] {
@@ -94,7 +132,8 @@ export const upgradeKinds = (before: ClusterSpec, after: ClusterSpec): readonly 
 
 type TemplateKind = UpgradeKind | 'update';
 
-const isOpen = (cluster: ClusterOverview, type: string): boolean =>
+/** Also true while no machine answers. */
+const mayBeOpen = (cluster: ClusterOverview, type: string): boolean =>
   runConditions(cluster).some((c) => c.type === type && c.status !== 'True');
 
 /** A return to a release that some machines have yet to get continues their upgrade. */
@@ -107,7 +146,7 @@ export function kindsOfSync(
   existing: ClusterRow,
   spec: ClusterSpec,
 ): readonly [TemplateKind, ...TemplateKind[]] {
-  const joinsUpgrade = changesImages(existing.spec, spec) && isOpen(existing, 'TalosUpToDate');
+  const joinsUpgrade = changesImages(existing.spec, spec) && mayBeOpen(existing, 'TalosUpToDate');
   const [first = 'update', ...later] = new Set<TemplateKind>([
     ...(joinsUpgrade || resumesUpgrade(existing, spec) ? (['upgrade'] as const) : []),
     ...upgradeKinds(existing.spec, spec),
@@ -122,7 +161,7 @@ const keepsKubernetesAborted = (existing: ClusterRow, spec: ClusterSpec): boolea
     hold?.kind === 'aborted' &&
     hold.kubernetesVersion === spec.kubernetesVersion &&
     lowersTalos(existing.spec, spec) &&
-    isOpen(existing, 'KubernetesUpToDate')
+    mayBeOpen(existing, 'KubernetesUpToDate')
   );
 };
 
@@ -135,7 +174,7 @@ export function holdAfterSync(existing: ClusterRow, spec: ClusterSpec): ClusterR
   const isOver =
     hold?.kind === 'aborted' &&
     hold.kubernetesVersion !== spec.kubernetesVersion &&
-    !isOpen(existing, 'TalosUpToDate');
+    !mayBeOpen(existing, 'TalosUpToDate');
   return hold === undefined || isOver ? null : existing.upgradeHold;
 }
 
@@ -149,12 +188,11 @@ export const isTalosWithdrawn = ({ conditions }: ClusterOverview): boolean =>
 /** Lists the operations of a retry. It leaves a withdrawn release out. */
 export function openUpgrades(cluster: ClusterOverview): readonly [TemplateKind, ...TemplateKind[]] {
   const hasTalos = !isTalosWithdrawn(cluster);
-  if (!isOpen(cluster, 'KubernetesUpToDate')) {
+  const changes = openChanges(cluster);
+  if (!changes.includes('kubernetes')) {
     return hasTalos ? ['upgrade'] : ['update'];
   }
-  return hasTalos && isOpen(cluster, 'TalosUpToDate')
-    ? ['upgrade', 'upgrade-kubernetes']
-    : ['upgrade-kubernetes'];
+  return hasTalos && changes.includes('talos') ? ['upgrade', 'upgrade-kubernetes'] : ['upgrade-kubernetes'];
 }
 
 /** The cluster's halts that a retry can end. */

@@ -8,7 +8,14 @@ import {
   presentCondition,
   presentHold,
 } from '../clusters/clusters.schemas';
-import { currentRunConditions, RUN_STATES, runStateOf, upgradeHoldOf } from '../clusters/upgrade-run';
+import {
+  currentRunConditions,
+  openChanges,
+  RUN_CHANGES,
+  RUN_STATES,
+  runStateOf,
+  upgradeHoldOf,
+} from '../clusters/upgrade-run';
 import { OperationView } from '../operations/operations.schemas';
 import { WithReason } from '../../platform/http/reason.schemas';
 
@@ -20,6 +27,9 @@ export const UpgradeRunView = z
       .describe(
         'Halted: a machine rolled back or did not come back, or the Talos release was withdrawn. Other changes go on meanwhile.',
       ),
+    changes: z
+      .array(z.enum(RUN_CHANGES))
+      .describe('What machines are known to lack. `size` is a resize that has halted.'),
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
     hold: HoldView.nullable().describe('Who paused or aborted it, when and why.'),
@@ -35,6 +45,7 @@ export function presentUpgradeRun(row: ClusterOverview): z.output<typeof Upgrade
   return {
     cluster: row.name,
     state: runStateOf(row),
+    changes: openChanges(row),
     talosVersion,
     kubernetesVersion,
     hold: upgradeHoldOf(row) === undefined ? null : presentHold(row.upgradeHold),

@@ -7,14 +7,14 @@ import classes from '../../ui/page.module.css';
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade';
 const ASKED = {
   pause: {
-    title: 'Pause upgrade',
+    title: 'Pause rollout',
     label: 'Pause',
-    text: 'The current machine finishes upgrading. The others wait until you resume.',
+    text: 'The current machine finishes. The others wait until you resume.',
   },
   abort: {
-    title: 'Abort upgrade',
+    title: 'Abort rollout',
     label: 'Abort',
-    text: 'The current machine finishes upgrading. The others keep their version. A Talos image that awaits its reboot is undone with a reboot.',
+    text: 'The current machine finishes. The others stay as they are. A Talos image that awaits its reboot is undone with a reboot.',
   },
 } as const;
 

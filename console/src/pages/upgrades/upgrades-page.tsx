@@ -8,11 +8,11 @@ import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { State, type Tone } from '../../ui/state';
 import { Age } from '../../ui/time';
-import { nameOfOperation, type NamedOperation } from '../../ui/format';
 import { useCluster } from '../clusters/cluster-context';
 import { TenantHalts } from '../clusters/halts';
 import { Maintenance } from '../maintenance/maintenance';
 import { Rollout } from './rollout';
+import { isUpgrade, titleOfRun } from './run-title';
 import { HoldUpgrade, UpgradeActions, type Hold } from './upgrade-actions';
 import { UpgradeChoice } from './upgrade-choice';
 import classes from '../clusters/cluster.module.css';
@@ -25,13 +25,6 @@ const TONES: Readonly<Record<string, Tone>> = {
   Halted: 'bad',
 };
 
-const titleOf = ([first, ...others]: readonly NamedOperation[]): string =>
-  first === undefined
-    ? 'Upgrade'
-    : others.length > 0
-      ? 'Talos and Kubernetes upgrade'
-      : nameOfOperation(first);
-
 export function UpgradesPage() {
   const context = useCluster();
   const [asked, ask] = useState<Hold>();
@@ -43,7 +36,7 @@ export function UpgradesPage() {
   if (run.data === undefined) {
     return <ReadState of={run} />;
   }
-  const { state, hold, conditions } = run.data;
+  const { state, changes, hold, conditions } = run.data;
   const openWork = conditions
     .filter(({ status }) => status !== 'True')
     // The notice and the list of machines already show a paused or aborted upgrade.
@@ -53,7 +46,7 @@ export function UpgradesPage() {
     <>
       {state === 'Halted' && <TenantHalts />}
       {state !== 'Idle' && (
-        <Section title={titleOf(running)} aside={<State state={state} tone={TONES[state] ?? 'idle'} />}>
+        <Section title={titleOfRun(changes)} aside={<State state={state} tone={TONES[state] ?? 'idle'} />}>
           <div className={classes.summary}>
             {hold !== null && (
               <Notice tone="warn">
@@ -68,10 +61,10 @@ export function UpgradesPage() {
             ))}
             <UpgradeActions isPaused={state === 'Paused'} isRunning={running[0] !== undefined} ask={ask} />
           </div>
-          <Rollout />
+          {isUpgrade(changes) && <Rollout />}
         </Section>
       )}
-      <UpgradeChoice isUnderWay={state !== 'Idle'} />
+      <UpgradeChoice isUnderWay={isUpgrade(changes)} />
       <Maintenance />
       {asked !== undefined && (
         <HoldUpgrade verb={asked} isOver={state === 'Idle'} close={() => ask(undefined)} />
