@@ -582,6 +582,25 @@ describe('reconcile loop', () => {
     expect(await world.leases.postpone(now ? [now] : [], WATCHED_MS)).toEqual([key]);
   });
 
+  test.each([
+    ['passed', WATCHED_MS, expect.any(Date)],
+    ['failed', 0, null],
+  ])(
+    'the statement that postpones a key notes the time only of a probe that passed: one that %s',
+    async (_, dueInMs, at) => {
+      const { key } = await world.cluster(tenant);
+      const kept: Lease[] = [];
+      const watch = { isHealthy: () => Promise.resolve(true) };
+      const reconciler = Object.assign(new FakeReconciler(), { watch: () => Promise.resolve(watch) });
+      reconciler.plans = [plan({ watchedForMs: 3_600_000 })];
+      await world.loop({ reconciler, idle: { keep: (lease) => void kept.push(lease) } }).run(key);
+      await world.leases.postpone(kept, dueInMs);
+      expect(await world.sql('SELECT probed_at FROM reconcile_keys WHERE key = $1', [key])).toEqual([
+        { probed_at: at },
+      ]);
+    },
+  );
+
   test('an idle reconcile makes two lease calls', async () => {
     const { key } = await world.cluster(tenant);
     let statements = 0;

@@ -304,3 +304,36 @@ describe('the cancellation of a restore', () => {
     expect(outcomeOf(await cancel(admin))).toBe('NOTHING_TO_CANCEL');
   });
 });
+
+test.each([
+  ['a rebuild', '2026-01-01T00:00:00Z', true],
+  ['the creation of a copy', '2026-01-01T00:40:00Z', false],
+])(
+  'after %s of a cluster created at %s, an operator is told of lost writes: %s',
+  async (_, createdAt, isTold) => {
+    probed = hung();
+    const [from, until, endedAt] = ['00:30', '00:45', '00:50'].map((time) => `2026-01-01T${time}:00.000Z`);
+    const lastRestore = { from, until, endedAt };
+    await api.sql.query('UPDATE clusters SET created_at = $1, backup = $2', [
+      createdAt,
+      { ...backup, lastRestore },
+    ]);
+    expect((await plane())['explain']).toMatchObject({ lostWrites: isTold ? lastRestore : null });
+  },
+);
+
+test("a machine's probe time is that of the latest idle probe, unless it is gone or has newer facts", async () => {
+  const ids = await column('SELECT id FROM cluster_machines ORDER BY name');
+  const [old, idle, fresh] = ['00:10', '00:22', '00:23'].map((time) => `2026-01-01T${time}:00.000Z`);
+  const seen = (index: number, at = ''): object => ({ requestId: ids[index], factsAt: new Date(at) });
+  probed = hung()
+    .marked('a', seen(0, old))
+    .marked('b', seen(1, fresh))
+    .marked('c', { ...seen(2, old), gone: true });
+  await api.sql.query(
+    `INSERT INTO reconcile_keys (key, tenant_id, probed_at) SELECT 'cluster:' || id, tenant_id, $1 FROM clusters
+     ON CONFLICT (key) DO UPDATE SET probed_at = $1`,
+    [idle],
+  );
+  expect((await plane())['machines']).toMatchObject([idle, fresh, old].map((probedAt) => ({ probedAt })));
+});

@@ -1,3 +1,4 @@
+import type { LastRestore } from '../../domain/backups/find-lost-writes';
 import type { BackupSpec } from '../../domain/clusters/backup-interval';
 import type { ClusterSpec, MachineSetSpec } from '../../domain/clusters/cluster-spec';
 import type { WriterRecord } from '../../domain/templates/writers/writer-record';
@@ -74,6 +75,7 @@ export interface StoredBackup {
   readonly lastFailure?: { readonly at: string; readonly message: string };
   readonly minIntervalSeconds?: number;
   readonly defaultIntervalSeconds?: number;
+  readonly lastRestore?: LastRestore;
 }
 
 export interface StoredRestore extends StoredHold {

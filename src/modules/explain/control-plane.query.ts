@@ -25,6 +25,7 @@ export interface ControlPlaneState extends ExplainedCluster, InspectedCluster {
   readonly operations: readonly OperationRow[];
   readonly requestedReplacements: Replacements;
   readonly backups: readonly ListedBackup[];
+  readonly idleProbedAt: Date | undefined;
 }
 
 export class GetControlPlane extends Query<ControlPlaneState> {
@@ -75,6 +76,12 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
       };
     });
     const maintenance = await this.queries.execute(new GetMaintenance(tenantId, name));
-    return { ...stored, maintenance, ...existing(await this.inspector.inspect(stored.row.id), name) };
+    const idleProbedAt = await this.inspector.lastIdleProbe(stored.row.id);
+    return {
+      ...stored,
+      maintenance,
+      idleProbedAt,
+      ...existing(await this.inspector.inspect(stored.row.id), name),
+    };
   }
 }

@@ -32,7 +32,7 @@ const PlaneMachine = z
     power: z
       .enum(['running', 'stopped', 'absent', 'unknown'])
       .describe('A machine that responds is running. Otherwise this is what its provider reported.'),
-    probedAt: Time.nullable(),
+    probedAt: Time.nullable().describe('The latest probe, whatever its result.'),
     ...actionsOf(PLANE_MACHINE_ACTIONS),
     mayOverride: z.boolean().describe('The power cycle is refused, but the caller may override that.'),
   })

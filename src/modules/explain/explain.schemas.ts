@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { roleOn } from '../../domain/access/principal';
 import { isPlatformRole } from '../../domain/access/roles';
+import { findLostWrites } from '../../domain/backups/find-lost-writes';
 import { haltsInConditions } from '../../domain/planner/status/condition-halts';
 import { isRetryable } from '../../domain/planner/status/operator-retry';
 import { readAsOperator, readAsTenant } from '../../domain/planner/status/remedies';
@@ -59,6 +60,10 @@ export const Explain = z
       }),
     ),
     replacements: z.array(Replacement).describe('Newest first; the last 20.'),
+    lostWrites: z
+      .strictObject({ from: Time, until: Time, endedAt: Time })
+      .nullable()
+      .describe('The period whose writes the latest restore or rebuild has discarded, and when that ended.'),
     conditions: z.array(ConditionView),
     maintenance: MaintenanceView,
   })
@@ -86,6 +91,7 @@ export function presentExplain(
       ...(arithmetic === undefined ? {} : { arithmetic: { ...arithmetic } }),
     })),
     replacements: replacements.map((one) => presentReplacement(visibleReplacement(one, viewer.principal))),
+    lostWrites: findLostWrites(row.backup?.lastRestore, row.createdAt) ?? null,
     conditions,
     maintenance: presentMaintenance(maintenance, viewer),
   };

@@ -135,13 +135,20 @@ function presentMachine(
     provider: providers.get(id) ?? '',
     zone: probed?.failureDomain ?? null,
     power: probed === undefined ? 'absent' : powerOf(probed),
-    probedAt: optionalTimeOf(probed?.factsAt ?? null),
+    probedAt: optionalTimeOf(probed === undefined ? null : lastProbeOf(probed, state.idleProbedAt)),
     ...actions,
     mayOverride:
       mayRepair(viewer) &&
       running(state, 'repair') === undefined &&
       checkMachineAction(snapshot, name, 'power-cycle')?.isOverridable === true,
   };
+}
+
+function lastProbeOf({ gone, factsAt }: MachineView, idleProbedAt: Date | undefined): Date | null {
+  if (factsAt === undefined) {
+    return null;
+  }
+  return !gone && idleProbedAt !== undefined && idleProbedAt > factsAt ? idleProbedAt : factsAt;
 }
 
 function powerOf(machine: MachineView): PowerState {

@@ -26,6 +26,7 @@ export function areAllHealthy(parts: readonly (boolean | undefined)[]): boolean 
 export interface IdleKeys {
   /**
    * Sets the keys' next check to `dueInMs` from now, except those reconciled or hinted since the given lease.
+   * Only a probe that passed delays a check, so a delay also records that probe's time.
    * @returns the keys that were updated.
    */
   postpone(leases: readonly Lease[], dueInMs: number): Promise<string[]>;

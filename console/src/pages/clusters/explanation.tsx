@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { Schemas } from '../../api/client';
 import { Section } from '../../ui/page';
 import { Glyph, Tag } from '../../ui/state';
-import { Age, TimedText } from '../../ui/time';
+import { Age, Moment, TimedText } from '../../ui/time';
 import { displayLabel } from '../../ui/format';
 import { statusRows } from './status-rows';
 import classes from './cluster.module.css';
@@ -19,7 +19,7 @@ export function Explanation({
   notYours?: readonly Schemas['ClusterMachine'][];
 }) {
   const [isOpen, setOpen] = useState(false);
-  const { summary, replacements, verdict } = explain;
+  const { summary, replacements, lostWrites, verdict } = explain;
   // In an incident the verdict above says it better.
   const isFolded = isIncident(verdict);
   const rows = statusRows(explain, notYours);
@@ -51,8 +51,9 @@ export function Explanation({
           ))}
         </ul>
       )}
-      {replacements.length > 0 && (
+      {(replacements.length > 0 || lostWrites !== null) && (
         <ul className={classes.list}>
+          {lostWrites !== null && <LostWrites {...lostWrites} />}
           {replacements.slice(0, 5).map(({ machine, message, outcome, startedAt }) => (
             <li key={machine + startedAt}>
               <Glyph tone={outcome === 'Replaced' ? 'ok' : outcome === 'Failed' ? 'bad' : 'busy'} />
@@ -70,5 +71,22 @@ export function Explanation({
         </ul>
       )}
     </Section>
+  );
+}
+
+function LostWrites({ from, until, endedAt }: NonNullable<Schemas['Explain']['lostWrites']>) {
+  return (
+    <li>
+      <Glyph tone="warn" />
+      <div className={classes.description}>
+        <strong>etcd was restored from a backup</strong>
+        <span className="q-dim">
+          Writes from <Moment at={from} /> until <Moment at={until} /> are lost.
+        </span>
+      </div>
+      <span className="q-dim">
+        <Age at={endedAt} ago />
+      </span>
+    </li>
   );
 }

@@ -17,6 +17,7 @@ const EXPLAIN = {
   waiting: [],
   refused: [],
   replacements: [],
+  lostWrites: null,
   conditions: [],
   maintenance: {
     window: null,
@@ -152,6 +153,16 @@ test('explain lists replaced machines with the reason and member counts', async 
   const why = 'its provider no longer has it (MachineGone)  unhealthy 1, maxUnhealthy 1';
   expect(terminal.stdout).toBe(
     `shop: Ready\nProgress: settled\nReplaced machines\n  shop-cp-2 Replacing, attempt 2, 0s ago: ${why}\n  shop-cp-2 Replaced, 0s ago: ${why}\n`,
+  );
+});
+
+test('explain names the writes that a rebuild has lost', async () => {
+  const [from, until] = ['2026-06-01T11:00:00.000Z', '2026-06-01T11:30:00.000Z'];
+  const lostWrites = { from, until, endedAt: fakeOperation().createdAt };
+  server.on('GET tenants/acme/clusters/shop/explain', { body: { ...EXPLAIN, lostWrites } });
+  await terminal.run('cluster', 'explain', 'shop');
+  expect(terminal.stdout).toContain(
+    `Restored from a backup\n  0s ago: writes from ${from} until ${until} are lost\n`,
   );
 });
 

@@ -152,6 +152,11 @@ function replacementLine(done: Replacement, now: number): string {
   return `${machine} ${outcome}${again}, ${when}: ${message} (${reason})${arithmetic(done.arithmetic)}`;
 }
 
+const lostWritesLines = ({ lostWrites: lost }: Explain, now: number): string[] =>
+  lost === null
+    ? []
+    : [`${relativeAge(lost.endedAt, now)} ago: writes from ${lost.from} until ${lost.until} are lost`];
+
 export const explainText = (explain: Explain, now: number): string =>
   `${[...healthLines(explain, explain.cluster, now), ...explainLines(explain, now)].join('\n')}\n`;
 
@@ -189,6 +194,7 @@ export function explainLines(explain: Explain, now: number): string[] {
       'Replaced machines',
       explain.replacements.map((done) => replacementLine(done, now)),
     ),
+    ...section('Restored from a backup', lostWritesLines(explain, now)),
     ...section(
       'Unmet conditions',
       detailsOf(explain)

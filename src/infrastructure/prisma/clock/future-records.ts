@@ -39,7 +39,7 @@ const CANDIDATES = Object.entries(COLUMNS)
 
 /** A running reconcile has read the old times, so it loses its lease as in a crash. */
 const RECONCILE_AGAIN = `
-  UPDATE reconcile_keys SET due_at = clock_timestamp(), check_at = NULL, fence = fence + 1,
+  UPDATE reconcile_keys SET due_at = clock_timestamp(), check_at = NULL, probed_at = NULL, fence = fence + 1,
     lease_expires_at = CASE WHEN owner IS NOT NULL THEN '-infinity'::timestamptz END
   WHERE key = 'cluster:' || $1`;
 

@@ -38,6 +38,14 @@ export class PrismaClusterInspector extends ClusterInspector {
     };
   }
 
+  async lastIdleProbe(clusterId: string): Promise<Date | undefined> {
+    const key = await this.prisma.reconcileKey.findUnique({
+      where: { key: `cluster:${clusterId}` },
+      select: { probedAt: true },
+    });
+    return key?.probedAt ?? undefined;
+  }
+
   async listPatches(clusterId: string): Promise<readonly PatchedMachine[] | undefined> {
     const records = await readClusterRecords(this.prisma, clusterId);
     if (records === undefined) {

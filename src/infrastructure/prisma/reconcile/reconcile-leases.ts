@@ -97,7 +97,8 @@ const POSTPONE = `
   )
   UPDATE reconcile_keys k
   SET due_at = CASE WHEN k.check_at IS NULL THEN now() + ${ms('$3')} ELSE k.due_at END,
-      check_at = CASE WHEN k.check_at IS NOT NULL THEN now() + ${ms('$3')} END
+      check_at = CASE WHEN k.check_at IS NOT NULL THEN now() + ${ms('$3')} END,
+      probed_at = CASE WHEN ${ms('$3')} > interval '0' THEN now() ELSE k.probed_at END
   FROM free WHERE k.key = free.key
   RETURNING k.key`;
 

@@ -11,6 +11,8 @@ export interface InspectedCluster {
 /** Reads across tenants, because managed machines belong to the platform. Check access to the cluster first. */
 export abstract class ClusterInspector {
   abstract inspect(clusterId: string): Promise<InspectedCluster | undefined>;
+  /** When all of its machines last passed a probe between reconciles. Such a probe stores no facts. */
+  abstract lastIdleProbe(clusterId: string): Promise<Date | undefined>;
   /** The patches of each machine's wanted config. They hold secrets. */
   abstract listPatches(clusterId: string): Promise<readonly PatchedMachine[] | undefined>;
 }
