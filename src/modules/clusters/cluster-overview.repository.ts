@@ -18,7 +18,7 @@ const OVERVIEW = sql`
            version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
            upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
            ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
-           expires_at AS "expiresAt", expiry,
+           reached_talos AS "reachedTalos", expires_at AS "expiresAt", expiry,
            ${currentVerdict()} AS verdict, running_versions AS "runningVersions",
            converted_at AS "convertedAt", created_at AS "createdAt", updated_at AS "updatedAt",
            (SELECT json_build_object('talosVersion', "talosVersion", 'kubernetesVersion', "kubernetesVersion",

@@ -40,6 +40,8 @@ export interface ClusterOverview extends LifetimeColumns {
   readonly pause: StoredHold | null;
   readonly upgradeHold: StoredUpgradeHold | null;
   readonly maintenance: MaintenanceRecord;
+  /** The latest Talos version that all of its machines have run. */
+  readonly reachedTalos?: string | null;
   /** The range of Kubernetes versions that the cluster's machines run; null before their first config. */
   readonly kubernetesSpan: VersionSpan | null;
   readonly bootstrappedAt: Date | null;

@@ -22,7 +22,6 @@ const cluster = (rest: object = {}): ClusterRow =>
     id: 'c1',
     name: 'shop',
     spec: {},
-    maintenance: {},
     upgradeHold: null,
     restore: null,
     caRotation: null,

@@ -54,7 +54,7 @@ describe('the rollout of a cluster', () => {
       spec: wanted,
       generation: 1,
       observedGeneration: 1,
-      maintenance: { reachedTalos: '1.13.9' },
+      reachedTalos: '1.13.9',
       kubernetesSpan: { lowest: '1.35.4', highest: '1.35.4' },
       conditions: [],
       bootstrappedAt: new Date(0),
@@ -64,13 +64,18 @@ describe('the rollout of a cluster', () => {
       deleteRequestedAt: null,
       ...more,
     }) as unknown as ClusterRow;
-  const maintenance = { reachedTalos: '1.13.7' };
+  const reachedTalos = '1.13.7';
   const kubernetesSpan = { lowest: '1.35.1', highest: '1.35.1' };
 
   test.each<[string, string, string[], object]>([
     ['whose machines are all unreachable', 'Idle', [], { conditions: UNSEEN }],
-    ['that has no machines yet', 'Idle', [], { conditions: UNSEEN, maintenance: {}, kubernetesSpan: null }],
-    ['that went down during an upgrade', 'Running', ['talos'], { conditions: UNSEEN, maintenance }],
+    [
+      'that has no machines yet',
+      'Idle',
+      [],
+      { conditions: UNSEEN, reachedTalos: null, kubernetesSpan: null },
+    ],
+    ['that went down during an upgrade', 'Running', ['talos'], { conditions: UNSEEN, reachedTalos }],
     ['whose upgrade no reconcile has seen', 'Running', ['kubernetes'], { generation: 2, kubernetesSpan }],
     ['whose config was rolled back', 'Halted', ['config'], { conditions: [ROLLED_BACK] }],
     [

@@ -100,9 +100,9 @@ function lacksVersion(
 
 /** The changes that some machine is known to lack. An outage is none. */
 export function openChanges(cluster: ClusterOverview): RunChange[] {
-  const { spec, maintenance, kubernetesSpan } = cluster;
+  const { spec, reachedTalos, kubernetesSpan } = cluster;
   const isLeft: Readonly<Record<RunChange, boolean>> = {
-    talos: lacksVersion(cluster, 'TalosUpToDate', maintenance.reachedTalos, spec.talosVersion),
+    talos: lacksVersion(cluster, 'TalosUpToDate', reachedTalos ?? undefined, spec.talosVersion),
     kubernetes: lacksVersion(cluster, 'KubernetesUpToDate', kubernetesSpan?.lowest, spec.kubernetesVersion),
     config: isOutdated(cluster, 'ConfigUpToDate'),
     size: cluster.conditions.some(({ reason }) => reason === RESIZE_HALTED),

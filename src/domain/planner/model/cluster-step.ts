@@ -11,6 +11,7 @@ import type { MachineShape } from '../../sizes/size-tiers';
 import type { Conversion } from './stored/nodes';
 import type { UnregisteredSchematic } from '../../schematic/schematic';
 import type { Step } from './plan';
+import type { ReplacementRefusal } from './refusal';
 import type { TaintTimes, WantedNodes } from './autoscaling-view';
 import { STEP_RULES, type ClusterStepType } from './step-rules';
 import type { FailedChanges } from './failed-changes';
@@ -309,7 +310,7 @@ export type ClusterStep =
       'RefuseReplacement',
       {
         readonly markedId: string;
-        readonly reason: string;
+        readonly reason: ReplacementRefusal;
       }
     >
   | Of<'EndRemediation', { readonly remediationId: string; readonly outcome: RemediationOutcome }>
