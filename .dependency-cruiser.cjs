@@ -66,6 +66,7 @@ const FLOORS = {
     'fleet-upgrades',
     'moves',
     'notifications',
+    'audit',
     'operator-view',
     'support-bundles',
   ],
@@ -131,7 +132,7 @@ const PLANNER_LAYERS = ['model', 'observe', 'disruption'];
 
 /** The CLI and the console share the labels of the API's names. */
 const LABELS =
-  '^src/domain/shared/(access-labels|cluster-expiry|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
+  '^src/domain/shared/(access-labels|audit-labels|cluster-expiry|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES =
   '^src/domain/shared/(format-time|retry-after|name-inputs|kubeconfig-user|parse-duration|sort-keys)\\.ts$';

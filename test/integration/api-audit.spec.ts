@@ -2,7 +2,8 @@
 import { AuditLog } from '../../src/database/audit-log';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
 import { DenialLog } from '../../src/modules/access/denial-log';
-import { createTestApi, type Answered, type TestApi } from '../support/api';
+import { newId } from '../../src/platform/ids';
+import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
 
 const NOTED = { actor: 'token:flood', code: 'FORBIDDEN', requestId: 'req-flood' } as const;
 
@@ -183,6 +184,77 @@ describe('the audit log', () => {
     const globex = await api.token('globex', 'admin');
     const theirs = await api.send('GET', 'tenants/globex/audit?outcome=denied', { token: globex });
     expect(theirs.text).not.toContain('cluster.get');
+  });
+
+  test("a denial names its cluster only if that exists, and only in the caller's own log", async () => {
+    const body = { template: managedTemplate('named') };
+    await api.send('POST', 'tenants/acme/templates:sync', { token: admin, body });
+    const viewer = await api.token('acme', 'viewer');
+    const stranger = await api.token('globex', 'admin');
+    for (const token of [viewer, stranger, staff]) {
+      await api.send('DELETE', 'tenants/acme/clusters/named', { token });
+      await api.send('DELETE', 'tenants/acme/clusters/made-up', { token });
+    }
+    await get('clusters/named/template?generation=99');
+    await api.app.get(DenialLog).write();
+    const deletions = async (tenant: string): Promise<string[]> => {
+      const answer = await api.send('GET', `tenants/${tenant}/audit?action=cluster.delete`, { token: staff });
+      return (answer.body.items as { object: string }[]).map(({ object }) => object).sort();
+    };
+    expect(await deletions('acme')).toEqual(['cluster', 'cluster/named']);
+    expect(await deletions('globex')).toEqual(['cluster']);
+    expect(await deletions('platform')).toEqual(['cluster', 'tenant/acme/cluster/named']);
+    expect(await objects('outcome=denied&object=cluster/named')).toHaveLength(2);
+  });
+
+  describe('names the IDs in its entries', () => {
+    const write = (tenantId: string, action: string, object: string, detail = {}): Promise<void> =>
+      api.app
+        .get(TenantUnitOfWork)
+        .run(tenantId, (tx) =>
+          api.app
+            .get(AuditLog)
+            .allowed(tx, { actor: 'user:corp:ann', requestId: 'req-names' }, action, object, detail),
+        );
+    const newestNames = async (tenant: string, token: string): Promise<unknown> =>
+      (await api.send('GET', `tenants/${tenant}/audit?pageSize=1`, { token })).body.items[0].names;
+
+    test('of a revoked invitation, whose creation is on another page', async () => {
+      const body = { name: 'bob', role: 'viewer' };
+      const { id } = (await api.send('POST', 'tenants/acme/invitations', { token: admin, body })).body;
+      await api.send('DELETE', `tenants/acme/invitations/${id}`, { token: admin });
+      expect(await newestNames('acme', admin)).toEqual({ [id]: 'bob' });
+    });
+
+    test('of a grant and a login that no longer exist', async () => {
+      const [grant, login] = [newId(), newId()];
+      await write(api.tenantIds.acme, 'role-binding.create', `role-binding/${grant}`, { group: 'corp:sre' });
+      await write(api.tenantIds.acme, 'login', `token/login-${login}`);
+      const ended = [`group/${grant}`, `login/login-${login}`];
+      await write(api.tenantIds.acme, 'access.revoke', 'access', { ended });
+      expect(await newestNames('acme', admin)).toEqual({ [grant]: 'corp:sre', [login]: 'corp:ann' });
+    });
+
+    test("of a tenant, only in the platform's log", async () => {
+      const { acme, globex, platform } = api.tenantIds;
+      for (const log of [acme, platform]) {
+        await write(log, 'cluster.move', `tenant/${globex}/cluster/shop`);
+      }
+      expect(await newestNames('platform', staff)).toEqual({ [globex]: 'globex' });
+      expect(await newestNames('acme', admin)).toEqual({});
+    });
+
+    test("of a tenant's machine, but not for an operator", async () => {
+      const id = newId();
+      await api.sql.query(
+        `INSERT INTO machines (id, tenant_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, hostname)
+         VALUES ($1, $2, 'ref', '127.0.0.1:1', '127.0.0.1:2', 'payroll-1')`,
+        [id, api.tenantIds.acme],
+      );
+      await write(api.tenantIds.acme, 'machine.label', `machine/${id}`);
+      expect(await newestNames('acme', admin)).toEqual({ [id]: 'payroll-1' });
+      expect(await newestNames('acme', staff)).toEqual({});
+    });
   });
 
   test('denials are written later if the database is unavailable', async () => {

@@ -312,4 +312,32 @@ describe('a support session', () => {
       expect(verdict.body).toMatchObject({ intact: true });
     }
   });
+
+  test("the audit log lists a session's changes and denials apart from its reads, and from another session's", async () => {
+    const [{ token, id }, other] = [(await open(['second'])).body, (await open(['second'])).body];
+    await get('clusters/second', token);
+    await get('clusters/second/machines', token);
+    await get('clusters/second', other.token);
+    await pause('made-up', token);
+    const body = { clusters: ['second'], reason: REASON };
+    await api.send('POST', `tenants/acme/support-sessions/${id}:elevate`, { token: staff, body });
+    await api.send('POST', 'tenants/acme/clusters/second:resume', { token: admin, body: {} });
+    await api.send('POST', 'tenants/acme/clusters/second:pause', { token, body: { reason: 'to look' } });
+    const listed = async (query: string): Promise<string[]> =>
+      ((await get(`audit?session=${id}${query}`, admin)).body.items as Record<string, string>[])
+        .map(({ action, object, outcome }) => `${outcome} ${action} ${object}`)
+        .reverse();
+    expect(await listed('&only=changes')).toEqual([
+      `allowed support-session.open support-session/${id}`,
+      'denied support.cluster.pause cluster',
+      `allowed support-session.elevate support-session/${id}`,
+      'allowed support.cluster.pause cluster/second',
+      'allowed cluster.pause cluster/second',
+    ]);
+    expect(await listed('&only=reads')).toEqual([
+      'allowed support.cluster.get cluster/second',
+      'allowed support.cluster-machine.list cluster/second',
+    ]);
+    expect(await listed('')).toHaveLength(7);
+  });
 });

@@ -43,6 +43,7 @@ module.exports = [
   'infrastructure/bullmq/queue-connection.ts',
   'infrastructure/kubernetes/rest-token-secrets.ts',
   'infrastructure/kubernetes/volumes/rest-cluster-volumes.ts',
+  'infrastructure/prisma/audit/prisma-audit-trail.ts',
   'infrastructure/prisma/backups/prisma-backup-schedule.repository.ts',
   'infrastructure/prisma/backups/tenant-buckets.ts',
   'infrastructure/prisma/clock/clock-repair.ts',

@@ -1,4 +1,5 @@
 import { roleText, clustersText } from '../../domain/shared/access-labels';
+import { describeDetail } from '../../domain/shared/audit-labels';
 import { describeRunning, displayLabel } from '../../domain/shared/display-labels';
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
@@ -336,6 +337,19 @@ export const auditShape = (now: number): ListShape<api.AuditRow> => ({
     { title: 'ACTION', cell: (r) => r.action },
     { title: 'OBJECT', cell: (r) => r.object },
     { title: 'OUTCOME', cell: (r) => r.outcome },
+    {
+      title: 'NAME',
+      wide: true,
+      cell: (r) => Object.entries(r.names).find(([id]) => r.object.includes(id))?.[1],
+    },
+    {
+      title: 'DETAILS',
+      wide: true,
+      cell: (r) =>
+        describeDetail(r.detail, r.names)
+          .map(({ label, text }) => `${label}: ${text}`)
+          .join('; '),
+    },
   ],
 });
 

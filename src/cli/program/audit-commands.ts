@@ -10,6 +10,7 @@ export function declareAuditCommands(program: Command): void {
     about: 'List audit log entries, newest first',
     examples: [
       'quorate audit list --action token.create --from 2026-12-01T00:00:00Z',
+      'quorate audit list --only changes -o wide',
       'quorate audit list --outcome denied --follow',
     ],
     options: [
@@ -19,6 +20,8 @@ export function declareAuditCommands(program: Command): void {
       option('--action <action>', 'for example cluster.create'),
       option('--object <object>', 'for example cluster/shop'),
       option('--outcome <outcome>', 'allowed, denied or failed'),
+      option('--only <kind>', 'changes, which include denials, or reads'),
+      option('--session <id>', 'only the entries of this support session'),
       option('--limit <rows>', 'maximum number of entries', '50'),
       option('--follow', 'stream new entries, oldest first, one per line'),
     ],

@@ -71,6 +71,15 @@ const sentenceCase = (word: string): string =>
 export const displayLabel = (name: string): string =>
   LABELS.get(name) ?? sentenceCase(name.replace(/(?<=[a-z])Asked$/, 'Requested'));
 
+/** Turns the API's field `displayName` into `Display name`. A unit belongs to the value, so `soakSeconds` is `Soak`. */
+export const labelOfField = (field: string): string =>
+  sentenceCase(field.replace(/(?<=.)(Seconds|Bytes)$/, ''))
+    .replace(/^./, (letter) => letter.toUpperCase())
+    .replaceAll(
+      /\b(id|url|cpu|ca|ttl)(s?)\b/gi,
+      (_, word: string, plural: string) => word.toUpperCase() + plural,
+    );
+
 /** The steps that mean something else in one kind of operation. */
 const LABELS_BY_KIND: ReadonlyMap<string, string> = new Map([
   ['create/Control plane of its size', "Checking the control plane's size"],

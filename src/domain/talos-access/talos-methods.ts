@@ -41,6 +41,9 @@ const READS: ReadonlySet<string> = new Set([
   ...paths('/cluster.ClusterService/', 'HealthCheck'),
 ]);
 
+/** The audit log names a method without its service. */
+export const READ_METHOD_NAMES: readonly string[] = [...READS].map((path) => path.replace(/.*\//, ''));
+
 /** Whether the method changes nothing and shows no secret. Other calls are audited before they are sent. */
 export const onlyReads = (method: string): boolean => READS.has(method);
 

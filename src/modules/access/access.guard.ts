@@ -4,7 +4,7 @@ import { decideAccess } from '../../domain/access/decide-access';
 import { explainRefusal } from '../../domain/access/explain-refusal';
 import { roleOn, type Principal, type TenantRef } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
-import { actorOf, setRequestContext } from '../../platform/http/request-context';
+import { actorOf, namedCluster, setRequestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { TenantRepository } from './tenant.repository';
 import { AnonymousRates } from './anonymous-rates';
@@ -52,14 +52,15 @@ export class AccessGuard implements CanActivate {
       route.method === 'GET' ? 'read' : 'write',
       (headers) => void reply.headers(headers),
     );
-    const principal = { ...caller, role: roleOn(caller, { name: namedCluster(request) }) };
+    const cluster = namedCluster(request);
+    const principal = { ...caller, role: roleOn(caller, { name: cluster }) };
     const tenant = await this.tenantOf(request, principal);
     const ownTenant = tenant?.id === principal.tenantId;
     const { mayPreview } = principal;
     const decision = decideAccess({ role: principal.role, ownTenant, access: route.access, mayPreview });
     await this.supportTrail.record(principal, {
       access: route.access,
-      object: objectOf(request),
+      object: decision === 'allowed' ? objectOf(request) : await this.deniedObject(request, principal),
       outcome: decision === 'allowed' ? 'allowed' : 'denied',
       requestId: request.id,
     });
@@ -67,7 +68,8 @@ export class AccessGuard implements CanActivate {
       const { resource, verb } = route.access as Exclude<typeof route.access, 'public'>;
       const { tenantId } = principal;
       const action = `${resource}.${verb}`;
-      this.denials.note({ tenantId, actor: actorOf(principal), action, code, requestId: request.id });
+      const target = { tenant, cluster };
+      this.denials.note({ tenantId, actor: actorOf(principal), action, code, requestId: request.id, target });
     };
     // The response is identical whether the tenant exists or not.
     if (decision === 'hidden' || tenant === undefined) {
@@ -89,6 +91,14 @@ export class AccessGuard implements CanActivate {
     return true;
   }
 
+  /** For a support session's trail. A denial names only a cluster that exists. */
+  private async deniedObject(request: FastifyRequest, { support, tenantId }: Principal): Promise<string> {
+    const cluster = namedCluster(request);
+    const isUnknown =
+      support !== undefined && cluster !== undefined && !(await this.tenants.hasCluster(tenantId, cluster));
+    return isUnknown ? 'cluster' : objectOf(request);
+  }
+
   /** Never looks up another tenant for a tenant token, so that timing reveals nothing. */
   private async tenantOf(request: FastifyRequest, principal: Principal): Promise<TenantRef | undefined> {
     const name = namedTenant(request);
@@ -98,9 +108,6 @@ export class AccessGuard implements CanActivate {
     return principal.isPlatform ? this.tenants.find(name) : undefined;
   }
 }
-
-const namedCluster = ({ params }: FastifyRequest): string | undefined =>
-  ((params ?? {}) as { readonly cluster?: string }).cluster;
 
 /** The object that the request path names within its tenant, such as `cluster/demo/machine/w1`. */
 const objectOf = ({ params }: FastifyRequest): string =>

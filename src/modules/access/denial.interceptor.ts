@@ -2,7 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyRequest } from 'fastify';
 import { tap, type Observable } from 'rxjs';
 import { DomainError } from '../../domain/shared/errors';
-import { actorOf, requestContext } from '../../platform/http/request-context';
+import { actorOf, namedCluster, requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { DenialLog } from './denial-log';
 
@@ -16,7 +16,8 @@ export class DenialInterceptor implements NestInterceptor {
     if (access === undefined || access === 'public') {
       return next.handle();
     }
-    const { principal, requestId } = requestContext(context.switchToHttp().getRequest<FastifyRequest>());
+    const request = context.switchToHttp().getRequest<FastifyRequest>();
+    const { principal, tenant, requestId } = requestContext(request);
     return next.handle().pipe(
       tap({
         error: (error: unknown) => {
@@ -27,6 +28,7 @@ export class DenialInterceptor implements NestInterceptor {
               action: `${access.resource}.${access.verb}`,
               code: error.code,
               requestId,
+              target: { tenant, cluster: namedCluster(request) },
             });
           }
         },

@@ -10,6 +10,7 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { translateUnique } from '../../database/prisma/translate-unique';
 import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
+import { Name } from '../../platform/http/names';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { QuotaLimits } from '../../domain/quota/change-quota';
 import { lockQuota } from '../../database/quota-lock';
@@ -73,6 +74,12 @@ export class TenantRepository {
     // No request may name the standby tenant, or an operator could get credentials for a tenant's future cluster.
     const where = { name, kind: { not: 'standby' } };
     return ((await this.prisma.tenant.findUnique({ where })) as TenantRow | null) ?? undefined;
+  }
+
+  async hasCluster(tenantId: string, name: string): Promise<boolean> {
+    return (
+      Name.safeParse(name).success && (await this.prisma.cluster.count({ where: { tenantId, name } })) > 0
+    );
   }
 
   async list(

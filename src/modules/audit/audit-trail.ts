@@ -1,6 +1,7 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { AuditHead, AuditRow } from '../../database/audit-chain';
+import type { NamesById } from '../../domain/audit/audit-names';
 
 export interface AuditFilter {
   readonly from?: Date | undefined;
@@ -11,11 +12,22 @@ export interface AuditFilter {
   readonly action?: string | undefined;
   readonly object?: string | undefined;
   readonly outcome?: string | undefined;
+  /** `reads` are those that were allowed, and `changes` all other entries. */
+  readonly only?: 'changes' | 'reads' | undefined;
+  /** The ID of a support session. */
+  readonly session?: string | undefined;
 }
+
+/** A tenant or the platform reads its own log, and an operator reads a tenant's. */
+export type AuditReader = 'tenant' | 'platform' | 'operator';
 
 export abstract class AuditTrail {
   /** Lists audit rows, newest first. */
   abstract list(tx: TenantTx, filter: AuditFilter, page: PageRequest): Promise<Page<AuditRow>>;
+  /** The allowed actions on these objects, newest first. */
+  abstract about(tx: TenantTx, objects: readonly string[]): Promise<readonly AuditRow[]>;
+  /** Names providers and backups. Only the platform's log gets tenants' names, and an operator no machine's. */
+  abstract namesOf(tx: TenantTx, ids: readonly string[], reader: AuditReader): Promise<NamesById>;
   /** Returns at most `limit` rows after `seq`, oldest first. */
   abstract after(tx: TenantTx, seq: bigint, limit: number): Promise<readonly AuditRow[]>;
   abstract head(tx: TenantTx): Promise<AuditHead>;

@@ -8,6 +8,7 @@ import { onResponseClosed } from '../../platform/http/client-gone';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../../platform/http/invocation-of';
+import type { AuditReader } from './audit-trail';
 import { ListAudit, VerifyAudit } from './audit.query';
 import {
   endLineOf,
@@ -32,19 +33,22 @@ export class AuditController {
 
   @Route(listAudit)
   async list(@Checked() call: Call<typeof listAudit>): Promise<ResponseOf<typeof listAudit>> {
-    const { from, to, actor, action, object, outcome } = call.query;
+    const { from, to, actor, action, object, outcome, only, session } = call.query;
+    const exact = { action, object, outcome, only, session };
     const paging = this.pages.open(
-      [call.tenant.id, 'audit', from, to, actor, action, object, outcome],
+      [call.tenant.id, 'audit', from, to, actor, ...Object.values(exact)],
       call.query,
     );
+    const reader = readerOf(call);
     // The platform's log has copies of what its staff did in other tenants.
-    const isPlatformLog = call.principal.isPlatform && call.tenant.id === call.principal.tenantId;
-    const actors = actor === undefined ? undefined : actorsNamed(actor, isPlatformLog);
-    const filter = { from: timeFrom(from), to: timeFrom(to), actors, action, object, outcome };
-    const query = new ListAudit(call.tenant.id, filter, paging.request);
+    const actors = actor === undefined ? undefined : actorsNamed(actor, reader === 'platform');
+    const filter = { from: timeFrom(from), to: timeFrom(to), actors, ...exact };
+    const query = new ListAudit(call.tenant.id, filter, paging.request, reader);
     const page = await this.queries.execute(query);
     return paging.answer({ ...page, items: page.items.map(presentAudit) }, (entry) =>
-      isRedactedFor(call) ? { ...entry, detail: auditDetailForOperators(entry.actor, entry.detail) } : entry,
+      reader === 'operator'
+        ? { ...entry, detail: auditDetailForOperators(entry.actor, entry.detail) }
+        : entry,
     );
   }
 
@@ -62,7 +66,7 @@ export class AuditController {
       return;
     }
     const made = await this.commands.execute(new ExportAudit(invocationOf(call)));
-    const redacted = isRedactedFor(call) ? new RedactedChain() : undefined;
+    const redacted = readerOf(call) === 'operator' ? new RedactedChain() : undefined;
     await reply.send(Readable.from(linesOf(call.tenant.id, made, redacted)));
   }
 
@@ -87,11 +91,12 @@ export class AuditController {
 const timeFrom = (text: string | undefined): Date | undefined =>
   text === undefined ? undefined : new Date(text);
 
-const isRedactedFor = ({
-  principal,
-  tenant,
-}: Pick<Call<typeof listAudit>, 'principal' | 'tenant'>): boolean =>
-  principal.isPlatform && tenant.id !== principal.tenantId;
+function readerOf({ principal, tenant }: Pick<Call<typeof listAudit>, 'principal' | 'tenant'>): AuditReader {
+  if (!principal.isPlatform) {
+    return 'tenant';
+  }
+  return tenant.id === principal.tenantId ? 'platform' : 'operator';
+}
 
 async function* linesOf(
   tenantId: string,

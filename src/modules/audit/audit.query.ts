@@ -2,16 +2,18 @@ import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import type { Page, PageRequest } from '../../platform/http/paging';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { follows, NO_ROWS, sameHash, type AuditHead, type AuditRow } from '../../database/audit-chain';
-import { AuditTrail, type AuditFilter } from './audit-trail';
+import { AuditTrail, type AuditFilter, type AuditReader } from './audit-trail';
+import { nameIds, type NamedAuditRow } from './name-ids';
 import { RedactedChain } from './redacted-chain';
 
 const ROWS_AT_ONCE = 500;
 
-export class ListAudit extends Query<Page<AuditRow>> {
+export class ListAudit extends Query<Page<NamedAuditRow>> {
   constructor(
     readonly tenantId: string,
     readonly filter: AuditFilter,
     readonly page: PageRequest,
+    readonly reader: AuditReader,
   ) {
     super();
   }
@@ -24,8 +26,11 @@ export class ListAuditHandler implements IQueryHandler<ListAudit> {
     private readonly trail: AuditTrail,
   ) {}
 
-  execute({ tenantId, filter, page }: ListAudit): Promise<Page<AuditRow>> {
-    return this.work.run(tenantId, (tx) => this.trail.list(tx, filter, page));
+  execute({ tenantId, filter, page, reader }: ListAudit): Promise<Page<NamedAuditRow>> {
+    return this.work.run(tenantId, async (tx) => {
+      const found = await this.trail.list(tx, filter, page);
+      return { ...found, items: await nameIds(this.trail, tx, found.items, reader) };
+    });
   }
 }
 

@@ -4,6 +4,7 @@ import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
 import type { AuditHead, AuditRow } from '../../database/audit-chain';
 import { AUDIT_FAULTS, type AuditVerdict } from './audit.query';
+import type { NamedAuditRow } from './name-ids';
 
 const Hash = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');
 const Text = z.string().max(253).optional();
@@ -19,9 +20,21 @@ const fields = {
   requestId: z.string(),
   detail: z.record(z.string(), z.unknown()),
 };
-export const AuditView = z.strictObject(fields).meta({ id: 'AuditRow' });
+const AuditView = z
+  .strictObject({
+    ...fields,
+    names: z
+      .record(z.string(), z.string())
+      .describe('Names for the IDs in this entry, where known. They are not part of the hash chain.'),
+  })
+  .meta({ id: 'AuditRow' });
 
-export function presentAudit(row: AuditRow): z.output<typeof AuditView> {
+export const presentAudit = (row: NamedAuditRow): z.output<typeof AuditView> => ({
+  ...presentStored(row),
+  names: row.names,
+});
+
+function presentStored(row: AuditRow): Omit<z.output<typeof AuditView>, 'names'> {
   return {
     seq: Number(row.seq),
     at: timeOf(row.at),
@@ -44,7 +57,7 @@ type AuditLine = z.output<typeof AuditLine>;
 
 export const lineOf = (row: AuditRow): AuditLine => ({
   tenantId: row.tenantId,
-  ...presentAudit(row),
+  ...presentStored(row),
   prevHash: hex(row.prevHash),
   hash: hex(row.hash),
 });
@@ -69,6 +82,15 @@ export const listAudit = declareRoute({
     action: Text,
     object: Text,
     outcome: fields.outcome.optional(),
+    only: z
+      .enum(['changes', 'reads'])
+      .optional()
+      .describe(
+        '`reads` lists the reads that were allowed, and `changes` all other entries, denials included.',
+      ),
+    session: Text.describe(
+      'The ID of a support session. Lists its opening, its end and what was done in it.',
+    ),
   }),
   response: pageOf(AuditView),
 });

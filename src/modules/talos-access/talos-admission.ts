@@ -72,11 +72,15 @@ export class TalosAdmission extends CountedAudit {
     requireSameToken(tokenId, (await this.callers.find(credential)).principal);
   }
 
-  /** A support session's calls also appear in the platform's audit log. */
+  /** A support session's calls name the session, and also appear in the platform's audit log. */
   private countFor({ support }: Principal, entry: CountedEntry): void {
-    this.count(entry);
-    if (support !== undefined) {
-      this.count({ ...entry, tenantId: support.staffTenantId });
+    if (support === undefined) {
+      this.count(entry);
+      return;
+    }
+    const detail = { ...entry.detail, session: support.sessionId };
+    for (const tenantId of [entry.tenantId, support.staffTenantId]) {
+      this.count({ ...entry, tenantId, detail });
     }
   }
 

@@ -23,6 +23,10 @@ export function requestContext(request: FastifyRequest): RequestContext {
   return context;
 }
 
+/** The cluster in the request's path, which may not exist. */
+export const namedCluster = ({ params }: FastifyRequest): string | undefined =>
+  ((params ?? {}) as { readonly cluster?: string }).cluster;
+
 /** Undefined for an anonymous request. */
 export const callerTenantOf = (request: FastifyRequest): string | undefined =>
   contexts.get(request)?.principal.tenantName;

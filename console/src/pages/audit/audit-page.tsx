@@ -1,5 +1,4 @@
-import { Button, NativeSelect, TextInput } from '@mantine/core';
-import { useDebouncedCallback } from '@mantine/hooks';
+import { Button } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useParams } from 'react-router';
 import { unwrap, api, type Schemas } from '../../api/client';
@@ -8,42 +7,22 @@ import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
 import { auditQuery, type AuditListParams } from '../../api/tenant';
 import { grouped } from '../../ui/format';
-import { DataTable, type Column } from '../../ui/lists/data-table';
 import { Notice } from '../../ui/notice';
-import { Empty, Page } from '../../ui/page';
-import { State, type Tone } from '../../ui/state';
-import { Moment } from '../../ui/time';
+import { Empty, Page, Section } from '../../ui/page';
 import { useUrlState } from '../../ui/use-url-state';
-import classes from './audit.module.css';
-
-type Row = Schemas['AuditRow'];
-const TONES: Readonly<Record<Row['outcome'], Tone>> = { allowed: 'ok', denied: 'warn', failed: 'bad' };
-
-const columns: readonly Column<Row>[] = [
-  { title: 'Time', width: '212px', cell: ({ at }) => <Moment at={at} /> },
-
-  { title: 'Action', width: '22%', cell: ({ action }) => <code className="q-code">{action}</code> },
-  { title: 'Actor', width: '18%', cell: ({ actor }) => actor },
-  { title: 'Resource', cell: ({ object }) => object },
-  {
-    title: 'Outcome',
-    width: '110px',
-    cell: ({ outcome }) => <State state={outcome} tone={TONES[outcome]} />,
-  },
-  { title: 'Entry', width: '70px', room: 'much', cell: ({ seq }) => <span className="q-dim">{seq}</span> },
-];
-
-const TEXTS = { actor: 'Actor', action: 'Action', object: 'Resource' } as const;
+import { AuditFilters, FILTERS } from './audit-filters';
+import { AuditTable } from './audit-table';
 
 export function AuditPage() {
   const { account = PLATFORM, tenant = account } = useParams();
-  const [url, setUrl] = useUrlState(['actor', 'action', 'object', 'outcome'] as const);
+  const [url, setUrl] = useUrlState(FILTERS);
+  const { reads, ...filters } = url;
+  const showsReads = reads === 'shown';
   const mayNot = useRefusals(tenant)('audit', 'list');
   const list = useInfiniteQuery({
-    ...auditQuery(tenant, url as AuditListParams),
+    ...auditQuery(tenant, { ...(filters as AuditListParams), ...(!showsReads && { only: 'changes' }) }),
     enabled: mayNot === undefined,
   });
-  const change = useDebouncedCallback(setUrl, 250);
 
   if (mayNot !== undefined) {
     return (
@@ -55,7 +34,7 @@ export function AuditPage() {
   return (
     <Page
       title="Audit"
-      lead={`Actions in tenant ${tenant}, including denied requests. Entries are hash-chained.`}
+      lead={`Who changed what in tenant ${tenant}, and which requests were denied`}
       actions={
         <>
           <Verify tenant={tenant} />
@@ -65,33 +44,35 @@ export function AuditPage() {
         </>
       }
     >
-      <div className={classes.filter} role="search">
-        {Object.entries(TEXTS).map(([field, label]) => (
-          <TextInput
-            key={field}
-            label={label}
-            defaultValue={url[field as keyof typeof TEXTS]}
-            onChange={(event) => change({ [field]: event.currentTarget.value })}
-          />
-        ))}
-        <NativeSelect
-          label="Outcome"
-          value={url.outcome ?? ''}
-          onChange={(event) => setUrl({ outcome: event.currentTarget.value })}
-          data={[{ value: '', label: 'any' }, ...Object.keys(TONES)]}
+      <AuditFilters values={url} set={setUrl} />
+      <Section title={showsReads ? 'All entries' : 'Changes and denials'}>
+        <AuditTable
+          tenant={tenant}
+          query={list}
+          foldsReads={!showsReads}
+          empty={
+            <Empty title="No entries match the filters">
+              Filters require an exact match{!showsReads && ', and reads are hidden'}.
+            </Empty>
+          }
         />
-      </div>
-      <DataTable
-        caption="Audit log, newest first"
-        isWide
-        columns={columns}
-        query={list}
-        empty={<Empty title="No entries match the filters">Filters require an exact match.</Empty>}
-        idOf={({ seq }) => String(seq)}
-      />
+      </Section>
     </Page>
   );
 }
+
+type Verdict = Schemas['AuditVerdict'];
+
+const FAULTS: Readonly<Record<NonNullable<Verdict['fault']>['reason'], string>> = {
+  RowChangedOrMissing: 'it was changed or is missing',
+  EndCutOff: 'the end of the log was cut off',
+  AnchorNotFound: 'it differs from the export',
+};
+
+const describeVerdict = ({ fault, rows }: Verdict): string =>
+  fault === null
+    ? `Hash chain verified (${grouped(rows)} entries)`
+    : `Verification failed at entry ${fault.seq}: ${FAULTS[fault.reason]}`;
 
 function Verify({ tenant }: { tenant: string }) {
   const verify = useWrite({
@@ -101,13 +82,7 @@ function Verify({ tenant }: { tenant: string }) {
   const { data } = verify;
   return (
     <>
-      {data !== undefined && (
-        <Notice tone={data.intact ? 'ok' : 'bad'}>
-          {data.intact
-            ? `Hash chain verified (${grouped(data.rows)} entries)`
-            : `Verification failed at entry ${data.fault?.seq ?? '?'}: ${data.fault?.reason ?? ''}`}
-        </Notice>
-      )}
+      {data !== undefined && <Notice tone={data.intact ? 'ok' : 'bad'}>{describeVerdict(data)}</Notice>}
       <Button variant="default" loading={verify.isPending} onClick={() => verify.mutate()}>
         Verify
       </Button>

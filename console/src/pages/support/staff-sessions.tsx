@@ -18,6 +18,7 @@ import { Tag, State } from '../../ui/state';
 import { useEachMinute, Age } from '../../ui/time';
 import { useTenantClusters } from '../tenancy/tenant-clusters';
 import { isOpen } from './is-open';
+import { SessionLog, SessionReasons } from './session-parts';
 import classes from '../../ui/forms/inline-form.module.css';
 
 const SESSIONS = '/api/v1/tenants/{tenant}/support-sessions';
@@ -71,7 +72,7 @@ export function StaffSessions({ tenant }: { tenant: string }) {
         idOf={({ id }) => id}
         cells={{
           Operator: ({ staff }) => staff,
-          Reason: ({ reason }) => reason,
+          Reason: (session) => <SessionReasons session={session} />,
           Clusters: ({ clusters, elevation }) =>
             clusters.map((name) => (
               <Tag key={name} tone={elevation?.clusters.includes(name) ? 'warn' : 'idle'}>
@@ -83,7 +84,12 @@ export function StaffSessions({ tenant }: { tenant: string }) {
           State: (session) =>
             isOpen(session) ? <State state="Open" tone="warn" /> : <State state="Ended" />,
         }}
-        actions={(session) => isOpen(session) && <Actions tenant={tenant} session={session} />}
+        actions={(session) => (
+          <>
+            <SessionLog tenant={tenant} session={session} log={`/platform/audit/${tenant}`} />{' '}
+            {isOpen(session) && <Actions tenant={tenant} session={session} />}
+          </>
+        )}
       />
     </Section>
   );

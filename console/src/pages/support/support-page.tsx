@@ -12,6 +12,7 @@ import { Empty, Page, Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age, Moment, useEachMinute } from '../../ui/time';
 import { isOpen } from './is-open';
+import { SessionLog, SessionReasons } from './session-parts';
 import list from '../../ui/lists/list.module.css';
 
 const PATH = '/api/v1/tenants/{tenant}';
@@ -52,10 +53,10 @@ function Sessions({ tenant, sessions }: { tenant: string; sessions: readonly Sch
       idOf={({ id }) => id}
       cells={{
         Operator: ({ staff }) => staff,
-        Reason: ({ reason }) => reason,
+        Reason: (session) => <SessionReasons session={session} />,
         Clusters: ({ clusters }) => clusters.join(', '),
         'Elevated for': ({ elevation }) =>
-          elevation?.clusters.join(', ') ?? <span className="q-dim">none</span>,
+          elevation?.clusters.join(', ') || <span className="q-dim">none</span>,
         Started: ({ openedAt }) => (
           <span className="q-dim">
             <Age at={openedAt} ago />
@@ -68,17 +69,20 @@ function Sessions({ tenant, sessions }: { tenant: string; sessions: readonly Sch
           </span>
         ),
       }}
-      actions={(session) =>
-        isOpen(session) && (
-          <RequestButton
-            look="section"
-            refused={refused('support-session', 'end')}
-            act={() => end(session.id)}
-          >
-            End session
-          </RequestButton>
-        )
-      }
+      actions={(session) => (
+        <>
+          <SessionLog tenant={tenant} session={session} log={`/t/${tenant}/audit`} />{' '}
+          {isOpen(session) && (
+            <RequestButton
+              look="section"
+              refused={refused('support-session', 'end')}
+              act={() => end(session.id)}
+            >
+              End session
+            </RequestButton>
+          )}
+        </>
+      )}
     />
   );
 }

@@ -1,7 +1,8 @@
 import { CloseButton, TextInput } from '@mantine/core';
-import { useDebouncedCallback, useHotkeys } from '@mantine/hooks';
-import { useEffect, useRef, useState } from 'react';
+import { useHotkeys } from '@mantine/hooks';
+import { useRef } from 'react';
 import { IconSearch } from '../icons';
+import { useTypedFilter } from './use-typed-filter';
 
 interface SearchProps {
   readonly label: string;
@@ -13,23 +14,7 @@ interface SearchProps {
 
 export function Search({ label, placeholder, text, set, className }: SearchProps) {
   const input = useRef<HTMLInputElement>(null);
-  const [typed, setTyped] = useState(text);
-  const sent = useRef(text);
-  const send = useDebouncedCallback((value: string) => {
-    sent.current = value;
-    set(value);
-  }, 150);
-  // Follow external changes, such as a saved view or back navigation.
-  useEffect(() => {
-    if (text !== sent.current) {
-      sent.current = text;
-      setTyped(text);
-    }
-  }, [text]);
-  const change = (value: string): void => {
-    setTyped(value);
-    send(value);
-  };
+  const [typed, change] = useTypedFilter(text, set);
   useHotkeys([['/', () => input.current?.focus()]]);
   return (
     <TextInput

@@ -13,6 +13,8 @@ export interface AuditListFlags {
   readonly action?: string;
   readonly object?: string;
   readonly outcome?: string;
+  readonly only?: string;
+  readonly session?: string;
   readonly limit: string;
   readonly follow?: boolean;
 }
@@ -22,7 +24,7 @@ const FOLLOW_MS = 2_000;
 export async function list(session: Session, flags: AuditListFlags): Promise<void> {
   const { terminal, api, format, now } = session;
   const limit = countFlag('--limit', flags.limit, 1);
-  const { actor, action, object, outcome } = flags;
+  const { actor, action, object, outcome, only } = flags;
   const query = {
     from: timeFlag('--from', flags.from),
     to: timeFlag('--to', flags.to),
@@ -30,6 +32,8 @@ export async function list(session: Session, flags: AuditListFlags): Promise<voi
     action,
     object,
     outcome,
+    only,
+    session: flags.session,
   };
   const rows = await api.list('audit', { query, limit });
   if (flags.follow !== true) {
