@@ -227,7 +227,8 @@ describe('the audit log', () => {
     });
 
     test('of a grant and a login that no longer exist', async () => {
-      const [grant, login] = [newId(), newId()];
+      const grant = newId();
+      const login = newId();
       await write(api.tenantIds.acme, 'role-binding.create', `role-binding/${grant}`, { group: 'corp:sre' });
       await write(api.tenantIds.acme, 'login', `token/login-${login}`);
       const ended = [`group/${grant}`, `login/login-${login}`];

@@ -73,7 +73,7 @@ test('only the owner of a machine can lock, keep or replace it', async () => {
   // No worker has probed these machines.
   expect([foreseen.status, foreseen.body.consequences]).toEqual([
     200,
-    [{ what: expect.stringContaining('currently blocked (NotMadeYet)'), destructive: false }],
+    [{ what: expect.stringContaining('currently blocked: '), destructive: false }],
   ]);
   const asked = await ask('w', 'remediate');
   expect(asked.body).toMatchObject({ kind: 'remediate', state: 'Pending', cluster: 'marked' });

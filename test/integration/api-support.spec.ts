@@ -282,6 +282,14 @@ describe('a support session', () => {
     expect(await Promise.all(streams.map(endOf))).toEqual(['SUPPORT_SESSION_ENDED', 'SUPPORT_SESSION_ENDED']);
   });
 
+  test("is told that a cluster without autoscaling has no autoscaler's log", async () => {
+    const { token } = (await open(['demo'])).body;
+    expect((await get('clusters/demo/logs?component=cluster-autoscaler', token)).body).toMatchObject({
+      lines: [],
+      warnings: ['No autoscaler runs, because no pool of this cluster is autoscaled.'],
+    });
+  });
+
   test('each request is in both audit logs under both names, denials included', async () => {
     const { token, id } = (await open(['demo'])).body;
     await get('clusters/demo', token);
@@ -314,7 +322,8 @@ describe('a support session', () => {
   });
 
   test("the audit log lists a session's changes and denials apart from its reads, and from another session's", async () => {
-    const [{ token, id }, other] = [(await open(['second'])).body, (await open(['second'])).body];
+    const { token, id } = (await open(['second'])).body;
+    const other = (await open(['second'])).body;
     await get('clusters/second', token);
     await get('clusters/second/machines', token);
     await get('clusters/second', other.token);

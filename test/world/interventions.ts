@@ -30,7 +30,7 @@ function isWaiverAdvisedAfterRestore(world: World, cluster: Row): boolean {
   const where = { clusterId: cluster['id'], kind: 'restore', state: 'Running' };
   return (
     (cluster['spec'] as ClusterSpec).features.backupIntervalSeconds === 0 &&
-    JSON.stringify(cluster['explain']).includes('sync with allowUnprotected') &&
+    JSON.stringify(cluster['explain']).includes('sync with --allow-unprotected') &&
     world.database.table('operation').find({ where }).length > 0
   );
 }
@@ -64,7 +64,7 @@ export function followAdvice(
       return [orders.startMaintenance(tenant, name)];
     }
     if (isWaiverAdvisedAfterRestore(world, cluster)) {
-      advice.note(name, 'sync with allowUnprotected');
+      advice.note(name, 'sync with --allow-unprotected');
       return [orders.change(tenant, name, (spec) => spec)];
     }
     return [];

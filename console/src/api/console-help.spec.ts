@@ -19,3 +19,15 @@ test.each([
 ])('the refusal "%s" is shown as "%s"', (reason, shown) => {
   expect(plainRefusal(reason)).toBe(shown);
 });
+
+/** Only a program's own request can cause these. */
+const NOT_IN_THE_CONSOLE = ['BODY_MALFORMED', 'MEDIA_TYPE_UNSUPPORTED', 'TOKEN_MISSING'];
+
+test('no advice in the console names a field or a header of the API', () => {
+  const reference = readFileSync(join(__dirname, '../../../docs/reference/problems.md'), 'utf8');
+  const rows = [...reference.matchAll(/^\| `(\w+)` \|.*\| (.*) \|$/gm)];
+  const naming = rows
+    .filter(([, code = '', help = '']) => /\w\[]|\b[a-z]+[A-Z][a-z]|ETag|header/.test(helpOf({ code, help })))
+    .map(([, code]) => code);
+  expect(naming).toEqual(NOT_IN_THE_CONSOLE);
+});

@@ -7,12 +7,15 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
     'The Backups tab shows why. To delete it with all its data, select “Delete without a backup”.',
   BACKUP_UNREADABLE: 'Choose another backup from the list.',
   CA_ROTATION_RUNNING: 'Wait for the rotation to finish. The overview shows its progress.',
+  CHANGE_WOULD_REVERT: 'Copy those changes into your template.',
   CHECK_NOT_FOUND: 'It has expired, or its Job was deleted. Run the check again.',
   CLUSTER_MACHINE_NOT_FOUND: 'The Machines tab lists the current machines.',
   CLUSTER_NAME_TAKEN: 'Choose another name, or edit the existing cluster on its Config tab.',
   CLUSTER_NOT_READY: 'Wait until the cluster is ready. The overview shows its progress.',
   CLUSTER_PAUSED: 'Resume the cluster first.',
   CLUSTER_PROTECTED: 'To delete it, first select Unprotect on its Settings tab.',
+  CONSENT_REQUIRED: 'The effects have changed since the preview. Review them, and confirm again.',
+  CSRF_TOKEN_INVALID: 'Reload the page.',
   FLEET_UPGRADE_EMPTY:
     'The Fleet page shows the running versions. Clusters upgrade one minor version at a time.',
   FLEET_UPGRADE_OPEN: 'Wait for it to finish, or abort it on the Upgrades page.',
@@ -24,10 +27,13 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   NOTHING_TO_ABORT: 'The Upgrades tab shows the state of the upgrade.',
   NOTHING_TO_RETRY: 'The overview shows what the cluster is waiting for.',
   DATABASE_OUTDATED: 'Clusters keep running. Try again after an operator has recovered the database.',
+  PAGE_TOKEN_INVALID: 'Reload the page.',
   PLATFORM_FROZEN: 'Clusters keep running. Try again after an operator lifts the freeze.',
   PROVIDER_NOT_ISOLATED:
     'Connect an agent that isolates clusters, such as Proxmox’s. If all tenants trust each other, select “Accept a shared network”.',
+  RATE_LIMITED: 'Wait a moment, and try again.',
   REPLACEMENT_PENDING: 'Wait for the current replacement to finish.',
+  RESTORE_REFUSED: 'Choose another backup of this cluster, or restore this one to a new cluster.',
   RESTORE_RUNNING: 'Wait for the restore to finish. The overview shows its progress.',
   REVISION_NOT_FOUND: 'Only recent revisions are kept.',
   ROLE_BINDING_EXISTS: 'Remove the member first.',
@@ -39,6 +45,7 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
     'Its members must delete them first. If the tenant is suspended, see “Help for this page”.',
   TOO_MANY_WEBHOOKS: 'Delete a webhook first.',
   UPGRADE_ABORTED: 'Select “Try again” on the Upgrades tab, or choose other versions.',
+  VERSION_CONFLICT: 'Somebody else has changed it meanwhile. Review it, and make your change again.',
   WEBHOOK_NAME_TAKEN: 'Choose another name, or edit the existing webhook.',
 };
 

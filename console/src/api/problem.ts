@@ -110,3 +110,9 @@ export function asProblem(error: unknown): ApiProblem {
     help: 'Reload the page. If the error persists, report it to your platform operator.',
   });
 }
+
+/** The server has understood the request and said no, so that sending it again changes nothing. */
+export function isRefusal(error: unknown): boolean {
+  const { status, problem } = asProblem(error);
+  return status >= 400 && status < 500 && problem.retryable === false && problem.code !== 'NOT_FROM_QUORATE';
+}

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { withLocalTimes } from './time';
 import classes from './facts.module.css';
 
 export function Facts({ facts }: { facts: Readonly<Record<string, ReactNode>> }) {
@@ -8,7 +9,7 @@ export function Facts({ facts }: { facts: Readonly<Record<string, ReactNode>> })
         value === undefined || value === null ? null : (
           <div key={name}>
             <dt>{name}</dt>
-            <dd>{value}</dd>
+            <dd>{withLocalTimes(value)}</dd>
           </div>
         ),
       )}

@@ -35,6 +35,8 @@ export {
   describeImage,
   describeRunning,
   displayLabel,
+  labelOfField,
+  titleOfSet,
 } from '../../../src/domain/shared/display-labels';
 
 /** Groups digits the same way in every locale: `12 000`. */
@@ -60,4 +62,6 @@ export const shapeText = ({
   return `${cpus} CPU, ${bytes(memoryBytes)}, ${bytes(diskBytes)} disk${dataDisk}`;
 };
 
-export const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const sentence = (text: string): string => `${capitalized(text)}.`;

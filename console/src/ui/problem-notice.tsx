@@ -2,18 +2,14 @@
 import { Button } from '@mantine/core';
 import { createContext, use } from 'react';
 import { helpOf } from '../api/console-help';
-import { asProblem, fieldOf, fileOf, type Violation } from '../api/problem';
+import { asProblem, fieldOf, fileOf, type Violation, isRefusal } from '../api/problem';
 import { CopyText } from './copy';
 import { labelOfPath } from './field-labels';
+import { labelOfField } from './format';
 import { useShowsError } from './shown-errors';
 import { Glyph } from './state';
+import { TimedText } from './time';
 import classes from './notice.module.css';
-
-/** Turns `displayName` into `Display name`. */
-const labelOf = (field: string): string =>
-  field
-    .replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
-    .replace(/^./, (letter) => letter.toUpperCase());
 
 /** The server words a field's error as the rest of a sentence. */
 export const fieldSentence = (label: string, { reason }: Violation): string =>
@@ -32,7 +28,7 @@ interface ProblemNoticeProps {
 }
 
 export function ProblemNotice({ error, retry, isStale = false }: ProblemNoticeProps) {
-  const { problem, violations, status, doubt } = asProblem(error);
+  const { problem, violations, doubt } = asProblem(error);
   useShowsError(error);
   if (problem.code === 'REQUEST_INVALID' && violations.length > 0 && violations.every(fieldOf)) {
     return (
@@ -40,7 +36,7 @@ export function ProblemNotice({ error, retry, isStale = false }: ProblemNoticePr
         <Glyph tone="bad" size={18} />
         <div className={classes.text}>
           {violations.map((violation, index) => (
-            <p key={index}>{fieldSentence(labelOf(fieldOf(violation) ?? ''), violation)}</p>
+            <p key={index}>{fieldSentence(labelOfField(fieldOf(violation) ?? ''), violation)}</p>
           ))}
         </div>
       </div>
@@ -51,19 +47,22 @@ export function ProblemNotice({ error, retry, isStale = false }: ProblemNoticePr
       <Glyph tone="bad" size={18} />
       <div className={classes.text}>
         <strong>{problem.title}</strong>
-        {problem.detail !== undefined && problem.detail !== problem.title && <p>{problem.detail}</p>}
+        {problem.detail !== undefined && problem.detail !== problem.title && (
+          <p>
+            <TimedText text={problem.detail} />
+          </p>
+        )}
         <Violations violations={violations} />
         {helpOf(problem) !== '' && <p>{helpOf(problem)}</p>}
         {doubt !== undefined && <p>{DOUBTS[doubt]}</p>}
         {isStale && <p>What is shown below may be out of date.</p>}
         {problem.requestId !== undefined && (
           <p className={classes.small}>
-            {problem.code} · request <CopyText text={problem.requestId} />
+            <code>{problem.code}</code> · request <CopyText text={problem.requestId} />
           </p>
         )}
       </div>
-      {/* Retrying cannot fix a permission error, or bring back what is gone. */}
-      {retry !== undefined && status !== 403 && status !== 404 && (
+      {retry !== undefined && !isRefusal(error) && (
         <Button variant="default" size="xs" onClick={() => void retry()}>
           Try again
         </Button>
@@ -100,8 +99,12 @@ export function Violations({ violations }: { violations: readonly Violation[] })
       {violations.map((violation, index) => (
         <li key={index}>
           <Place violation={violation} />
-          {violation.reason}
-          {violation.remedy !== '' && <span className={classes.remedy}>{violation.remedy}</span>}
+          <TimedText text={violation.reason} />
+          {violation.remedy !== '' && (
+            <span className={classes.remedy}>
+              <TimedText text={violation.remedy} />
+            </span>
+          )}
         </li>
       ))}
     </ul>

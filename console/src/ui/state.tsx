@@ -69,17 +69,15 @@ const HEALTH: Readonly<Record<string, Tone>> = {
 
 /** Shows the health of an agent, or the state of a provider. */
 export const ProviderHealth = ({ health }: { health: string }) => (
-  <State
-    state={health === 'Waiting' ? 'Waiting for an agent' : displayLabel(health)}
-    tone={HEALTH[health] ?? 'idle'}
-  />
+  <State state={health === 'Waiting' ? 'Waiting for an agent' : health} tone={HEALTH[health] ?? 'idle'} />
 );
 
-export function State({ state, tone = toneOf(state) }: { state: string; tone?: Tone }) {
+/** Takes a state as the API names it, or words. */
+export function State({ state, tone = toneOf(displayLabel(state)) }: { state: string; tone?: Tone }) {
   return (
     <span className={classes.state} data-tone={tone}>
       <Glyph tone={tone} />
-      {state}
+      {displayLabel(state)}
     </span>
   );
 }

@@ -1,4 +1,12 @@
-import { useSyncExternalStore } from 'react';
+import {
+  Children,
+  cloneElement,
+  Fragment,
+  isValidElement,
+  useSyncExternalStore,
+  type ReactNode,
+} from 'react';
+import { splitTimes } from './split-times';
 import { usePreferences, type Preferences } from '../theme/preferences';
 
 const TICK_MS = 1000;
@@ -78,11 +86,32 @@ export function Age({ at, ago = false }: { at: string; ago?: boolean }) {
 
 export const LastTime = ({ at }: { at: string | null }) => (at === null ? 'never' : <Age at={at} ago />);
 
-const ISO_TIME = /(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/;
+/** A text of the server, with its ISO 8601 times in the reader's zone and format. */
+export function useTimedText(text: string): string {
+  const { clock } = usePreferences();
+  return splitTimes(text)
+    .map((part) => (part.isTime ? momentOf(part.text, clock) : part.text))
+    .join('');
+}
 
-/** A text of the server, with its ISO 8601 times in the reader's format. */
-export const TimedText = ({ text }: { text: string }) =>
-  text.split(ISO_TIME).map((part, index) => (index % 2 === 0 ? part : <Moment key={index} at={part} />));
+export const TimedText = ({ text }: { text: string }): string => useTimedText(text);
+
+/** The elements of running text. Code and commands are not among them, and keep their times as they are. */
+const PROSE: readonly unknown[] = [Fragment, 'div', 'p', 'span', 'strong', 'ul', 'li'];
+
+/** Does the same for all text in some content. Notices, notes, facts and tables pass theirs through here. */
+export function withLocalTimes(content: ReactNode): ReactNode {
+  if (typeof content === 'string') {
+    return splitTimes(content).some(({ isTime }) => isTime) ? <TimedText text={content} /> : content;
+  }
+  if (Array.isArray(content)) {
+    return Children.map(content as ReactNode[], withLocalTimes);
+  }
+  if (isValidElement<{ children?: ReactNode }>(content) && PROSE.includes(content.type)) {
+    return cloneElement(content, undefined, withLocalTimes(content.props.children));
+  }
+  return content;
+}
 
 export function Moment({ at }: { at: string }) {
   return (

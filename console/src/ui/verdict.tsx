@@ -16,7 +16,7 @@ interface Judged {
 }
 
 export const VerdictBadge = ({ verdict }: { verdict: Verdict }) => (
-  <State state={displayLabel(verdict.status)} tone={toneOfVerdict(verdict)} />
+  <State state={verdict.status} tone={toneOfVerdict(verdict)} />
 );
 
 const hasVerdict = ({ verdict, state }: Judged): boolean => isJudged(verdict) && state !== 'Deleting';

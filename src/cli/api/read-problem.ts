@@ -33,10 +33,6 @@ function violationLines(errors: readonly Violation[]): string[] {
   ];
 }
 
-/** Replaces help text that refers to `errors[]`, which the terminal has just shown. */
-const nextOf = (help: string): string =>
-  help.startsWith('errors[]') ? 'fix the errors above; nothing was changed' : help;
-
 export class ApiError extends CliError {
   constructor(
     readonly status: number,
@@ -54,7 +50,7 @@ export class ApiError extends CliError {
       exitCode: exitCodeOfStatus(status),
       why:
         errors.length > 0 ? violationLines(errors) : detail === undefined || detail === title ? [] : [detail],
-      ...(help === undefined || help === '' ? {} : { next: nextOf(help) }),
+      ...(help === undefined || help === '' ? {} : { next: help }),
       ...(requestId === undefined ? {} : { requestId }),
     });
   }

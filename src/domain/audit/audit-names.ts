@@ -30,8 +30,9 @@ export const idsIn = ({ actor, object, detail }: NamingEntry): string[] => [
 ];
 
 function nameOfObject({ actor, action, object, detail }: NamingEntry): string | undefined {
-  if (action === 'login' || action === 'logout') {
-    return actor.replace(/^user:/, '');
+  // A login and a browser session are their actor's own.
+  if (action === 'login' || action === 'logout' || object.startsWith('browser-session/')) {
+    return actor.replace(/^(user|token):/, '');
   }
   const key = NAMING_KEYS.get(object.split('/')[0] ?? '');
   const name = key === undefined ? undefined : (detail as Readonly<Record<string, unknown>>)[key];
@@ -54,7 +55,10 @@ export function namesGivenBy(entries: readonly NamingEntry[]): NamesById {
 /** The objects whose other entries can name what these entries mention without a name. */
 export function unnamedObjects(entries: readonly NamingEntry[], names: NamesById): string[] {
   const mentions = entries
-    .flatMap(({ object, detail }): unknown[] => [object, ...Object.values(detail as object).flat()])
+    .flatMap(({ object, detail }): unknown[] => [
+      object,
+      ...Object.values(detail as Record<string, unknown>).flat(),
+    ])
     .filter((mention) => typeof mention === 'string')
     .filter((mention) => mention.match(AUDIT_ID)?.some((id) => names[id] === undefined));
   const objects = mentions.flatMap((mention) =>

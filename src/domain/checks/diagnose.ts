@@ -160,7 +160,7 @@ function diagnoseStream(evidence: CheckEvidence, kind: 'logs' | 'exec'): Verdict
   }
   return fail(
     usesNodeProxy(evidence)
-      ? "The API server reaches kubelets through konnectivity, and the worker's agent is not connected. Check the condition KonnectivityReady and the konnectivity-agent pod."
+      ? "The API server reaches kubelets through konnectivity, and the worker's agent is not connected. Check the condition “Konnectivity ready” and the konnectivity-agent pod."
       : 'The API server cannot reach the kubelet on TCP 10250. Open that port or, for a managed control plane, set features.konnectivity to true.',
   );
 }

@@ -40,9 +40,10 @@ export function describeRollout(change: PreviewedChange, configs: readonly Confi
 function talosUpgrade(change: PreviewedChange): string {
   const { before, after } = change;
   const workers = after.workers.map(({ name }) => name).sort();
-  const then = workers.length > 0 ? `, then ${workers.join(', ')}` : '';
+  const pools = `${workers.length === 1 ? 'pool' : 'pools'} ${workers.join(', ')}`;
+  const then = workers.length > 0 ? `, then ${pools}` : '';
   const how = replacesControlPlane(change)
-    ? `a new machine replaces the control plane's, at no extra cost${then && `; each worker reboots once, in ${workers.join(', ')}`}`
+    ? `a new machine replaces the control plane's, at no extra cost${then && `; then each worker of ${pools} reboots once`}`
     : `each machine reboots once; the control plane first, one machine at a time, the etcd leader last${then}`;
   return `Talos ${before.talosVersion} to ${after.talosVersion}: ${how}`;
 }

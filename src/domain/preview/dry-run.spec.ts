@@ -45,7 +45,7 @@ const refused: Refusal[] = [
 test.each([
   {
     no: { reason: 'Kept', message: 'kept' },
-    first: 'no change: replacement is currently blocked (Kept): kept',
+    first: 'no change: replacement is currently blocked: kept',
   },
   { no: undefined, first: 'cp-1 is drained for up to 5 minutes' },
 ])('the preview of a replacement starts with "$first"', ({ no, first }) => {

@@ -68,8 +68,8 @@ export function previewForcedEnd({
   ];
 }
 
-const blocked = (what: string, { reason, message }: Objection): Consequence[] => [
-  harmless(`no change: ${what} is currently blocked (${reason}): ${message}`),
+const blocked = (what: string, { message }: Objection): Consequence[] => [
+  harmless(`no change: ${what} is currently blocked: ${message}`),
 ];
 
 export function previewReplacement(

@@ -137,7 +137,7 @@ describe('the consequences of a change', () => {
       'an upgrade lists its order, and no config change without a reboot',
       { ...plain, talosVersion: '1.14.0' },
       [
-        'Talos 1.13.9 to 1.14.0: each machine reboots once; the control plane first, one machine at a time, the etcd leader last, then workers',
+        'Talos 1.13.9 to 1.14.0: each machine reboots once; the control plane first, one machine at a time, the etcd leader last, then pool workers',
         expect.stringContaining('TCP 4460'),
         'the Kubernetes API is unavailable for a few minutes during each reboot, because the control plane has 1 machine; workloads keep running',
         'Talos 1.13 to 1.14 is a minor upgrade, which cannot be undone',
@@ -145,6 +145,18 @@ describe('the consequences of a change', () => {
     ],
   ])('%s', (_what, after, expected) => {
     expect(say(plain, after)).toEqual(expected);
+  });
+
+  test('removing an empty pool wipes nothing', () => {
+    const empty = spec(`${OWN}---\nkind: Workers\nmachineClass: {name: a, size: 0}\n`);
+    expect(say(empty, spec(OWN))).toEqual([]);
+  });
+
+  test('an upgrade that replaces the control plane names the pools whose workers reboot', () => {
+    const managed = spec(`---\nkind: ControlPlane\nmanaged: {enabled: true, size: xs}\n${workers()}`);
+    expect(say(managed, { ...managed, talosVersion: '1.13.10' })[0]).toMatch(
+      /; then each worker of pool workers reboots once$/,
+    );
   });
 
   test('resizing a class-based set lists the machines that are released or added', () => {

@@ -24,6 +24,10 @@ test.each([
   [{ ended: [`group/${GRANT}`], kept: [] }, 'Ended: group/corp:sre; Kept: none'],
   [{ labels: { costCenter: 'A1', rack: null } }, 'Labels: costCenter=A1, rack removed'],
   [{ reason: `see ${OTHER}`, operation: OTHER }, `Reason: see ${OTHER}`],
+  [
+    { changed: ['features.auditLog', 'workers.db.patches.myDisk.v2'] },
+    'Changed: features › audit log, workers › db › patches › myDisk.v2',
+  ],
   [{ overrode: 'QuorumAtRisk' }, 'Overrode: Quorum at risk'],
 ])('the detail %j is shown as "%s"', (detail, shown) => {
   expect(

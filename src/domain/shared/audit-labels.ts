@@ -33,6 +33,13 @@ const LABELS: ReadonlyMap<string, string> = new Map(
   }),
 );
 
+/** For these, null means that there is no limit. */
+const NULLS: ReadonlyMap<string, string> = new Map([
+  ['clusters', 'all'],
+  ['expiresAt', 'never'],
+  ['until', 'withdrawn'],
+]);
+
 const SPANS = [
   ['d', 86_400],
   ['h', 3600],
@@ -56,9 +63,22 @@ function describeNumber(key: string, count: number): string {
   return key.endsWith('Bytes') ? inUnit(count, SIZES, 'B') : String(count);
 }
 
+/** In the path of a changed field, a name that the tenant chose follows each of these. */
+const OWN_NAME =
+  /(?<=(?:^|\.)(?:patches|manifests|healthChecks|annotations|labels|nodeLabels|nodeTaints))\.(.*)/s;
+
+/** Turns `features.auditLog` into `features › audit log`. */
+function describePath(path: string): string {
+  const [fields = '', ...own] = path.split(OWN_NAME, 2);
+  return [...fields.split('.').map((field) => labelOfField(field).toLowerCase()), ...own].join(' › ');
+}
+
 function describeText(key: string, text: string, names: Names): string {
   if (key === 'code') {
     return text.toLowerCase().replaceAll('_', ' ');
+  }
+  if (key === 'changed') {
+    return describePath(text);
   }
   if (API_NAMES.has(key)) {
     return displayLabel(text);
@@ -79,7 +99,7 @@ function describeValue(key: string, value: unknown, names: Names): string {
   if (Array.isArray(value)) {
     return value.map((item) => describeValue(key, item, names)).join(', ') || 'none';
   }
-  return value === null ? 'none' : describeRecord(key, value as Detail, names);
+  return value === null ? (NULLS.get(key) ?? 'none') : describeRecord(key, value as Detail, names);
 }
 
 function describeRecord(key: string, record: Detail, names: Names): string {
@@ -97,16 +117,20 @@ export interface DetailLine {
   readonly text: string;
 }
 
-/** A denial that happened once needs no count. */
-const isShown = (key: string, detail: Detail): boolean =>
-  !REFERENCES.has(key) && !(key === 'count' && 'code' in detail && detail[key] === 1);
+function isShown(key: string, detail: Detail): boolean {
+  const value = detail[key];
+  const isSingleDenial = key === 'count' && 'code' in detail && value === 1;
+  // A new cluster has no changed fields.
+  const isUnchanged = key === 'changed' && Array.isArray(value) && value.length === 0;
+  return !REFERENCES.has(key) && !isSingleDenial && !isUnchanged;
+}
 
 export function describeDetail(detail: Detail, names: Names): DetailLine[] {
   return Object.entries(detail)
     .filter(([key]) => isShown(key, detail))
     .map(([key, value]) => ({
-      label: LABELS.get(key) ?? labelOfField(key),
-      // A null list of clusters is no limit, unlike an empty one.
-      text: key === 'clusters' && value === null ? 'all' : describeValue(key, value, names),
+      // The value has the unit.
+      label: LABELS.get(key) ?? labelOfField(key.replace(/(Seconds|Bytes)$/, '')),
+      text: describeValue(key, value, names),
     }));
 }

@@ -68,12 +68,14 @@ const sentenceCase = (word: string): string =>
     .map((part, index) => (index === 0 || /^[A-Z]{2}/.test(part) ? part : part.toLowerCase()))
     .join(' ');
 
+/** A name of several words is a label already. */
 export const displayLabel = (name: string): string =>
-  LABELS.get(name) ?? sentenceCase(name.replace(/(?<=[a-z])Asked$/, 'Requested'));
+  LABELS.get(name) ??
+  (name.includes(' ') ? name : sentenceCase(name.replace(/(?<=[a-z])Asked$/, 'Requested')));
 
-/** Turns the API's field `displayName` into `Display name`. A unit belongs to the value, so `soakSeconds` is `Soak`. */
+/** Turns the API's field `displayName` into `Display name`.  */
 export const labelOfField = (field: string): string =>
-  sentenceCase(field.replace(/(?<=.)(Seconds|Bytes)$/, ''))
+  sentenceCase(field)
     .replace(/^./, (letter) => letter.toUpperCase())
     .replaceAll(
       /\b(id|url|cpu|ca|ttl)(s?)\b/gi,
@@ -92,6 +94,8 @@ export const stepLabel = (operationKind: string, name: string): string =>
 /** Users know a set of workers as a pool. */
 export const describeSet = (name: string): string =>
   name === 'control-planes' ? 'the control plane' : `pool ${name}`;
+
+export const titleOfSet = (name: string): string => (name === 'control-planes' ? 'Control plane' : name);
 
 /** The versions that run, and the target unless all have reached it: `1.34.3 → 1.35.12`. */
 export function describeRunning(running: readonly string[], target: string): string {

@@ -52,6 +52,10 @@ export class ReadClusterLogsHandler implements IQueryHandler<ReadClusterLogs> {
     if (component === 'audit') {
       return this.window.read(plane, call.params.cluster, call.query);
     }
+    if (component === 'cluster-autoscaler' && plane.hasAutoscaler !== true) {
+      const warning = 'No autoscaler runs, because no pool of this cluster is autoscaled.';
+      return { lines: [], machines: [], cursor: '', warnings: [warning] };
+    }
     const warnings = plane.machines.length === 0 ? ['The cluster has no running control-plane machine.'] : [];
     const read = async (machine: ControlPlaneMachine): Promise<[string, LogLine[]]> => {
       const { hostname } = machine;

@@ -212,7 +212,7 @@ describe('clusters in the console', () => {
       await click('Edit…');
       await dialog.getByLabel('Enabled').uncheck();
       await click('Save');
-      await page.getByRole('row', { name: /support_session\.opened.*Disabled/ }).waitFor();
+      await page.getByRole('row', { name: /Support session was opened.*Disabled/ }).waitFor();
       await click('Delete…');
       await click('Delete');
       await page.getByText('No webhooks yet').waitFor();

@@ -128,7 +128,7 @@ test('an operator follows a control plane from its request to its machine, its p
   expect(await faultsOf(page, '/platform/clusters/demo/shop/patches')).toEqual([]);
   expect(await row('managed-kubespan').innerText()).toContain('Quorate');
   expect(await faultsOf(page, '/platform/jobs')).toEqual([]);
-  await row(/^sweep\s*OK/).waitFor(LONG);
+  await row(/^Sweep\s*OK/).waitFor(LONG);
 });
 
 test("a tenant sees its pool's data disk, its worker's config and image, and the platform's settings", async () => {

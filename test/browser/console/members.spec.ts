@@ -71,6 +71,11 @@ test("the address of a token's creator leaves the actions of the access list in 
   const revoke = page.getByRole('row', { name: /pipeline/ }).getByRole('button', { name: /Revoke/ });
   await revoke.waitFor();
   expect(await isOnFirstScreen(revoke)).toBe(true);
+  await page
+    .getByRole('row', { name: /erin/ })
+    .getByRole('button', { name: /^Revoke/ })
+    .click();
+  await page.getByRole('dialog', { name: 'Revoke a login of corp:erin@example.com' }).waitFor();
 });
 
 test('a guest gets one page with its clusters and their kubeconfigs, and no request is refused', async () => {

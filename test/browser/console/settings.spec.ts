@@ -48,7 +48,7 @@ describe('cluster settings in the console', () => {
     await dialog.getByText('maintenanceWindow added').waitFor();
     expect([...(await barriers(page)), ...(await cutOff(page)), ...(await collisions(page))]).toEqual([]);
     await apply('maintenanceWindow');
-    await page.getByText('wed at 03:30 Europe/Berlin, for 4 h').waitFor();
+    await page.getByText('Wed at 03:30 Europe/Berlin, for 4 h').waitFor();
 
     await edit('backups');
     await dialog.getByLabel('Back up etcd').selectOption('Every 6h');

@@ -1,6 +1,7 @@
 /** Support sessions in a tenant, and the pages that edit a tenant and its tokens. */
 import { readFileSync } from 'node:fs';
 import { barriers, barriersBehind } from '../support/browser';
+import { open } from '../support/pages';
 import { enter, installation, order, startConsole } from './fixture';
 
 startConsole();
@@ -50,6 +51,53 @@ describe('the console', () => {
     await page.route('**/api/**', () => undefined);
     await installation.api(`/tenants/demo/support-sessions/${session?.id}`, { method: 'DELETE' });
     await page.getByRole('heading', { name: 'Support session ended' }).waitFor();
+  });
+
+  test('leads from a support session to its changes in the audit log, and folds its reads away', async () => {
+    await order('helped');
+    const post = async (path: string, body: object, token = installation.quickstart.operatorToken) =>
+      (await installation.api(`/tenants/demo/${path}`, { method: 'POST', body: JSON.stringify(body) }, token))
+        .body as { id: string; token: string };
+    const clusters = ['helped'];
+    const { id, token } = await post('support-sessions', { clusters, reason: 'ticket 7 is open' });
+    await installation.api('/tenants/demo/clusters/helped', {}, token);
+    await post(`support-sessions/${id}:elevate`, { clusters, reason: 'it needs a pause' });
+    await post('clusters/helped:pause', { reason: 'while we look' }, token);
+    await installation.api(`/tenants/demo/support-sessions/${id}`, { method: 'DELETE' });
+    await post('invitations', { name: 'bea', role: 'viewer' }, installation.quickstart.token);
+
+    const page = await enter();
+    await page.getByRole('link', { name: 'Support access' }).click();
+    const session = page.getByRole('row', { name: /ticket 7 is open.*Elevated by .*it needs a pause/ });
+    await session.getByRole('link', { name: 'View actions' }).click();
+    await page.getByRole('row', { name: /cluster\.pause.*Reason: while we look/ }).waitFor();
+    expect(await page.getByText(/support\.cluster\.get|invitation/).count()).toBe(0);
+    await page.getByText('Reads of this session').click();
+    await page.getByText('support.cluster.get').waitFor();
+
+    await page.getByRole('button', { name: 'Show the whole log' }).click();
+    await page.getByRole('link', { name: 'invitation/bea' }).click();
+    await page.getByText('while we look').waitFor({ state: 'detached' });
+    await page.getByRole('link', { name: 'Audit', exact: true }).click();
+    await page.getByText('while we look').waitFor();
+    expect(await page.getByLabel('Resource').inputValue()).toBe('');
+  });
+
+  test("a tenant's pause delays a deletion, and is not offered to an operator", async () => {
+    await order('resting');
+    await installation.api('/tenants/demo/clusters/resting:pause', {
+      method: 'POST',
+      body: '{"reason":"lunch"}',
+    });
+    const page = await enter();
+    await open(page, '/t/demo/clusters/resting/settings');
+    await page.getByRole('button', { name: 'Delete…' }).click();
+    await page.getByText('the deletion waits until it is resumed').waitFor();
+
+    const operator = await enter(installation.quickstart.operatorToken);
+    await open(operator, '/platform/stuck');
+    const row = operator.getByRole('row', { name: /resting.*The tenant must act/ });
+    await row.getByRole('link', { name: 'Open control plane' }).waitFor();
   });
 
   test("shows the form behind a cluster's link to a support session without scrolling, once the page has loaded", async () => {

@@ -35,32 +35,27 @@ export const AuditTable = ({ tenant, query, empty, foldsReads }: AuditTableProps
           <Note>Entry {seq}</Note>
         </>
       ),
-      Actor: ({ actor, names }) => <span className={classes.name}>{withNames(actor, names)}</span>,
-      Action: ({ action, outcome }) => (
-        <>
-          <code className={`q-code ${classes.action ?? ''}`}>{action}</code>
-          {outcome !== 'allowed' && (
-            <Note>
-              <State state={outcome} tone={TONES[outcome]} />
-            </Note>
-          )}
-        </>
-      ),
-      Resource: (row) => <Resource row={row} />,
+      Actor: ({ actor, names }) => <div className={classes.actor}>{withNames(actor, names)}</div>,
+      Action: (row) => <Action row={row} />,
       Details: (row) => <Details tenant={tenant} row={row} foldsReads={foldsReads} />,
     }}
   />
 );
 
-/** The filter needs the stored name, which may have an ID that nobody would type. */
-const Resource = ({ row: { object, names } }: { row: Row }) =>
-  object === '' ? (
-    '–'
-  ) : (
-    <Link className={classes.name} to={`?${new URLSearchParams({ object }).toString()}`}>
-      <TimedText text={withNames(object, names)} />
-    </Link>
-  );
+/** The resource links to its filter, which needs the stored name, and that may have an ID that nobody would type. */
+const Action = ({ row: { action, outcome, object, names } }: { row: Row }) => (
+  <div className={classes.action}>
+    <code className="q-code">{action}</code>{' '}
+    {outcome !== 'allowed' && <State state={outcome} tone={TONES[outcome]} />}
+    {object !== '' && (
+      <div>
+        <Link to={`?${new URLSearchParams({ object }).toString()}`}>
+          <TimedText text={withNames(object, names)} />
+        </Link>
+      </div>
+    )}
+  </div>
+);
 
 function sessionOf({ object, detail }: Row): string | undefined {
   const [kind, id] = object.split('/');
@@ -70,9 +65,13 @@ function sessionOf({ object, detail }: Row): string | undefined {
 
 function Details({ tenant, row, foldsReads }: { tenant: string; row: Row; foldsReads: boolean }) {
   const session = sessionOf(row);
+  const lines = describeDetail(row.detail, row.names);
+  if (lines.length === 0 && session === undefined) {
+    return '–';
+  }
   return (
     <div className={classes.details}>
-      {describeDetail(row.detail, row.names).map(({ label, text }) => (
+      {lines.map(({ label, text }) => (
         <div key={label}>
           <span className="q-dim">{label}:</span> <TimedText text={text} />
         </div>

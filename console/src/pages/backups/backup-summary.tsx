@@ -59,7 +59,7 @@ function Calendar({ days }: { days: readonly BackupDay[] }) {
   );
   return (
     <table className={classes.calendar}>
-      <caption className="q-hidden">Backups by day, in UTC</caption>
+      <caption className="q-dim">Backups by day, in UTC</caption>
       <thead>
         <tr>
           {WEEKDAYS.map((weekday) => (

@@ -7,6 +7,7 @@ import { Dialog } from '../../ui/forms/dialog';
 import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
+import { TimedText } from '../../ui/time';
 import type { ClusterContext } from '../clusters/cluster-context';
 import classes from '../clusters/cluster.module.css';
 import form from '../../ui/forms/confirm-dialog.module.css';
@@ -116,7 +117,9 @@ function Report({ report }: { report: ClusterCheck }) {
                 <strong>
                   {TITLES[name]}: {status}
                 </strong>
-                <span className="q-dim">{message}</span>
+                <span className="q-dim">
+                  <TimedText text={message} />
+                </span>
                 {cause !== undefined && <span>Likely cause: {cause}</span>}
               </div>
             </li>

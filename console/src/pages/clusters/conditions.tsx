@@ -10,6 +10,8 @@ import classes from './cluster.module.css';
 
 type Condition = Schemas['Condition'];
 
+const STATUSES = { True: 'met', False: 'not met', Unknown: 'unknown' } as const;
+
 /** Whether the condition was not probed yet, which is normal for a new cluster. */
 const isEarly = ({ reason }: Condition): boolean => reason === 'NotSeenYet';
 
@@ -52,7 +54,7 @@ export function Conditions({
             <div className={classes.description}>
               <strong>
                 {displayLabel(condition.type)}
-                <span className="q-hidden">: {condition.status}</span>
+                <span className="q-hidden">: {STATUSES[condition.status]}</span>
               </strong>
               <span className="q-dim">
                 <TimedText text={condition.message} />

@@ -5,7 +5,7 @@ import type { Schemas } from '../../api/client';
 import { Section } from '../../ui/page';
 import { Glyph, Tag } from '../../ui/state';
 import { Age, Moment, TimedText } from '../../ui/time';
-import { displayLabel } from '../../ui/format';
+import { displayLabel, sentence } from '../../ui/format';
 import { statusRows } from './status-rows';
 import classes from './cluster.module.css';
 import { isIncident } from '../../api/verdict';
@@ -26,7 +26,9 @@ export function Explanation({
   return (
     <Section title="Status">
       {(isOpen || !isFolded) && (
-        <p className={classes.summary}>{summary.charAt(0).toUpperCase() + summary.slice(1)}.</p>
+        <p className={classes.summary}>
+          <TimedText text={sentence(summary)} />
+        </p>
       )}
       {(isFolded || rows.length > 0) && (
         <UnstyledButton className={classes.more} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
@@ -61,7 +63,9 @@ export function Explanation({
                 <strong>
                   {machine} {outcome === 'Replacing' ? 'is being replaced' : outcome.toLowerCase()}
                 </strong>
-                <span className="q-dim">{message}</span>
+                <span className="q-dim">
+                  <TimedText text={message} />
+                </span>
               </div>
               <span className="q-dim">
                 <Age at={startedAt} ago />

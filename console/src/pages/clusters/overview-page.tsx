@@ -99,7 +99,9 @@ function Running({ operation }: { operation: Operation }) {
         <div className={classes.summary}>
           <Notice tone="bad">
             <strong>{error.message}</strong>
-            <p className="q-dim">{error.code}</p>
+            <p className="q-dim">
+              <code>{error.code}</code>
+            </p>
           </Notice>
         </div>
       )}

@@ -32,6 +32,7 @@ import { ORDERS } from '../maintenance/upgrade-orders';
 import { WindowFields } from '../templates/settings/window-fields';
 import { useCluster, type ClusterContext } from './cluster-context';
 import { PauseButton, ResumeButton } from './pause';
+import { Notice } from '../../ui/notice';
 import classes from './settings.module.css';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}';
@@ -279,6 +280,9 @@ function DeleteButton({ context: { tenant, cluster, found } }: { context: Cluste
       {({ field }) => (
         <>
           <p>This permanently deletes the cluster and all its workloads.</p>
+          {found.pause !== null && (
+            <Notice tone="warn">The cluster is paused, so the deletion waits until it is resumed.</Notice>
+          )}
           {found.backup.newestAt === null && found.backup.intervalSeconds > 0 && (
             <Checkbox
               label="Delete without a backup"

@@ -3,7 +3,7 @@ import { timelineQuery } from '../../api/cluster';
 import { Listing } from '../../ui/lists/listing';
 import { Empty, Section } from '../../ui/page';
 import { Glyph, type Tone } from '../../ui/state';
-import { Age } from '../../ui/time';
+import { Age, TimedText } from '../../ui/time';
 import { displayLabel } from '../../ui/format';
 import { useCluster } from '../clusters/cluster-context';
 import classes from '../clusters/cluster.module.css';
@@ -29,7 +29,9 @@ export function TimelinePage() {
                     {displayLabel(reason)}
                     {count > 1 && <span className="q-dim"> ×{count}</span>}
                   </strong>
-                  <span className="q-dim">{message}</span>
+                  <span className="q-dim">
+                    <TimedText text={message} />
+                  </span>
                 </div>
                 <span className="q-dim">
                   <Age at={at} ago />

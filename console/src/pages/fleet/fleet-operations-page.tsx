@@ -4,6 +4,7 @@ import { fleetOperationsQuery, type FleetOperation } from '../../api/fleet';
 import { ClusterLink } from '../../ui/cluster-link';
 import { nameOfKind } from '../../ui/format';
 import { DataTable, type Column } from '../../ui/lists/data-table';
+import { TwoLines } from '../../ui/lists/two-lines';
 import { Empty, Page } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Age, formatDuration } from '../../ui/time';
@@ -19,7 +20,7 @@ const columns: readonly Column<FleetOperation>[] = [
       cluster === null ? tenant : <ClusterLink tenant={tenant} cluster={cluster} />,
   },
   { title: 'State', width: '132px', cell: ({ state }) => <State state={state} /> },
-  { title: 'Last message', room: 'some', cell: ({ message }) => message },
+  { title: 'Last message', room: 'some', cell: ({ message }) => <TwoLines text={message} /> },
   { title: 'Ended', width: '110px', cell: ({ finishedAt }) => <Age at={finishedAt} ago /> },
 ];
 

@@ -87,7 +87,7 @@ function PlatformStatus() {
           cells={{
             Setting: ({ name }) => <code>{name}</code>,
             Value: ({ value, withheld }) =>
-              withheld ? <span className="q-dim">redacted</span> : (value ?? '–'),
+              withheld ? <span className="q-dim">redacted</span> : <code>{value ?? '–'}</code>,
             Source: ({ source }) => <span className="q-dim">{source}</span>,
           }}
         />

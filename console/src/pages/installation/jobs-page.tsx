@@ -4,7 +4,7 @@ import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { jobsQuery } from '../../api/fleet';
 import { Known } from '../../ui/known';
-import { grouped } from '../../ui/format';
+import { grouped, labelOfField } from '../../ui/format';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
 import { Empty, Page, Section } from '../../ui/page';
@@ -78,7 +78,7 @@ const Jobs = ({ problem, queues, jobs }: Schemas['Jobs']) => (
           rows={jobs}
           idOf={({ name }) => name}
           cells={{
-            Job: ({ name }) => name,
+            Job: ({ name }) => labelOfField(name),
             State: ({ state }) => <State state={state} tone={TONES[state]} />,
             Every: ({ intervalSeconds }) =>
               intervalSeconds === null ? 'Unknown' : formatDuration(intervalSeconds * 1000),

@@ -9,7 +9,7 @@ import { refusalOf } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
-import { Moment } from '../../ui/time';
+import { Moment, TimedText } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { ORDERS } from './upgrade-orders';
 import { windowText } from './window-text';
@@ -57,7 +57,9 @@ export function Maintenance() {
             </Notice>
           ))}
           {work.map((text) => (
-            <p key={text}>{sentence(text)}</p>
+            <p key={text}>
+              <TimedText text={sentence(text)} />
+            </p>
           ))}
           {data.holds.map(({ cause, message }) => (
             <Notice key={message} tone={cause === 'failed' ? 'warn' : 'idle'}>

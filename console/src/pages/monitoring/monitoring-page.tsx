@@ -8,7 +8,7 @@ import { Notice } from '../../ui/notice';
 import { Empty, Loading, Section } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Glyph, Tag } from '../../ui/state';
-import { Age, formatDuration } from '../../ui/time';
+import { Age, formatDuration, TimedText } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
 import { Chart } from './chart';
@@ -122,7 +122,7 @@ function Markers({ markers }: Pick<ClusterMetrics, 'markers'>) {
             <Glyph tone={markerTone(kind)} />
             <div className={list.description}>
               <Tag tone={markerTone(kind)}>{kind}</Tag>
-              {message}
+              <TimedText text={message} />
             </div>
             <span className="q-dim">
               <Age at={at} ago />

@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../api/client';
 import { providerPreviewQuery, type ProviderAction } from '../../api/fleet';
 import { ReadState } from '../../ui/known';
-import { displayLabel, sentence } from '../../ui/format';
+import { sentence } from '../../ui/format';
 import { useBlocking } from '../../ui/forms/use-blocking';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
@@ -71,7 +71,7 @@ const Clusters = ({ clusters }: Pick<Preview, 'clusters'>) => (
       cells={{
         Cluster: ({ name }) => name,
         Size: ({ size }) => size,
-        Health: ({ verdict }) => <State state={displayLabel(verdict)} />,
+        Health: ({ verdict }) => <State state={verdict} />,
         'Newest backup': ({ newestBackupAt }) => (
           <span className={classes.brief}>
             {newestBackupAt === null ? 'None' : <Age at={newestBackupAt} ago />}

@@ -20,7 +20,9 @@ export function Deliveries({ tenant, webhook }: { tenant: string; webhook: strin
           Notification: ({ notification: { type, data } }) => (
             <>
               {data.summary}
-              <Note>{type}</Note>
+              <Note>
+                <code>{type}</code>
+              </Note>
             </>
           ),
           State: ({ state }) => <State state={state} tone={TONES[state]} />,

@@ -12,6 +12,7 @@ import { Note } from '../../ui/lists/plain-table';
 import { Empty, Page, Section } from '../../ui/page';
 import { State } from '../../ui/state';
 import { Deliveries } from './deliveries';
+import { EVENT_LABELS } from './event-labels';
 import { EditWebhook, NewWebhook } from './webhook-form';
 
 const CELLS = {
@@ -22,7 +23,7 @@ const CELLS = {
       <Note>{format === 'slack' ? 'Slack' : 'Signed JSON'}</Note>
     </>
   ),
-  Events: ({ events }: Webhook) => events.join(', ') || 'All',
+  Events: ({ events }: Webhook) => events.map((type) => EVENT_LABELS[type]).join('; ') || 'All',
   State: ({ enabled }: Webhook) => (
     <State state={enabled ? 'Enabled' : 'Disabled'} tone={enabled ? 'ok' : 'idle'} />
   ),

@@ -8,59 +8,9 @@ import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ShownOnce } from '../../ui/forms/shown-once';
 import type { Fields } from '../../ui/forms/use-request-form';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
+import { EVENT_LABELS } from './event-labels';
 
 type Events = Webhook['events'];
-
-const EVENT_LABELS: Readonly<Record<Events[number], string>> = {
-  'cluster.down': 'Cluster is down',
-  'cluster.at_risk': 'Cluster is at risk',
-  'cluster.recovered': 'Cluster is available again',
-  'cluster.action_required': 'Cluster needs action',
-  'cluster.action_resolved': 'Cluster no longer needs action',
-  'cluster.incident_closed': 'An incident ended because its cluster was deleted',
-  'cluster.restore_requested': 'A platform operator requested a restore',
-  'cluster.restore_failed': 'A restore could not begin',
-  'cluster.restored': 'Data was restored',
-  'cluster.exported': 'Cluster was exported',
-  'cluster.keys_exposed': "A cluster's keys should be replaced",
-  'cluster.signing_key_switched': 'Earlier service-account tokens end in an hour',
-  'cluster.undersized': 'A larger control plane is advised',
-  'workers.lost': 'Cluster has lost workers',
-  'workers.recovered': 'Cluster has its workers again',
-  'workers.disk_full': "A worker's disk is full",
-  'workers.disk_recovered': "No worker's disk is full any more",
-  'machine.replaced': 'Machine was replaced',
-  'backup.overdue': 'Backup is overdue',
-  'backup.recovered': 'Backup is no longer overdue',
-  'backup.unscheduled': 'A cluster is not backed up',
-  'backup.unreadable': 'A backup cannot be restored',
-  'backup.readable': 'A backup can be read again',
-  'backup.not_deleted': 'An expired backup could not be deleted',
-  'upgrade.planned': 'Upgrade is planned',
-  'upgrade.held': 'Upgrade held by an earlier cluster',
-  'upgrade.skipped': 'Upgrade skipped the cluster',
-  'upgrade.finished': 'Upgrade finished',
-  'upgrade.halted': 'Upgrade halted',
-  'drain.blocked': 'Disruption budget blocks maintenance',
-  'drain.timed_out': 'Drain timed out',
-  'cluster.expiring': 'Cluster expires soon',
-  'cluster.expiry_blocked': 'Expired cluster cannot be deleted',
-  'workers.stranded': 'A leaving worker is down with its data',
-  'version.support_ending': 'Support for a version is ending',
-  'maintenance_window.overridden': 'Maintenance window was overridden',
-  'support_session.opened': 'Support session was opened',
-  'token.expiring': 'An API token expires soon',
-  'member.bound': 'A first login bound a role to a person',
-  'fleet_upgrade.finished': 'Fleet upgrade, drain, recovery or config rollout finished',
-  'fleet_upgrade.halted': 'Fleet upgrade, drain or config rollout halted',
-  'fleet_upgrade.stalled': 'Fleet upgrade, drain, recovery or config rollout makes no progress',
-  'provider.offline': 'Provider is offline',
-  'provider.lacks_capacity': 'Provider lacks capacity',
-  'provider.recovered': 'Provider has recovered',
-  'cluster.created': 'Cluster was created',
-  'cluster.ready': 'New cluster is ready',
-  'cluster.deleted': 'Cluster was deleted',
-};
 
 const PLATFORM_ONLY = /^(fleet_upgrade\.|provider\.|cluster\.(created|deleted)$)/;
 

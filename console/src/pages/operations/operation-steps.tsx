@@ -1,6 +1,6 @@
 import type { Schemas } from '../../api/client';
 import { Glyph, toneOf, type Tone } from '../../ui/state';
-import { formatDuration, useSpanSince } from '../../ui/time';
+import { formatDuration, useSpanSince, TimedText } from '../../ui/time';
 import classes from './operation-steps.module.css';
 
 type Step = Schemas['Operation']['steps'][number];
@@ -12,7 +12,9 @@ export function OperationSteps({ operation }: { operation: Schemas['Operation'] 
         <StepItem key={step.name} step={step} hasError={operation.error !== null} />
       ))}
       {operation.finishedAt === null && (operation.queued || operation.steps.length === 0) && (
-        <li className={classes.message}>{operation.message || 'Waiting to start'}</li>
+        <li className={classes.message}>
+          <TimedText text={operation.message || 'Waiting to start'} />
+        </li>
       )}
     </ol>
   );
@@ -38,7 +40,11 @@ function StepItem({ step, hasError }: { step: Step; hasError: boolean }) {
             {count.done}/{count.total}
           </span>
         )}
-        {showsMessage && <span className={classes.message}>{message}</span>}
+        {showsMessage && (
+          <span className={classes.message}>
+            <TimedText text={message} />
+          </span>
+        )}
       </span>
       <span className={classes.time}>
         {startedAt !== null &&

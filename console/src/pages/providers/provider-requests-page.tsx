@@ -13,7 +13,7 @@ export function ProviderRequestsPage() {
           <Link to={`/platform/providers/${provider}`}>{provider}</Link>
         </>
       }
-      lead="The MachineRequestSets that this provider’s agents fill, newest first"
+      lead="The machine requests that this provider’s agents fill, newest first"
     >
       <RequestSets provider={provider} />
     </Page>

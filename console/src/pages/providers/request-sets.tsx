@@ -3,7 +3,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { requestSetsQuery, type RequestSet, type RequestSetFilter } from '../../api/fleet';
 import { ClusterLink } from '../../ui/cluster-link';
-import { counted, shapeText } from '../../ui/format';
+import { counted, shapeText, titleOfSet } from '../../ui/format';
 import { Listing } from '../../ui/lists/listing';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { Empty, Section } from '../../ui/page';
@@ -64,8 +64,8 @@ export function RequestSets(filter: RequestSetFilter) {
     <Listing
       query={useInfiniteQuery(requestSetsQuery(filter))}
       empty={
-        <Empty title="No MachineRequestSets">
-          A set appears when a cluster asks a provider for machines.
+        <Empty title="No machine requests">
+          Requests appear when a cluster asks a provider for machines.
         </Empty>
       }
     >
@@ -75,8 +75,8 @@ export function RequestSets(filter: RequestSetFilter) {
             key={id}
             title={
               filter.cluster === undefined
-                ? `${name} of ${tenant === null ? cluster : `${tenant}/${cluster}`}`
-                : name
+                ? `${titleOfSet(name)} of ${tenant === null ? cluster : `${tenant}/${cluster}`}`
+                : titleOfSet(name)
             }
             aside={
               <span className="q-dim">

@@ -66,13 +66,15 @@ const REVIEWS: Readonly<Record<string, string>> = {
 };
 
 /** Links to the page on which an operator can act. Anything of the tenant's own needs a support session. */
-function NextStep({ row: { tenant, cluster, managed, waitsFor } }: { row: Stuck }) {
+function NextStep({ row: { tenant, cluster, managed, waitsFor, command } }: { row: Stuck }) {
+  // Without a command for operators, as for a tenant's own pause, they can only look.
+  const review = command === null ? undefined : REVIEWS[waitsFor];
   const ref = { tenant: tenant ?? '', cluster: cluster ?? '' };
   const [label, to] =
     tenant === null
       ? ['View providers', '/platform/providers']
       : managed
-        ? [REVIEWS[waitsFor] ?? 'Open control plane', planePath(ref)]
+        ? [review ?? 'Open control plane', planePath(ref)]
         : ['Open support session', supportPath(ref)];
   return (
     <Button component={Link} to={to} size="xs" variant="default">

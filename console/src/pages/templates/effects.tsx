@@ -1,7 +1,7 @@
 import { lazy, Suspense } from 'react';
 import type { Violation } from '../../api/problem';
 import type { Preview } from '../../api/templates';
-import { counted } from '../../ui/format';
+import { counted, titleOfSet } from '../../ui/format';
 import { Consequences } from '../../ui/forms/consequences';
 import { loadChunk } from '../../ui/load-chunk';
 import { Loading } from '../../ui/page';
@@ -95,10 +95,14 @@ function GroupDiff({ group: { machineSet, machine, machines, action, reboot, dif
   return (
     <details className={classes.group} open>
       <summary>
-        <strong>{machine ?? machineSet}</strong>
+        <strong>{machine ?? titleOfSet(machineSet)}</strong>
         <span className="q-dim">{counted(machines, 'machine')}</span>
         <Tag tone={ACTIONS[action].tone}>{ACTIONS[action].text}</Tag>
-        {action === 'reboot' && reboot.length > 0 && <span className="q-dim">for {reboot.join(', ')}</span>}
+        {action === 'reboot' && reboot.length > 0 && (
+          <span className="q-dim">
+            for <code>{reboot.join(', ')}</code>
+          </span>
+        )}
       </summary>
       <Suspense fallback={<Loading rows={3} />}>
         <SideBySide {...splitDiff(diff)} />

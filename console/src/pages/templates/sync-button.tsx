@@ -6,6 +6,7 @@ import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { EffectList } from './effect-list';
 import { UpgradeWarning } from '../upgrades/upgrade-warning';
 import { syncable, type Validation } from './use-preview';
+import { whyNoPreview } from './why-no-preview';
 
 export type Sync = UseMutationResult<void, Error, Preview>;
 
@@ -30,8 +31,7 @@ const changesVersion = ({ changes }: Preview): boolean =>
 export function SyncButton({ sync, validation, refused, children }: SyncButtonProps) {
   const { violations, isPending } = validation;
   const preview = syncable(validation.preview);
-  const missing =
-    preview === undefined && !isPending ? 'The preview failed, so the effect is unknown' : undefined;
+  const missing = preview === undefined && !isPending ? whyNoPreview(validation.error) : undefined;
   const reason = refused ?? violations[0]?.reason ?? missing;
   const isUpgrade = preview !== undefined && changesVersion(preview);
   if (preview !== undefined && (isUpgrade || preview.effects.length > 0)) {

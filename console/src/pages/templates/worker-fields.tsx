@@ -11,6 +11,7 @@ import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-c
 import { Fold } from '../../ui/fold';
 import type { Count } from '../../ui/forms/count';
 import { readPoolSize, writePoolSize } from './pool-text';
+import { describeTaints, readTaints } from './taints';
 import {
   addWorkers,
   hasField,
@@ -123,32 +124,23 @@ function PoolFields(props: PoolProps) {
 }
 
 const NODE_FIELDS = [
-  ['nodeLabels', 'Node labels', 'key=value'],
-  ['nodeTaints', 'Node taints', 'key=value:NoSchedule'],
+  ['nodeLabels', 'Node labels', 'key=value', pairsOf, labelsOf],
+  ['nodeTaints', 'Node taints', 'key=value:NoSchedule', describeTaints, readTaints],
 ] as const;
 
 export function NodeFields({ text, setText, fault, index, name }: Omit<PoolProps, 'tenant'>) {
   return (
     <div className={classes.pair}>
-      {NODE_FIELDS.map(([field, label, placeholder]) => {
+      {NODE_FIELDS.map(([field, label, placeholder, describe, read]) => {
         const place: Place = { kind: 'Workers', index, path: [field] };
-        // A taint without a value may be typed as key:Effect.
         const write = (pairs: string[]): void =>
-          setText(
-            writeValue(
-              text,
-              place,
-              pairs.length === 0
-                ? undefined
-                : labelsOf(pairs.map((pair) => pair.replace(/^([^=:]+):/, '$1='))),
-            ),
-          );
+          setText(writeValue(text, place, pairs.length === 0 ? undefined : read(pairs)));
         return (
           <TagsInput
             key={field}
             label={label}
             placeholder={placeholder}
-            value={pairsOf(readMap(text, place))}
+            value={describe(readMap(text, place))}
             onChange={write}
             error={fault(`Workers[${name}].${field}`)}
           />

@@ -5,6 +5,7 @@ import { ListTable } from '../../ui/lists/listing';
 import { State } from '../../ui/state';
 import { useCluster } from '../clusters/cluster-context';
 import { toneOfMachine } from '../clusters/machines/machine-tone';
+import { titleOfSet } from '../../ui/format';
 
 export function Rollout() {
   const context = useCluster();
@@ -17,7 +18,7 @@ export function Rollout() {
       idOf={({ id }) => id}
       cells={{
         Machine: ({ name }) => name,
-        Pool: ({ set }) => set,
+        Pool: ({ set }) => titleOfSet(set),
         State: (machine) => <State state={machine.state} tone={toneOfMachine(machine)} />,
         Talos: ({ talosVersion }) => <Towards from={talosVersion} to={found.talosVersion} />,
         Kubernetes: ({ kubernetesVersion }) => (

@@ -14,6 +14,7 @@ import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { Violations } from '../../ui/problem-notice';
 import { Glyph } from '../../ui/state';
+import { TimedText } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { UndoNotice } from '../templates/undo-notice';
 import { UpgradeWarning } from './upgrade-warning';
@@ -120,7 +121,8 @@ const OpenCheck = ({ name, status, message }: Schemas['UpgradePlan']['checks'][n
   <li>
     <Glyph tone="warn" />{' '}
     <span>
-      {status === 'waits' ? 'Waits for the check' : 'Warning of the check'} “{displayLabel(name)}”: {message}
+      {status === 'waits' ? 'Waits for the check' : 'Warning of the check'} “{displayLabel(name)}”:{' '}
+      <TimedText text={message} />
     </span>
   </li>
 );

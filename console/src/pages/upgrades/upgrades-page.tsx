@@ -7,7 +7,7 @@ import { ReadState } from '../../ui/known';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { State, type Tone } from '../../ui/state';
-import { Age } from '../../ui/time';
+import { Age, TimedText } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { TenantHalts } from '../clusters/halts';
 import { Maintenance } from '../maintenance/maintenance';
@@ -57,7 +57,9 @@ export function UpgradesPage() {
               </Notice>
             )}
             {[...new Set(openWork)].map((text) => (
-              <p key={text}>{text}</p>
+              <p key={text}>
+                <TimedText text={text} />
+              </p>
             ))}
             <UpgradeActions isPaused={state === 'Paused'} isRunning={running[0] !== undefined} ask={ask} />
           </div>

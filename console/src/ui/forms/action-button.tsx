@@ -4,6 +4,7 @@ import type { MouseEventHandler, ReactNode } from 'react';
 import { plainRefusal } from '../../api/console-help';
 import { useAction } from '../../api/mutation';
 import { Note } from '../lists/plain-table';
+import { withLocalTimes } from '../time';
 
 /** The action permissions included in API objects. */
 export interface ActionPermissions {
@@ -55,7 +56,11 @@ export function ActionButton({ refused, look = 'primary', onClick, children, ...
     }
   };
   return (
-    <Tooltip label={refused} disabled={!isRefused} events={{ hover: true, focus: true, touch: true }}>
+    <Tooltip
+      label={withLocalTimes(refused)}
+      disabled={!isRefused}
+      events={{ hover: true, focus: true, touch: true }}
+    >
       <Button
         {...LOOKS[look]}
         {...button}
@@ -64,7 +69,7 @@ export function ActionButton({ refused, look = 'primary', onClick, children, ...
         onClick={press}
       >
         {children}
-        {isRefused && <span className="q-hidden">, unavailable: {refused}</span>}
+        {isRefused && <span className="q-hidden">, unavailable: {withLocalTimes(refused)}</span>}
       </Button>
     </Tooltip>
   );

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import type { Schemas } from '../../api/client';
 import { Glyph, type Tone } from '../state';
+import { TimedText } from '../time';
 import classes from './consequences.module.css';
 
 type Consequence = Schemas['Foreseen']['consequences'][number];
@@ -28,7 +29,9 @@ export function Consequences({
             <dt>
               <Glyph tone={toneOf(one)} /> {one.topic}
             </dt>
-            <dd>{one.what}</dd>
+            <dd>
+              <TimedText text={one.what} />
+            </dd>
           </div>
         ))}
       </dl>
@@ -38,7 +41,7 @@ export function Consequences({
     <ul className={classes.consequences}>
       {consequences.map((one) => (
         <li key={one.what}>
-          <Glyph tone={toneOf(one)} /> {one.what}
+          <Glyph tone={toneOf(one)} /> <TimedText text={one.what} />
         </li>
       ))}
       {children}

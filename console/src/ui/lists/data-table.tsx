@@ -4,6 +4,7 @@ import { useEffect, useRef, type KeyboardEvent, type ReactNode } from 'react';
 import { usePreferences } from '../../theme/preferences';
 import { type ListQuery, Listing } from './listing';
 import { useRowsInView } from './rows-in-view';
+import { withLocalTimes } from '../time';
 import classes from './data-table.module.css';
 
 export interface Column<T> {
@@ -74,7 +75,7 @@ function Rows<T>(props: DataTableProps<T> & { rows: readonly T[] }) {
         {rows.slice(first, end).map((row, index) => (
           <tr key={idOf(row)} aria-rowindex={first + index + 2}>
             {columns.map(({ title, cell, room }) => {
-              const content = cell(row);
+              const content = withLocalTimes(cell(row));
               return (
                 // Shows truncated text on hover.
                 <td key={title} data-room={room} title={typeof content === 'string' ? content : undefined}>

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { withLocalTimes } from '../time';
 import classes from './plain-table.module.css';
 
 export interface PlainTableProps<T> {
@@ -33,11 +34,11 @@ export function PlainTable<T>({ rows, idOf, cells, actions }: PlainTableProps<T>
             {columns.map(([title, cell], index) =>
               index === 0 ? (
                 <th key={title} scope="row">
-                  {cell(row)}
+                  {withLocalTimes(cell(row))}
                 </th>
               ) : (
                 <td key={title} data-title={title}>
-                  {cell(row)}
+                  {withLocalTimes(cell(row))}
                 </td>
               ),
             )}
@@ -50,5 +51,5 @@ export function PlainTable<T>({ rows, idOf, cells, actions }: PlainTableProps<T>
 }
 
 export const Note = ({ children }: { children: ReactNode }) => (
-  <span className={classes.note}>{children}</span>
+  <span className={classes.note}>{withLocalTimes(children)}</span>
 );

@@ -69,7 +69,11 @@ export async function remove(
   flags: WaitFlags & Confirmation & TermFlags,
 ): Promise<void> {
   durationFlag('--timeout', flags.timeout);
-  await session.api.get('clusters/{cluster}', { cluster: name }); // fail before prompting if the cluster does not exist
+  // Fails before the prompt if the cluster does not exist.
+  const { pause } = await session.api.get('clusters/{cluster}', { cluster: name });
+  if (pause !== null) {
+    session.terminal.err(`${name} is paused, so the deletion waits until it is resumed.\n`);
+  }
   await confirmName(session.terminal, name, flags);
   const operation = await session.api.delete('clusters/{cluster}', {
     cluster: name,

@@ -76,6 +76,15 @@ test('delete on a terminal asks for the name', async () => {
   expect(terminal.questions).toHaveLength(2);
 });
 
+test('delete says that the deletion of a paused cluster waits', async () => {
+  const pause = { by: 'token:ann', at: '2026-06-01T12:00:00Z', reason: 'lunch' };
+  server
+    .on('GET tenants/acme/clusters/shop', { body: { ...CLUSTER, pause } })
+    .on('DELETE tenants/acme/clusters/shop', { status: 202, body: fakeOperation({ kind: 'delete' }) });
+  await terminal.run('cluster', 'delete', 'shop', '--yes');
+  expect(terminal.stderr).toContain('shop is paused, so the deletion waits until it is resumed.');
+});
+
 test('delete --allow-unprotected sends the waiver, and --yes alone does not', async () => {
   server
     .on('GET tenants/acme/clusters/shop', { body: CLUSTER })

@@ -216,7 +216,7 @@ describe('DirectRoutesReady', () => {
       cluster([AGENTS]),
       /^False AgentsIndirect: .* on v.*w depend on Quorate, because the platform has not/,
     ],
-    ['a rollout that waits', cluster([UNLISTED, AGENTS]), /^False AgentsIndirect: .*KonnectivityUpToDate/],
+    ['a rollout that waits', cluster([UNLISTED, AGENTS]), /^False AgentsIndirect: .*Konnectivity up to date/],
     ['agents that have yet to restart', direct({ outdatedAgents: 1 }), /^False AgentsIndirect: .*some of/],
     [
       'a refused list',

@@ -84,7 +84,7 @@ function describeAgents(snapshot: ClusterSnapshot, workers: readonly MachineView
     message: `webhooks, logs and exec on ${which} depend on Quorate, because ${why}`,
   });
   const all = names(workers);
-  const seeRollout = 'see the condition KonnectivityUpToDate';
+  const seeRollout = 'see the condition “Konnectivity up to date”';
   if (!snapshot.cluster.konnectivity) {
     return undefined;
   }

@@ -4,12 +4,12 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   TEMPLATE_INVALID: {
     status: 422,
     title: 'The template is not valid',
-    help: 'errors[] lists the place and the fix for each error; nothing was changed.',
+    help: 'Fix the listed errors; nothing was changed.',
   },
   CONSENT_REQUIRED: {
     status: 409,
     title: 'The change needs your consent',
-    help: 'If you intend the effects in errors[], accept their kinds: --accept or --yes in the CLI, and accept in the API.',
+    help: 'If you intend the listed effects, accept their kinds: --accept or --yes in the CLI, and accept in the API.',
   },
   CHANGE_WOULD_REVERT: {
     status: 409,
@@ -19,7 +19,7 @@ export const CLUSTER_CODES: Readonly<Record<string, ProblemCode>> = {
   CHANGE_REFUSED: {
     status: 409,
     title: 'The change is not possible',
-    help: 'errors[] names what cannot be changed and why; nothing was changed.',
+    help: 'The listed errors say what cannot be changed and why; nothing was changed.',
   },
   MANAGED_CONTROL_PLANES_DISABLED: {
     status: 409,

@@ -67,7 +67,7 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
     status: 500,
     title: 'Internal server error',
     retryable: true,
-    help: 'Retry the request. If the error persists, give your operator the requestId.',
+    help: 'Retry the request. If the error persists, give your operator the request ID.',
   },
   UNAVAILABLE: {
     status: 503,

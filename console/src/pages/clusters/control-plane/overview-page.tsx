@@ -1,11 +1,11 @@
 import { Link } from 'react-router';
 import { Group } from '@mantine/core';
 import type { ControlPlane, PlaneMachine } from '../../../api/control-plane';
-import { bytes, displayLabel, nameOfKind } from '../../../ui/format';
+import { bytes, nameOfKind } from '../../../ui/format';
 import { Empty, Section } from '../../../ui/page';
 import { Note, PlainTable } from '../../../ui/lists/plain-table';
 import { State, type Tone } from '../../../ui/state';
-import { Age, LastTime } from '../../../ui/time';
+import { Age, LastTime, TimedText } from '../../../ui/time';
 import { isIncident } from '../../../api/verdict';
 import { Conditions } from '../conditions';
 import { Explanation } from '../explanation';
@@ -67,7 +67,7 @@ function Machine({ plane, machine }: { plane: ControlPlane; machine: PlaneMachin
       <div>
         <div className={classes.line}>
           <h3>{name}</h3>
-          <State state={displayLabel(state)} tone={toneOfMachine(machine)} />
+          <State state={state} tone={toneOfMachine(machine)} />
           <Marks marks={marks} />
         </div>
         <div className={`${classes.line ?? ''} q-dim`}>
@@ -79,7 +79,11 @@ function Machine({ plane, machine }: { plane: ControlPlane; machine: PlaneMachin
             Probed <LastTime at={probedAt} />
           </span>
         </div>
-        {message !== '' && <p>{message}</p>}
+        {message !== '' && (
+          <p>
+            <TimedText text={message} />
+          </p>
+        )}
       </div>
       <div className={classes.buttons}>
         {ACTIONS.map((action) => (

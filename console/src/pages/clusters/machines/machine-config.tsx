@@ -3,7 +3,6 @@ import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../../../api/client';
 import { machineConfigsQuery } from '../../../api/cluster';
 import { Known } from '../../../ui/known';
-import { displayLabel } from '../../../ui/format';
 import { State, type Tone } from '../../../ui/state';
 import { useCluster } from '../cluster-context';
 
@@ -26,7 +25,7 @@ export function ConfigState({ machine }: { machine: string }) {
     <Known inline of={useQuery(machineConfigsQuery(useCluster()))}>
       {({ machines }) => {
         const config = machines.find(({ name }) => name === machine)?.config;
-        return config === undefined ? '–' : <State state={displayLabel(config)} tone={TONES[config]} />;
+        return config === undefined ? '–' : <State state={config} tone={TONES[config]} />;
       }}
     </Known>
   );

@@ -7,7 +7,7 @@ import { classesQuery } from '../../../api/templates';
 import { ReadState } from '../../../ui/known';
 import { Command, CopyText } from '../../../ui/copy';
 import { Facts } from '../../../ui/facts';
-import { describeImage, displayLabel, shapeText } from '../../../ui/format';
+import { describeImage, shapeText } from '../../../ui/format';
 import { Notice } from '../../../ui/notice';
 import { Empty, Section } from '../../../ui/page';
 import { State } from '../../../ui/state';
@@ -54,7 +54,7 @@ function Machine({ machine }: { machine: ClusterMachine }) {
         <Section title={name} aside={<MachineMenu machine={machine} />}>
           <Facts
             facts={{
-              State: <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />,
+              State: <State state={machine.state} tone={toneOfMachine(machine)} />,
               Problem: message || undefined,
               Role:
                 machine.role === 'worker'

@@ -5,7 +5,6 @@ import { Link } from 'react-router';
 import { api, unwrap } from '../../../api/client';
 import { machinesQuery, type ClusterMachine } from '../../../api/cluster';
 import { useAction } from '../../../api/mutation';
-import { displayLabel } from '../../../ui/format';
 import { ActionItem, refusalOf } from '../../../ui/forms/action-button';
 import { ConfirmDialog } from '../../../ui/forms/confirm-dialog';
 import { DRY_RUN, DryRun } from '../../../ui/forms/dry-run';
@@ -92,7 +91,7 @@ function MachineSet({ name, machines }: { name: string; machines: readonly Clust
         idOf={({ id }) => id}
         cells={{
           Machine: (machine) => <Name machine={machine} />,
-          State: (machine) => <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />,
+          State: (machine) => <State state={machine.state} tone={toneOfMachine(machine)} />,
           Talos: ({ talosVersion }) => talosVersion ?? '–',
           Kubernetes: ({ kubernetesVersion }) => kubernetesVersion ?? '–',
           ...(!isManaged && { Config: (machine: ClusterMachine) => <ConfigState machine={machine.name} /> }),

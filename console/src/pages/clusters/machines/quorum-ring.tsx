@@ -5,8 +5,7 @@ import type { Schemas } from '../../../api/client';
 import { Known } from '../../../ui/known';
 import { Empty, Section } from '../../../ui/page';
 import { State, Tag, type Tone } from '../../../ui/state';
-import { useSpanSince } from '../../../ui/time';
-import { displayLabel } from '../../../ui/format';
+import { useSpanSince, TimedText } from '../../../ui/time';
 import { toneOfMachine } from './machine-tone';
 import classes from '../cluster.module.css';
 
@@ -91,7 +90,7 @@ function Ring({ cluster, conditions, members }: RingProps) {
                   {machine.name.replace(`${cluster}-`, '')} <Leads machine={machine} />
                 </span>
                 <span>
-                  <State state={displayLabel(machine.state)} tone={toneOfMachine(machine)} />
+                  <State state={machine.state} tone={toneOfMachine(machine)} />
                 </span>
               </li>
             ))}
@@ -99,7 +98,9 @@ function Ring({ cluster, conditions, members }: RingProps) {
         </div>
       )}
       {etcd !== undefined && members.length > 0 && (
-        <p className={`${classes.summary ?? ''} q-dim`}>etcd: {etcd.message}</p>
+        <p className={`${classes.summary ?? ''} q-dim`}>
+          etcd: <TimedText text={etcd.message} />
+        </p>
       )}
     </>
   );

@@ -6,6 +6,7 @@ import { Known, ReadState } from '../../../ui/known';
 import { Empty, Section } from '../../../ui/page';
 import { Glyph, State } from '../../../ui/state';
 import { displayLabel } from '../../../ui/format';
+import { TimedText } from '../../../ui/time';
 import { useDataDisks } from './data-disk';
 import { toneOfMachine } from './machine-tone';
 import { Note, PlainTable } from '../../../ui/lists/plain-table';
@@ -88,7 +89,11 @@ export function Workers() {
           }
         />
       )}
-      {blocked && <p className="q-dim">Autoscaling: {blocked.message}</p>}
+      {blocked && (
+        <p className="q-dim">
+          Autoscaling: <TimedText text={blocked.message} />
+        </p>
+      )}
       {data !== undefined && data.nextPageToken !== '' && (
         <p className="q-dim">Showing the first {data.items.length} machines</p>
       )}

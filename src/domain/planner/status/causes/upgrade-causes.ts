@@ -71,7 +71,7 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   BackupRequired: {
     summary: QUORUM_MESSAGES.BackupRequired,
     text: ({ work }) =>
-      `${work} is blocked: ${QUORUM_MESSAGES.BackupRequired}; sync with allowUnprotected to proceed anyway`,
+      `${work} is blocked: ${QUORUM_MESSAGES.BackupRequired}; sync with --allow-unprotected to proceed anyway`,
     actor: 'tenant',
     remedy: 'A new backup ends the wait.',
     stuck: 'never',

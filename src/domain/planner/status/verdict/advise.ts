@@ -79,7 +79,7 @@ export function adviseOnQuorumLoss(snapshot: ClusterSnapshot): Advice {
 
 export function adviseOnControllers(snapshot: ClusterSnapshot): Advice {
   if (webhookThatBlocks(snapshot, 'leases') !== undefined) {
-    return tenant('Exclude kube-system from the webhook that the condition LeadersElected names.');
+    return tenant('Exclude kube-system from the webhook that the condition “Leaders elected” names.');
   }
   return snapshot.cluster.managed
     ? platform('The platform is responsible for finding the cause.')
@@ -92,7 +92,7 @@ export function adviseOnAgents(snapshot: ClusterSnapshot): Advice {
     webhookThatBlocks(snapshot, 'system pods') !== undefined ||
     snapshot.machines.some((machine) => !isRunByPlatform(snapshot, machine));
   return isTenants
-    ? tenant('Follow the advice of the condition KonnectivityReady.')
+    ? tenant('Follow the advice of the condition “Konnectivity ready”.')
     : platform('The platform is responsible for the path to the workers.');
 }
 
