@@ -46,7 +46,7 @@ describe('other commands', () => {
       'POST tenants/acme/machine-classes',
       { name: 'big', provider: 'rack', cpus: 8, memoryBytes: 4 * 1024 ** 3, diskBytes: 20 * 1024 ** 3 },
     ],
-    [['token', 'revoke', 'ci'], 'DELETE tenants/acme/tokens/ci', undefined],
+    [['token', 'revoke', 'ci'], 'DELETE tenants/acme/tokens/ci?keepAdmin=true', undefined],
     [['support', 'end', 's-1'], 'DELETE tenants/acme/support-sessions/s-1', undefined],
     [['support', 'allow'], 'PUT tenants/acme/support-consent', {}],
     [['support', 'disallow'], 'DELETE tenants/acme/support-consent', undefined],

@@ -224,6 +224,19 @@ describe('a revocation', () => {
   });
 });
 
+test('with keepAdmin, the last admin role stays, even beside an admin token that expires', async () => {
+  const binding = await ann('POST', 'role-bindings', { issuer: 'mail', group: 'admins', role: 'admin' });
+  const { body } = await ann('POST', 'tokens', { name: 'brief', role: 'admin', ttlSeconds: 3600 });
+  const remove = (path: string): Promise<Answered> =>
+    api.send('DELETE', `tenants/${tenant.name}/${path}`, { token: body.token });
+  expect((await remove('tokens/ann?keepAdmin=true')).status).toBe(204);
+  expect((await remove(`role-bindings/${binding.body.id}?keepAdmin=true`)).body).toMatchObject({
+    code: 'LAST_ADMIN',
+    detail: expect.stringContaining('once the other admins expire'),
+  });
+  expect((await remove(`role-bindings/${binding.body.id}`)).status).toBe(204);
+});
+
 describe('the CLI', () => {
   const terminal = new FakeTerminal();
   let bob: Member;
@@ -245,6 +258,21 @@ describe('the CLI', () => {
     expect(await tenant.working({ bob, ci })).toEqual(['ci']);
     expect(await terminal.run(...command.split(' '), '--yes')).toBe(0);
     expect(await tenant.working({ ci })).toEqual([]);
+  });
+
+  test("token revoke ends the last admin only with the tenant's name", async () => {
+    expect([
+      await terminal.run('token', 'revoke', 'ci'),
+      await terminal.run('token', 'revoke', 'bob'),
+    ]).toEqual([0, 0]);
+    expect(await terminal.run('token', 'revoke', 'ann')).toBe(2);
+    expect(terminal.stderr).toContain(`--confirm ${tenant.name}`);
+    Object.assign(terminal, { stdinIsTty: true, stderrIsTty: true, answers: ['yes'] });
+    expect(await terminal.run('token', 'revoke', 'ann')).toBe(1);
+    expect(terminal.stderr).toContain(`this would leave ${tenant.name} without an admin`);
+    expect(await tenant.working({ ann })).toEqual(['ann']);
+    expect(await terminal.run('token', 'revoke', 'ann', '--confirm', tenant.name)).toBe(0);
+    expect(await tenant.working({ ann })).toEqual([]);
   });
 
   test('a script gets the preview, and needs --yes', async () => {

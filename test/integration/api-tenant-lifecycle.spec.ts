@@ -104,6 +104,24 @@ describe('invitations', () => {
     ]);
   });
 
+  test('a name that an ended token, an open invitation or a later token has gets a number', async () => {
+    const admin = await onboard('again');
+    const invite = async (name: string): Promise<{ name: string; url: string }> =>
+      (await admin('POST', 'tenants/again/invitations', { name, role: 'viewer' })).body;
+    const join = async ({ url }: { url: string }): Promise<string> =>
+      (await as((await accept(url)).body.token as string)('GET', 'whoami')).body.name;
+    await join(await invite('bob'));
+    await admin('DELETE', 'tenants/again/tokens/bob');
+    const second = await invite('bob');
+    const third = await invite('bob');
+    expect([second.name, third.name]).toEqual(['bob-2', 'bob-3']);
+    expect([await join(third), await join(second)]).toEqual(['bob-3', 'bob-2']);
+
+    const overtaken = await invite('eve');
+    await admin('POST', 'tenants/again/tokens', { name: 'eve', role: 'admin' });
+    expect(await join(overtaken)).toBe('eve-2');
+  });
+
   test('the CLI accepts a staff invitation from standard input, and is then logged in', async () => {
     const { body } = await staff('POST', 'tenants/platform/invitations', {
       name: 'olga',

@@ -8,6 +8,9 @@ export const CLUSTERS = (): Option =>
     "limit a guest, viewer or operator to these clusters, or to a prefix such as 'pr-*'",
   );
 
+export const LAST_ADMIN = (): Option =>
+  option('--confirm <tenant>', "remove even the tenant's last admin, without a prompt");
+
 export const PREVIEW = (): Option =>
   option('--preview', "also allow a reduced preview of every cluster's template");
 
@@ -63,6 +66,7 @@ export function declareMemberCommands(program: Command): void {
     usage: 'remove <issuer:group>',
     about: "Revoke a user's or group's role and end the logins that depend on it",
     examples: ['quorate member remove corp:developers'],
+    options: [LAST_ADMIN()],
     run: () => load().remove,
   });
 }

@@ -3,7 +3,7 @@ import type * as quotas from '../commands/quota/quota-actions';
 import type * as actions from '../commands/tenancy/tenant-actions';
 import { group, leaf, option, required, SELECTOR } from './declare-leaf';
 import { METHOD } from './invitation-commands';
-import { CLUSTERS, PREVIEW, SCOPE } from './member-commands';
+import { CLUSTERS, LAST_ADMIN, PREVIEW, SCOPE } from './member-commands';
 
 const load = (): typeof actions => require('../commands/tenancy/tenant-actions') as typeof actions;
 
@@ -184,6 +184,7 @@ export function declareTokenCommands(program: Command): void {
     about: 'Revoke a token and its open invitations, and list the tokens that it created',
     summary: 'Revoke a token immediately',
     examples: ['quorate token revoke ci'],
+    options: [LAST_ADMIN()],
     run: () => load().revokeToken,
   });
 }

@@ -46,3 +46,18 @@ export function admitInviter(maker: TokenMaker, role: TokenRole, hasAdmin: boole
     );
   }
 }
+
+const LONGEST_NAME = 63;
+
+/**
+ * The first of `bob`, `bob-2`, `bob-3` and so on that is free. A token's name is its Kubernetes user, so a reused one
+ * would inherit the RoleBindings of its earlier holder.
+ */
+export function freeTokenName(wanted: string, taken: ReadonlySet<string>): string {
+  let name = wanted;
+  for (let count = 2; taken.has(name); count += 1) {
+    const suffix = `-${count}`;
+    name = `${wanted.slice(0, LONGEST_NAME - suffix.length)}${suffix}`;
+  }
+  return name;
+}

@@ -86,6 +86,25 @@ export function endsLastAdmin(
   return needed.length > 0 && needed.every((entry) => ending.has(entry));
 }
 
+/** Compares a tenant's entries before and after a removal. Throws LAST_ADMIN. */
+export function refuseLockout(
+  before: readonly AccessEntry[],
+  after: readonly AccessEntry[],
+  now: Date,
+): void {
+  const left = new Set(after.map(keyOf));
+  const ended = before.filter((entry) => !left.has(keyOf(entry)));
+  if (!endsLastAdmin(before, new Set(ended), now)) {
+    return;
+  }
+  const tenant = before[0]?.tenant ?? '';
+  const when = after.some((entry) => isAdmin(entry, now)) ? ' once the other admins expire' : '';
+  const rescuer = tenant === 'platform' ? "somebody with the servers' database" : 'a platform operator';
+  throw new DomainError('refused', 'LAST_ADMIN', `this would leave ${tenant} without an admin${when}`, {
+    help: `First give the role to another member or API token. If you go on, as to end a leak, only ${rescuer} can restore admin access.`,
+  });
+}
+
 /**
  * The platform's own pending ways into a tenant: recovery tokens that are not valid yet, and first-admin links. They end
  * when the platform revokes an admin, who could otherwise no longer object to them.

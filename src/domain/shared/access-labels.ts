@@ -53,3 +53,7 @@ export const warningsOf = ({ tenant, endsCaller, endsLastAdmin, delaysRecovery }
     ? [`From then on the platform can enter ${tenant} only with a new recovery token, which takes a day.`]
     : []),
 ];
+
+/** Says why an invitation has another name than the one that was asked for. */
+export const renamingText = (wanted: string, given: string): string =>
+  `The name ${wanted} has been used, so their token is named ${given}. RoleBindings for token:${wanted} do not apply to it.`;

@@ -135,7 +135,11 @@ export class IdentityController {
     @Checked() call: Call<typeof deleteRoleBinding>,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<RemovalAnswer> {
-    const command = new DeleteRoleBinding(invocationOf(call), call.params.binding);
+    const command = new DeleteRoleBinding(
+      invocationOf(call),
+      call.params.binding,
+      call.query.keepAdmin === 'true',
+    );
     return answerRemoval(reply, await this.commands.execute(command));
   }
 

@@ -4,7 +4,7 @@ import { TOKEN_ROLES } from '../../domain/access/roles';
 import { optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { lineOf } from '../../platform/http/line.schemas';
 import { declareRoute } from '../../platform/http/route';
-import { REMOVAL_RESPONSES } from '../tenancy/access-entry.schemas';
+import { REMOVAL_RESPONSES, RemovalQuery } from '../tenancy/access-entry.schemas';
 import { GrantedClusters, GrantTerms, Preview, RoleChangeBody } from '../tenancy/grant.schemas';
 import type { Issuer } from '../access/identity-providers';
 import type { Member } from './member';
@@ -296,5 +296,6 @@ export const deleteRoleBinding = declareRoute({
   summary: 'Revokes a role binding and ends the logins that depend on it',
   access: { resource: 'role-binding', verb: 'delete' },
   params: BindingParams,
+  query: RemovalQuery,
   ...REMOVAL_RESPONSES,
 });

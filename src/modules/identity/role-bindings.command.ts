@@ -177,6 +177,7 @@ export class DeleteRoleBinding extends Command<Removal> {
   constructor(
     readonly invocation: Invocation,
     readonly id: string,
+    readonly keepsAdmin: boolean,
   ) {
     super();
   }
@@ -192,8 +193,8 @@ export class DeleteRoleBindingHandler implements ICommandHandler<DeleteRoleBindi
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, id }: DeleteRoleBinding): Promise<Removal> {
-    return this.changes.remove(invocation, async (tx) => {
+  execute({ invocation, id, keepsAdmin }: DeleteRoleBinding): Promise<Removal> {
+    return this.changes.remove(invocation, keepsAdmin, async (tx) => {
       const found = await existingRoleBinding(this.bindings, tx, id);
       await this.bindings.remove(tx, id);
       const ended = await this.bindings.endLogins(tx, id, new Date());

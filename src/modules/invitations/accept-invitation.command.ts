@@ -1,6 +1,7 @@
 import { Command, CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { OtherReleases } from '../../database/other-releases';
 import { endAfter } from '../../domain/access/change-role';
+import { freeTokenName } from '../../domain/access/invitation';
 import { isAddress, sameAddress, subjectOf } from '../../domain/access/person';
 import { personalGroup } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
@@ -51,12 +52,13 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
 
   async execute({ code, user, requestId }: AcceptInvitation): Promise<AcceptedInvitation> {
     const { access, ...accepted } = await this.open.with(code, async (tx, open) => {
-      const { id, name, role, method, createdBy } = open.invitation;
+      const { id, role, method, createdBy } = open.invitation;
       if (!(await this.invitations.close(tx, id, { acceptedAt: new Date() }))) {
         throw invitationInvalid();
       }
+      const name = await this.nameOf(tx, open);
       const given =
-        method === 'token' ? await this.createToken(tx, open) : await this.bindUser(tx, open, user);
+        method === 'token' ? await this.createToken(tx, open, name) : await this.bindUser(tx, open, user);
       await this.audit.allowed(
         tx,
         { actor: typeof given === 'string' ? `token:${name}` : `user:${given.subject}`, requestId },
@@ -73,8 +75,14 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     return { ...accepted, token };
   }
 
-  private async createToken(tx: TenantTx, { invitation }: OpenInvitation): Promise<string> {
-    const { name, role, clusters, accessSeconds, createdBy } = invitation;
+  /** A token may have taken the name since the invitation was created, and its holder cannot choose another. */
+  private async nameOf(tx: TenantTx, { invitation: { name, method } }: OpenInvitation): Promise<string> {
+    const isTaken = method === 'token' && (await this.tokens.find(tx, name)) !== undefined;
+    return isTaken ? freeTokenName(name, await this.invitations.takenTokenNames(tx, new Date())) : name;
+  }
+
+  private async createToken(tx: TenantTx, { invitation }: OpenInvitation, name: string): Promise<string> {
+    const { role, clusters, accessSeconds, createdBy } = invitation;
     const token = newApiToken();
     const { id } = await this.tokens.create(tx, {
       name,

@@ -73,6 +73,18 @@ export class InvitationRepository {
     return clientOf(tx).invitation.count({ where: { ...UNUSED, expiresAt: { gt: now } } });
   }
 
+  /** The names of all API tokens, also ended ones, and those that open invitations will give to theirs. */
+  async takenTokenNames(tx: TenantTx, now: Date): Promise<Set<string>> {
+    const { apiToken, invitation } = clientOf(tx);
+    const select = { name: true } as const;
+    const tokens = await apiToken.findMany({ where: { subject: null }, select });
+    const open = await invitation.findMany({
+      where: { ...UNUSED, method: 'token', expiresAt: { gt: now } },
+      select,
+    });
+    return new Set([...tokens, ...open].map(({ name }) => name));
+  }
+
   async create(tx: TenantTx, invitation: NewInvitation): Promise<InvitationRow> {
     const { clusters, ...rest } = invitation;
     const named = clusters?.map(({ id, name }) => ({ id, name }));

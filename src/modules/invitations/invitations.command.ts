@@ -1,7 +1,13 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
 import { admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
-import { admitInviter, chooseMethod, type InvitationMethod } from '../../domain/access/invitation';
+import { hasExpired } from '../../domain/access/change-role';
+import {
+  admitInviter,
+  chooseMethod,
+  freeTokenName,
+  type InvitationMethod,
+} from '../../domain/access/invitation';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
@@ -9,7 +15,7 @@ import { PublicUrl } from '../identity/admit-redirect';
 import { hasIssuer, IdentityProviders } from '../access/identity-providers';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { RoleChanges } from '../tenancy/role-changes';
 import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
@@ -56,7 +62,7 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
   ) {}
 
   async execute({ invocation, maker, home, request }: CreateInvitation): Promise<CreatedInvitation> {
-    const { name, role, clusters: names, accessTtlSeconds } = request;
+    const { role, clusters: names, accessTtlSeconds } = request;
     admitTokenRole({ maker, role, forClusters: names !== undefined });
     const method = chooseMethod(
       request.method,
@@ -67,7 +73,6 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     const expiresAt = new Date(now.getTime() + request.ttlSeconds * 1000);
     const firstAdmin = maker === 'visitor';
     const detail = {
-      name,
       role,
       method,
       expiresAt: expiresAt.toISOString(),
@@ -77,9 +82,7 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     const row = await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       admitInviter(maker, role, firstAdmin && (await this.tokens.hasAdmin(tx)));
-      if (method === 'token' && (await this.tokens.find(tx, name)) !== undefined) {
-        throw new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${name} already exists`);
-      }
+      const name = method === 'token' ? await this.nameToken(tx, request.name, now) : request.name;
       if ((await this.invitations.countOpen(tx, now)) >= MOST_OPEN) {
         throw new DomainError(
           'limited',
@@ -103,12 +106,16 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
         hash: hashToken(code),
         createdBy: invocation.actor,
       });
-      await this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${created.id}`, detail);
+      await this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${created.id}`, {
+        name,
+        ...detail,
+      });
       return created;
     });
     if (firstAdmin) {
       await this.work.run(home, (tx) =>
         this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${row.id}`, {
+          name: row.name,
           ...detail,
           tenant: invocation.tenantId,
         }),
@@ -116,6 +123,17 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     }
     // A URL fragment stays out of server logs and Referer headers.
     return { row, url: new URL(`/#invitation=${code}`, this.publicUrl.href).href };
+  }
+
+  /** Throws TOKEN_NAME_TAKEN while a token of that name works, because its holder would then have two. */
+  private async nameToken(tx: TenantTx, wanted: string, now: Date): Promise<string> {
+    const token = await this.tokens.find(tx, wanted);
+    if (token?.revokedAt === null && !hasExpired(token, now)) {
+      throw new DomainError('already-exists', 'TOKEN_NAME_TAKEN', `a token named ${wanted} still works`, {
+        help: 'If it is lost, revoke it first. For another person, choose another name.',
+      });
+    }
+    return freeTokenName(wanted, await this.invitations.takenTokenNames(tx, now));
   }
 }
 

@@ -14,7 +14,9 @@ const Method = z.enum(INVITATION_METHODS);
 const Role = z.enum(TOKEN_ROLES);
 
 export const InvitationTerms = {
-  name: Name.describe('Who it is for. It becomes the name of their token.'),
+  name: Name.describe(
+    'Who it is for. It becomes the name of their token, with a number if an ended token or an open invitation has it.',
+  ),
   method: Method.optional().describe(
     'token: accepting it creates an API token. oidc: it gives the role to the user who signs in. Defaults to oidc if an identity provider is configured.',
   ),

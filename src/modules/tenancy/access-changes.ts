@@ -5,6 +5,7 @@ import { markDeletedClusters, type DeletedClusters } from '../../database/delete
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import type { AccessEntry } from '../../domain/access/access-entry';
 import { actorsOf, indexCreations, isCreatedBy, revokeCommand } from '../../domain/access/created-by';
+import { refuseLockout } from '../../domain/access/plan-revocation';
 import { asStaff } from '../../domain/access/staff-actor';
 import type { Invocation } from '../../platform/http/invocation';
 import { AccessEntryRepository } from './access-entry.repository';
@@ -49,13 +50,21 @@ export class AccessChanges {
     return (await this.apply(invocation, async (tx) => ({ result: await change(tx) }))).result;
   }
 
-  /** Runs a removal, which returns the actors that it removes. The tokens that they created stay, and are listed. */
+  /**
+   * Runs a removal, which returns the actors that it removes. The tokens that they created stay, and are listed.
+   * With `keepsAdmin`, it throws LAST_ADMIN instead of ending the last one.
+   */
   async remove(
     invocation: Invocation,
+    keepsAdmin: boolean,
     removal: (tx: TenantTx) => Promise<readonly string[]>,
   ): Promise<Removal> {
     const { result, endedInvitations } = await this.apply(invocation, async (tx) => {
+      const before = keepsAdmin ? await this.entries.all(tx) : undefined;
       const removed = await removal(tx);
+      if (before !== undefined) {
+        refuseLockout(before, await this.entries.all(tx), new Date());
+      }
       return { result: removed, removed };
     });
     const created = await this.work.run(invocation.tenantId, (tx) => this.leftoversOf(tx, result));

@@ -74,6 +74,15 @@ const RemovalView = z
   .meta({ id: 'Removal' });
 export type RemovalAnswer = z.output<typeof RemovalView> | undefined;
 
+export const RemovalQuery = z.strictObject({
+  keepAdmin: z
+    .enum(['true', 'false'])
+    .default('false')
+    .describe(
+      "Refuses with LAST_ADMIN to end the tenant's last admin. The CLI and the console try that first.",
+    ),
+});
+
 /** The responses of a route that removes access. The body is optional, because programs rely on the status 204. */
 export const REMOVAL_RESPONSES = {
   status: 204,

@@ -10,6 +10,7 @@ export class RevokeToken extends Command<Removal> {
   constructor(
     readonly invocation: Invocation,
     readonly name: string,
+    readonly keepsAdmin: boolean,
   ) {
     super();
   }
@@ -24,8 +25,8 @@ export class RevokeTokenHandler implements ICommandHandler<RevokeToken> {
     private readonly audit: AuditLog,
   ) {}
 
-  execute({ invocation, name }: RevokeToken): Promise<Removal> {
-    return this.changes.remove(invocation, async (tx) => {
+  execute({ invocation, name, keepsAdmin }: RevokeToken): Promise<Removal> {
+    return this.changes.remove(invocation, keepsAdmin, async (tx) => {
       const revoked = await this.tokens.revoke(tx, name, new Date());
       if (revoked === undefined) {
         throw new DomainError('not-found', 'TOKEN_NOT_FOUND', `there is no token ${name}`);

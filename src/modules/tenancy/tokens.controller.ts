@@ -92,7 +92,7 @@ export class TokensController {
     @Checked() call: Call<typeof deleteToken>,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<RemovalAnswer> {
-    const command = new RevokeToken(invocationOf(call), call.params.name);
+    const command = new RevokeToken(invocationOf(call), call.params.name, call.query.keepAdmin === 'true');
     return answerRemoval(reply, await this.commands.execute(command));
   }
 }

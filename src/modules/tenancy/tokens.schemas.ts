@@ -7,7 +7,7 @@ import type { SupportGrant } from '../../domain/access/support-grant';
 import { Name, PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
-import { REMOVAL_RESPONSES } from './access-entry.schemas';
+import { REMOVAL_RESPONSES, RemovalQuery } from './access-entry.schemas';
 import { GrantedClusters, GrantTerms, Preview, RoleChangeBody } from './grant.schemas';
 import type { TokenRow } from './token.repository';
 
@@ -217,5 +217,6 @@ export const deleteToken = declareRoute({
   description: "Its owner's open invitations end too. The tokens that its owner created keep working.",
   access: { resource: 'token', verb: 'delete' },
   params: TokenParams,
+  query: RemovalQuery,
   ...REMOVAL_RESPONSES,
 });

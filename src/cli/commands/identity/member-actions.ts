@@ -4,7 +4,9 @@ import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { printList, printOne } from '../../output/print-result';
 import { roleBindingShape } from '../../output/shapes';
+import type { Confirmation } from '../../terminal/confirm';
 import { printRemoval } from '../access/print-removal';
+import { removeAccess } from '../access/remove-access';
 import { namesFlag, secondsFlag, type Session } from '../session';
 
 const read = async ({ api }: Session): Promise<readonly RoleBinding[]> =>
@@ -127,9 +129,11 @@ function describeChange(former: RoleBinding, changed: RoleBinding, now: number):
     : 'Their logins have the new role now. The kubeconfigs and talosconfigs of the former role have ended.';
 }
 
-export async function remove(session: Session, member: string): Promise<void> {
+export async function remove(session: Session, member: string, flags: Confirmation): Promise<void> {
   const found = await find(session, member);
-  const removal = await session.api.delete('role-bindings/{binding}', { binding: found.id });
+  const removal = await removeAccess(session, flags, (query) =>
+    session.api.delete('role-bindings/{binding}', { binding: found.id, query }),
+  );
   session.terminal.err(`Removed the role of ${member} and ended the logins that used it\n`);
   await printRemoval(session, removal);
 }

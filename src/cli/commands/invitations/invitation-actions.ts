@@ -1,3 +1,4 @@
+import { renamingText } from '../../../domain/shared/access-labels';
 import { ApiClient } from '../../api/api-client';
 import type { CreatedInvitation, Invitation } from '../../api/api-types';
 import { usageError } from '../../cli-error';
@@ -48,6 +49,9 @@ export async function create(session: Session, name: string, flags: CreateFlags)
   };
   const created = await session.api.post('invitations', { body });
   await printOne<CreatedInvitation>(session, created, SHAPE, ({ url }) => `${url}\n`);
+  if (created.name !== name) {
+    session.terminal.err(`${renamingText(name, created.name)}\n`);
+  }
   session.terminal.err(
     `Send this link to ${name}. It works once, until ${created.expiresAt}, and will not be shown again.\n`,
   );

@@ -8,6 +8,7 @@ import { namesFlag, secondsFlag, type Session } from '../session';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
 import { labelsText, parseLabelChanges, parseLabels } from '../../output/labels';
 import { printRemoval } from '../access/print-removal';
+import { removeAccess } from '../access/remove-access';
 import { roleChangeOf, type ScopeFlags } from '../identity/member-actions';
 import { quotaLine, readFirstQuota, type QuotaFlags } from '../quota/quota-actions';
 import { parseMember } from './first-members';
@@ -191,9 +192,9 @@ export async function setTokenRole(
   session.terminal.err(`Token ${name} is ${reachText(token)}, and keeps its secret.\n`);
 }
 
-export async function revokeToken(session: Session, name: string): Promise<void> {
+export async function revokeToken(session: Session, name: string, flags: Confirmation): Promise<void> {
   const { terminal, api } = session;
-  const removal = await api.delete('tokens/{name}', { name });
+  const removal = await removeAccess(session, flags, (query) => api.delete('tokens/{name}', { name, query }));
   terminal.err(`Revoked the token ${name}\n`);
   await printRemoval(session, removal);
 }

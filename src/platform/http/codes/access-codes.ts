@@ -211,7 +211,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   },
   LAST_ADMIN: {
     status: 409,
-    title: 'The last admin cannot be demoted or removed',
+    title: 'No other admin would be left',
     help: 'First give the role to another member or API token, without an end. quorate access list shows who has which role.',
   },
 
