@@ -133,5 +133,28 @@ test.each([
 });
 
 test('adding a size with If-Match "0" does not overwrite a built-in one', async () => {
-  expect((await put('xl', WIDE, { 'if-match': '"0"' })).body.code).toBe('VERSION_CONFLICT');
+  expect((await put('xl', WIDE, { 'if-match': '"0"' })).body).toMatchObject({
+    status: 412,
+    code: 'ALREADY_EXISTS',
+    detail: 'size xl already exists',
+  });
+});
+
+test('adding a standby pool or a Kubernetes release with If-Match "0" changes no existing one', async () => {
+  const adding = { token: staff, headers: { 'if-match': '"0"' } };
+  const addPool = (count: number): Promise<Answered> =>
+    api.send('POST', 'standby-pools:set', { ...adding, body: { size: 'xs', count } });
+  expect((await addPool(1)).status).toBe(200);
+  expect([(await addPool(5)).body.code, (await addPool(0)).body.code]).toEqual([
+    'ALREADY_EXISTS',
+    'ALREADY_EXISTS',
+  ]);
+  expect((await api.send('GET', 'standby-pools', { token: staff })).body.items).toMatchObject([{ count: 1 }]);
+
+  const release = 'kubernetes-releases/1.36.19';
+  expect((await api.send('PUT', release, { ...adding, body: {} })).status).toBe(200);
+  await api.send('PUT', release, { token: staff, body: { withdrawn: 'it leaks memory' } });
+  expect((await api.send('PUT', release, { ...adding, body: {} })).body.detail).toBe(
+    'the withdrawn release 1.36.19 already exists',
+  );
 });

@@ -6,6 +6,7 @@ import {
   latestKubernetes,
   type KubernetesNews,
 } from '../../domain/versions/kubernetes-releases';
+import { ADD_ONLY_HEADER } from '../../platform/http/if-match';
 import { PathName } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { Reason } from './releases.schemas';
@@ -54,11 +55,12 @@ export const putKubernetesRelease = declareRoute({
   method: 'PUT',
   path: 'kubernetes-releases/{version}',
   tag: 'Releases',
-  summary: 'Adds or withdraws a Kubernetes patch release',
+  summary: 'Adds, withdraws or restores a Kubernetes patch release',
   description:
     'Clusters that follow its minor version are upgraded to the newest release that is not withdrawn. Templates that name an exact version are unaffected.',
   access: { resource: 'release', verb: 'write' },
   params: z.strictObject({ version: PathName }),
+  headers: ADD_ONLY_HEADER,
   body: z.strictObject({
     withdrawn: Reason.optional().describe('Why it is withdrawn. Omit it to offer the release.'),
   }),

@@ -1,8 +1,13 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { isKubernetesRelease, KUBERNETES_MINORS } from '../../domain/versions/kubernetes-releases';
+import {
+  isKubernetesRelease,
+  KUBERNETES_MINORS,
+  kubernetesReleasesOf,
+} from '../../domain/versions/kubernetes-releases';
 import { DomainError } from '../../domain/shared/errors';
 import { canonicalVersion, minorOf } from '../../domain/versions/parse-version';
 import { AuditLog } from '../../database/audit-log';
+import { refuseOverwrite } from '../../platform/http/if-match';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { presentKubernetesMinor, type KubernetesMinorView } from './kubernetes-releases.schemas';
@@ -15,6 +20,7 @@ export class PutKubernetesRelease extends Command<KubernetesMinorView> {
     readonly invocation: Invocation,
     readonly version: string,
     readonly withdrawn: string | undefined,
+    readonly ifMatch?: string,
   ) {
     super();
   }
@@ -33,6 +39,7 @@ export class PutKubernetesReleaseHandler implements ICommandHandler<PutKubernete
     invocation,
     version: named,
     withdrawn,
+    ifMatch,
   }: PutKubernetesRelease): Promise<KubernetesMinorView> {
     if (!isKubernetesRelease(named)) {
       const range = `${KUBERNETES_MINORS[0]} to ${KUBERNETES_MINORS.at(-1)}`;
@@ -43,6 +50,10 @@ export class PutKubernetesReleaseHandler implements ICommandHandler<PutKubernete
       );
     }
     const version = canonicalVersion(named);
+    const { kubernetes } = await this.rules.catalogue();
+    const known = kubernetesReleasesOf(minorOf(version), kubernetes).find((one) => one.version === version);
+    const kind = known?.withdrawn === undefined ? 'release' : 'withdrawn release';
+    refuseOverwrite(ifMatch, known !== undefined, `the ${kind} ${version}`);
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.releases.putKubernetes(tx, { version, source: 'operator', ...(withdrawn && { withdrawn }) });
       await this.audit.allowed(

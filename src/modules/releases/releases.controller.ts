@@ -45,7 +45,7 @@ export class ReleasesController {
     @Checked() call: Call<typeof putKubernetesRelease>,
   ): Promise<ResponseOf<typeof putKubernetesRelease>> {
     return this.commands.execute(
-      new PutKubernetesRelease(invocationOf(call), call.params.version, call.body.withdrawn),
+      new PutKubernetesRelease(invocationOf(call), call.params.version, call.body.withdrawn, call.ifMatch),
     );
   }
 

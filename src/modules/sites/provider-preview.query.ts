@@ -177,7 +177,8 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
   private async ofAlias(scene: Scene, alias: string): Promise<Effects> {
     const { source, platformId } = scene;
     const former = await this.work.run(platformId, (tx) => this.placements.holderOf(tx, alias));
-    const staying = await (former === undefined || former.id === source.id
+    const isTaken = former !== undefined && former.id !== source.id;
+    const staying = await (!isTaken
       ? []
       : this.foresee(former.id, () => ({
           outcome: 'stay',
@@ -186,7 +187,7 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
         })));
     return {
       admit: () => admitControlPlanes(source),
-      summary: `New clusters and standbys that name ${alias} are created at ${source.name}.`,
+      summary: `New clusters and standbys that name ${alias} are created at ${source.name}${isTaken ? `, and no longer at ${former.name}` : ''}.`,
       warnings: warnOfTarget(source.name, healthOf(scene, source.name)),
       room: await this.roomForNew(source.name, domainsOf(scene, source.name)),
       clusters: staying.filter(

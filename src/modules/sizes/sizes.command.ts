@@ -1,6 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { SizeTier, StoredTier } from '../../domain/sizes/size-tiers';
-import { refuseOtherVersion } from '../../platform/http/if-match';
+import { refuseOtherVersion, refuseOverwrite } from '../../platform/http/if-match';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
@@ -28,6 +28,7 @@ export class PutSizeHandler implements ICommandHandler<PutSize> {
     return this.work.run(invocation.tenantId, async (tx) => {
       const { name, machines, shape, etcdQuotaBytes } = size;
       const { version = 0, retired = false } = (await this.sizes.lock(tx, name)) ?? {};
+      refuseOverwrite(ifMatch, version > 0, `size ${name}`);
       refuseOtherVersion(ifMatch, version);
       const row = { ...size, retired, version: version + 1 };
       await this.sizes.put(tx, row);

@@ -2,6 +2,7 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import type { ClusterSpec } from '../../domain/clusters/cluster-spec';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog } from '../../database/audit-log';
+import { refuseOverwrite } from '../../platform/http/if-match';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { StandbyTemplates } from './standby-templates';
@@ -13,6 +14,7 @@ export class SetStandbyPool extends Command<void> {
     readonly invocation: Invocation,
     readonly key: PoolKey,
     readonly count: number,
+    readonly ifMatch?: string,
   ) {
     super();
   }
@@ -27,9 +29,14 @@ export class SetStandbyPoolHandler implements ICommandHandler<SetStandbyPool> {
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, key, count }: SetStandbyPool): Promise<void> {
+  async execute({ invocation, key, count, ifMatch }: SetStandbyPool): Promise<void> {
     const spec = count === 0 ? undefined : await this.specOf(key);
     await this.work.run(invocation.tenantId, async (tx) => {
+      refuseOverwrite(
+        ifMatch,
+        await this.repository.hasPool(tx, key),
+        'a standby pool with this size, provider and versions',
+      );
       if (spec !== undefined) {
         await this.repository.putPool(tx, key, count, spec);
       } else if (!(await this.repository.removePool(tx, key))) {

@@ -23,7 +23,7 @@ export class StandbysController {
   async set(@Checked() call: Call<typeof setStandbyPool>): Promise<ResponseOf<typeof setStandbyPool>> {
     const { size, provider, talosVersion = '', kubernetesVersion = '', count } = call.body;
     const key = { size, provider, talosVersion, kubernetesVersion };
-    await this.commands.execute(new SetStandbyPool(invocationOf(call), key, count));
+    await this.commands.execute(new SetStandbyPool(invocationOf(call), key, count, call.ifMatch));
     return this.list();
   }
 

@@ -3,6 +3,7 @@ import { inPhase, type Inventory } from '../../domain/standbys/plan-pools';
 import { DEFAULT_PROVIDER } from '../../domain/templates/read/read-managed';
 import { resourcesOf } from '../../domain/sizes/size-tiers';
 import { Bytes, Count, Name, PathName } from '../../platform/http/names';
+import { ADD_ONLY_HEADER } from '../../platform/http/if-match';
 import { declareRoute } from '../../platform/http/route';
 import { ForceEndBody } from '../clusters/machines/machine-control.schemas';
 import type { PoolRow } from '../templates/standbys/standby.repository';
@@ -101,6 +102,7 @@ export const setStandbyPool = declareRoute({
   description:
     'The size, provider and versions identify the pool. A version that is left out follows the default for new clusters, and a minor version follows its patch releases.',
   access: { resource: 'standby-pool', verb: 'write' },
+  headers: ADD_ONLY_HEADER,
   body: z.strictObject({
     size: Name,
     provider: Name.default(DEFAULT_PROVIDER),

@@ -41,6 +41,10 @@ export class StandbyRepository {
     return (await this.prisma.standbyPool.findMany({ orderBy: { id: 'asc' } })) as unknown as PoolRow[];
   }
 
+  async hasPool(tx: TenantTx, key: PoolKey): Promise<boolean> {
+    return (await clientOf(tx).standbyPool.count({ where: key })) > 0;
+  }
+
   async putPool(tx: TenantTx, key: PoolKey, count: number, spec: ClusterSpec): Promise<void> {
     const unique = { ...key, tenantId: tx.tenantId };
     const values = { count, spec: json(spec), problem: null };

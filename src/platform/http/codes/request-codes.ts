@@ -63,6 +63,11 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
     title: 'The object has changed',
     help: 'Read the object again and repeat with its new ETag.',
   },
+  ALREADY_EXISTS: {
+    status: 412,
+    title: 'It already exists',
+    help: 'Nothing was changed. Add a different one, or edit the existing one.',
+  },
   INTERNAL: {
     status: 500,
     title: 'Internal server error',
