@@ -152,6 +152,28 @@ describe('a halted rollout', () => {
     expect(await audited()).toEqual(['cluster.explain', 'cluster.retry-upgrade', 'cluster.timeline']);
   });
 
+  test("is in the tenant's list of clusters, and its advice says which remedies each role has", async () => {
+    const command = 'quorate cluster rollout retry halted';
+    await set('stuck', [{ ...halt('tenant'), waitsFor: 'ConfigRolledBack', command }]);
+    const listed = async (token: string): Promise<unknown> =>
+      (await api.send('GET', 'tenants/acme/clusters?search=halted', { token })).body.items[0].attention;
+    const remedies = async (token: string): Promise<unknown> =>
+      (await get('halted/explain', token)).body.advice[0].remedies;
+    expect(await listed(admin)).toMatchObject({ halted: true, actor: 'tenant' });
+    expect(await listed(await api.token('acme', 'guest'))).toBeNull();
+    expect(await remedies(admin)).toEqual([
+      { kind: 'edit-template', machine: null, refused: null },
+      { kind: 'retry', machine: null, refused: null },
+    ]);
+    const refused = { refused: expect.stringContaining('viewer') };
+    expect(await remedies(await api.token('acme', 'viewer'))).toMatchObject([refused, refused]);
+    expect(await remedies(staff)).toEqual([]);
+
+    await set('stuck', []);
+    await set('conditions', [condition('Aborted')]);
+    expect(await listed(admin)).toMatchObject({ cause: 'Aborted', halted: false });
+  });
+
   test.each<[string, string, string, unknown]>([
     ["the tenant's pause", 'FORBIDDEN', 'pause', by],
     ["the tenant's pause of the rollout", 'FORBIDDEN', 'upgrade_hold', { ...by, kind: 'paused' }],

@@ -187,6 +187,37 @@ describe('a role for a prefix', () => {
     ]);
   });
 
+  test("lists the classes that the platform offers, and not the tenant's own", async () => {
+    const token = await api.token('platform', 'platform-admin');
+    const shape = { cpus: 2, memoryBytes: 2 ** 32, diskBytes: 2 ** 35 };
+    await api.send('POST', 'tenants/platform/providers', { token, body: { name: 'fleet' } });
+    const body = { name: 'offered', provider: 'fleet', ...shape, defaultQuota: 5, acceptSharedNetwork: true };
+    await api.send('POST', 'offered-classes', { token, body });
+    await post(admin, 'machine-classes', { name: 'own', selector: { rack: 'a' } });
+    expect((await get(previews, 'machine-classes')).body.items).toMatchObject([{ name: 'offered' }]);
+    expect([
+      (await get(admin, 'machine-classes/own')).status,
+      (await get(previews, 'machine-classes/own')).status,
+    ]).toEqual([200, 403]);
+  });
+
+  test("reads the size of a backup's control plane, also after the cluster's deletion", async () => {
+    await createWithHistory('pr-sized');
+    const { size } = (await get(previews, 'clusters/pr-sized')).body;
+    const backups = async (): Promise<unknown> =>
+      (await get(previews, 'backups?cluster=pr-sized')).body.items;
+    expect(await backups()).toMatchObject([
+      { controlPlaneSize: expect.stringMatching(`^${size}$`), clusterDeleted: false },
+    ]);
+    await api.sql.query(
+      `INSERT INTO backup_schedules (cluster_id, tenant_id, cluster_name, due_at, deleted_cluster)
+       SELECT id, tenant_id, name, now(), jsonb_build_object('spec', spec) FROM clusters WHERE name = 'pr-sized'
+       ON CONFLICT (cluster_id) DO UPDATE SET deleted_cluster = excluded.deleted_cluster`,
+    );
+    await remove('pr-sized');
+    expect(await backups()).toMatchObject([{ controlPlaneSize: size, clusterDeleted: true }]);
+  });
+
   test('watches matching clusters come and go, and no others', async () => {
     await api.publish();
     const stream = new EventStream(`${await api.app.getUrl()}/api/v1/tenants/acme/watch?begin=now`);

@@ -1,3 +1,4 @@
+import { attentionLabel } from '../../domain/shared/attention-label';
 import { roleText, clustersText } from '../../domain/shared/access-labels';
 import { describeDetail } from '../../domain/shared/audit-labels';
 import { describeRunning, displayLabel } from '../../domain/shared/display-labels';
@@ -10,8 +11,15 @@ import { expirySuffix } from './expiry-text';
 
 const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
-const holdOf = ({ pause, conditions }: api.Cluster): string =>
-  pause ? ',Paused' : conditions.some(({ reason }) => reason === 'Paused') ? ',UpgradePaused' : '';
+function holdOf({ pause, conditions, attention }: api.Cluster): string {
+  if (pause) {
+    return ',Paused';
+  }
+  if (conditions.some(({ reason }) => reason === 'Paused')) {
+    return ',UpgradePaused';
+  }
+  return attention ? `,${attentionLabel(attention)}` : '';
+}
 
 /** The running versions, and the minor version that the template follows. The fleet's lists have no `follows`. */
 export function versionText(

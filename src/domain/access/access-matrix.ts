@@ -219,7 +219,9 @@ export const ACCESS_MATRIX = [
   { resource: 'machine-join-token', verb: 'list', reach: admins },
   { resource: 'machine-join-token', verb: 'create', reach: admins },
   { resource: 'machine-join-token', verb: 'revoke', reach: admins },
-  { resource: 'machine-class', verb: 'list', reach: everyone },
+  // An operator for a prefix lists only the classes that the platform offers.
+  { resource: 'machine-class', verb: 'list', reach: { ...everyone, 'prefix-operator': 'own' } },
+  { resource: 'machine-class', verb: 'get', reach: everyone },
   { resource: 'machine-class', verb: 'create', reach: operators },
   { resource: 'machine-class', verb: 'delete', reach: operators },
   { resource: 'offered-class', verb: 'list', reach: operatorsOwn },

@@ -40,6 +40,8 @@ interface BackedUpCluster {
 export interface ListedBackup extends BackupRow {
   /** Another cluster can have its name by now. */
   readonly clusterDeleted: boolean;
+  /** The size of its cluster's managed control plane, now or at the deletion. */
+  readonly controlPlaneSize: string | null;
   /** Null while no scheduled backup will displace it. */
   readonly expiresAt: Date | null;
 }
@@ -144,14 +146,16 @@ export class BackupRepository {
         ),
       ]),
     );
-    const living = await clientOf(tx).cluster.findMany({
-      where: { id: { in: clusterIds } },
-      select: { id: true },
-    });
-    const livingIds = new Set(living.map(({ id }) => id));
+    const clusters = await clientOf(tx).$queryRaw<{ id: string; exists: boolean; size: string | null }[]>`
+      SELECT wanted.id::text, c.id IS NOT NULL AS exists,
+             coalesce(c.spec, s.deleted_cluster -> 'spec') #>> '{controlPlane,source,size}' AS size
+      FROM unnest(${clusterIds}::uuid[]) wanted (id)
+      LEFT JOIN clusters c ON c.id = wanted.id LEFT JOIN backup_schedules s ON s.cluster_id = wanted.id`;
+    const byId = new Map(clusters.map((cluster) => [cluster.id, cluster]));
     return rows.map((row) => ({
       ...row,
-      clusterDeleted: !livingIds.has(row.clusterId),
+      clusterDeleted: byId.get(row.clusterId)?.exists !== true,
+      controlPlaneSize: row.managed ? (byId.get(row.clusterId)?.size ?? null) : null,
       expiresAt: expiries.get(row.id) ?? null,
     }));
   }

@@ -14,6 +14,12 @@ export const BackupView = z
     clusterId: z.string(),
     clusterDeleted: z.boolean().describe('Its cluster is gone, and another one may have the name.'),
     managed: z.boolean().describe('Backups of managed control planes can be downloaded only in an export.'),
+    controlPlaneSize: z
+      .string()
+      .nullable()
+      .describe(
+        "The size of its cluster's managed control plane, now or at the deletion. Null if it is self-hosted or unknown.",
+      ),
     takenAt: Time.describe('The backup contains all etcd writes before this time.'),
     reason: z
       .string()
@@ -48,6 +54,7 @@ export function presentBackup(row: ListedBackup): z.output<typeof BackupView> {
     clusterId,
     clusterDeleted: row.clusterDeleted,
     managed,
+    controlPlaneSize: row.controlPlaneSize,
     takenAt: timeOf(row.takenAt),
     reason,
     sha256,

@@ -15,7 +15,7 @@ const { sql } = Prisma;
 /** Use jsonb_to_record, which decompresses a large cluster spec once. Each `spec ->` would decompress it again. */
 const OVERVIEW = sql`
     SELECT id, name, managed, hidden_nodes AS "hiddenNodes", generation, observed_generation AS "observedGeneration",
-           version, state, conditions, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
+           version, state, conditions, stuck, endpoint_host AS "endpointHost", delete_requested_at AS "deleteRequestedAt", pause,
            upgrade_hold AS "upgradeHold", kubernetes_span AS "kubernetesSpan", bootstrapped_at AS "bootstrappedAt", backup, restore,
            ca_rotation AS "caRotation", deletion_protection AS "deletionProtection", maintenance,
            reached_talos AS "reachedTalos", expires_at AS "expiresAt", expiry,

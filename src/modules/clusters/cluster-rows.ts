@@ -32,6 +32,7 @@ export interface ClusterOverview extends LifetimeColumns {
   readonly version: number;
   readonly state: string;
   readonly conditions: readonly Condition[];
+  readonly stuck: readonly StoredStuck[];
   readonly verdict: StoredVerdict | null;
   readonly runningVersions: RunningVersions | null;
   readonly endpointHost: string;
@@ -68,7 +69,6 @@ export interface ClusterRow extends ClusterOverview {
   readonly embeddedDiscovery: boolean;
   readonly createdWithTalos: string;
   readonly explain: Partial<Explain>;
-  readonly stuck: readonly StoredStuck[];
 }
 
 /** The state of the cluster's backups. Times are ISO 8601. */

@@ -2,6 +2,7 @@ import { Controller } from '@nestjs/common';
 import { CommandBus, QueryBus } from '@nestjs/cqrs';
 import { Config } from '../../platform/config/config';
 import { etagOf, HttpResponse } from '../../platform/http/http-response';
+import { isGuest } from '../../domain/access/roles';
 import { refuseOtherVersion } from '../../platform/http/if-match';
 import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
@@ -99,6 +100,6 @@ export class ClustersController {
   ): Promise<ResponseOf<typeof createKubeconfig>> {
     const command = new IssueKubeconfig(invocationOf(call), call.principal, call.params.cluster, call.body);
     const { kubeconfig, expiresAt } = await this.commands.execute(command);
-    return { kubeconfig, expiresAt: expiresAt.toISOString() };
+    return { kubeconfig, expiresAt: expiresAt.toISOString(), guest: isGuest(call.principal.role) };
   }
 }

@@ -8,6 +8,7 @@ import { Count, optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { OperationView } from '../operations/operations.schemas';
+import { AttentionView, presentAttention } from './attention.schemas';
 import {
   CLUSTER_ORDERS,
   type ClusterMachineRow,
@@ -143,6 +144,9 @@ export const ClusterView = z
       .string()
       .describe('One-word summary; more values may be added. The conditions are authoritative.'),
     verdict: VerdictView,
+    attention: AttentionView.nullable().describe(
+      'The most urgent halt or overdue wait. The explanation has all of them, with their remedies.',
+    ),
     conditions: z.array(ConditionView),
     generation: Count,
     observedGeneration: Count,
@@ -208,6 +212,7 @@ export function presentCluster(stored: ClusterOverview, viewer: Viewer): Cluster
     labels: { ...spec.labels },
     state: stateOf(row),
     verdict: presentVerdict(row.verdict, seesSuspension(viewer)),
+    attention: presentAttention(row),
     conditions: conditions.map(presentCondition),
     generation: row.generation,
     observedGeneration: row.observedGeneration,
@@ -390,5 +395,11 @@ export const createKubeconfig = declareRoute({
   }),
   status: 201,
   secret: true,
-  response: z.strictObject({ kubeconfig: z.string(), expiresAt: Time }).meta({ id: 'Kubeconfig' }),
+  response: z
+    .strictObject({
+      kubeconfig: z.string(),
+      expiresAt: Time,
+      guest: z.boolean().describe("It has only the rights that the cluster's own RBAC gives its user."),
+    })
+    .meta({ id: 'Kubeconfig' }),
 });

@@ -14,7 +14,7 @@ import {
   whyKeepDiscoveryIdentity,
 } from '../../domain/planner/observe/changes/rotation-scope';
 import { DomainError } from '../../domain/shared/errors';
-import type { ClusterMachineRow, ClusterOverview, ClusterRow } from './cluster-rows';
+import type { ClusterMachineRow, ClusterOverview } from './cluster-rows';
 import { isHalted, isUpgradeOpen, upgradeHoldOf, isRetryable, isTalosWithdrawn } from './upgrade-run';
 import type { Refusal } from '../../domain/shared/refusal';
 import { refuseWhileDeleting } from '../../domain/clusters/refuse-maintenance';
@@ -66,11 +66,7 @@ export function refuseOthersPause(
     : { code: 'FORBIDDEN', reason: `cluster ${name} was paused by ${owner}` };
 }
 
-/** A platform operator is judged by the cluster's stuck objects, which an overview lacks. */
-export function refuseUpgradeRetry(
-  cluster: ClusterOverview & Partial<Pick<ClusterRow, 'stuck'>>,
-  role: Principal['role'],
-): Refusal | undefined {
+export function refuseUpgradeRetry(cluster: ClusterOverview, role: Principal['role']): Refusal | undefined {
   // A machine that rejected its first config halts no rollout, so only this condition shows it.
   const isRejected = cluster.conditions.some(
     ({ type, status }) => type === 'ConfigAccepted' && status === 'False',
@@ -80,7 +76,7 @@ export function refuseUpgradeRetry(
     return { code: 'TALOS_WITHDRAWN', reason };
   }
   if (isPlatformRole(role) && cluster.deleteRequestedAt === null) {
-    return refuseOperatorRetry({ ...cluster, hold: upgradeHoldOf(cluster), halts: cluster.stuck ?? [] });
+    return refuseOperatorRetry({ ...cluster, hold: upgradeHoldOf(cluster), halts: cluster.stuck });
   }
   const isOver = isHalted(cluster) || isRejected || upgradeHoldOf(cluster)?.kind === 'aborted';
   return cluster.deleteRequestedAt !== null || !isOver

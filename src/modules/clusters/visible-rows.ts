@@ -26,6 +26,7 @@ function overviewForGuests<Row extends ClusterOverview>(row: Row): Row {
     ...row,
     spec: { ...row.spec, workers: [] },
     conditions: [],
+    stuck: [],
     verdict: row.verdict && verdictForGuests(row.verdict),
     backup: null,
     expiry: null,
@@ -46,6 +47,7 @@ export function visibleOverview<Row extends ClusterOverview>(row: Row, { role }:
   return {
     ...row,
     conditions: row.conditions.map(conditionForOperators),
+    stuck: row.stuck.map(stuckForOperators),
     pause: row.pause && holdForOperators(row.pause),
     upgradeHold: row.upgradeHold && holdForOperators(row.upgradeHold),
     restore: row.restore && holdForOperators(row.restore),
@@ -58,7 +60,7 @@ export function visibleCluster(stored: ClusterRow, reader: Reader): ClusterRow {
     return stored;
   }
   const row = visibleOverview(stored, reader);
-  return { ...row, explain: explainForOperators(row.explain, row), stuck: row.stuck.map(stuckForOperators) };
+  return { ...row, explain: explainForOperators(row.explain, row) };
 }
 
 /** Only operators mark a managed machine. */

@@ -2,9 +2,10 @@ import { z } from 'zod';
 import { roleOn } from '../../domain/access/principal';
 import { isPlatformRole } from '../../domain/access/roles';
 import { findLostWrites } from '../../domain/backups/find-lost-writes';
-import { haltsInConditions } from '../../domain/planner/status/condition-halts';
+import { haltsAndWaits } from '../../domain/planner/status/condition-halts';
 import { isRetryable } from '../../domain/planner/status/operator-retry';
 import { readAsOperator, readAsTenant } from '../../domain/planner/status/remedies';
+import { ACCESS_OF_REMEDY, REMEDY_KINDS, remedyRequests } from '../../domain/planner/status/remedy-requests';
 import { Count, optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { MaintenanceView, presentMaintenance } from '../maintenance/maintenance.schemas';
@@ -39,6 +40,18 @@ const AdviceView = z
     message: z.string(),
     ...RemedyFields,
     retryable: z.boolean().describe('A rollout has halted on it, until upgrade:retry.'),
+    remedies: z
+      .array(
+        z.strictObject({
+          kind: z.enum(REMEDY_KINDS).describe('More kinds may be added.'),
+          machine: z
+            .string()
+            .nullable()
+            .describe('Its name, or its ID for read-kernel-log. Null if the advice names no machine.'),
+          refused: z.string().nullable().describe('Why the caller may not do it; null if they may.'),
+        }),
+      )
+      .describe('What the tenant can do about it. Empty for a platform operator.'),
   })
   .meta({ id: 'Advice' });
 
@@ -100,13 +113,17 @@ export function presentExplain(
 function presentAdvice(row: ClusterRow, viewer: Viewer): z.output<typeof AdviceView>[] {
   const role = roleOn(viewer.principal, row);
   const mayChange = refuseRole(viewer, role, { resource: 'cluster', verb: 'resume' }) === undefined;
-  return [...row.stuck, ...haltsInConditions(row.name, row.conditions)].map((one) => ({
+  return haltsAndWaits(row).map((one) => ({
     on: one.name,
     cause: one.cause,
     waitsFor: one.waitsFor,
     message: one.message,
     ...(isPlatformRole(role) ? readAsOperator(one, viewer.tenant.name) : readAsTenant(one, mayChange)),
     retryable: isRetryable(one.waitsFor),
+    remedies: (isPlatformRole(role) ? [] : remedyRequests(one)).map((request) => ({
+      ...request,
+      refused: refuseRole(viewer, role, ACCESS_OF_REMEDY[request.kind])?.reason ?? null,
+    })),
   }));
 }
 

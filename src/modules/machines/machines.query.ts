@@ -52,7 +52,7 @@ export class ListMachineClassesHandler implements IQueryHandler<ListMachineClass
   ) {}
 
   async execute({ tenantId, page }: ListMachineClasses): Promise<Page<MachineClassRow>> {
-    // A cluster-scoped caller gets here only for a new cluster's default class, and may not list the tenant's own.
+    // A cluster-scoped caller may not list the tenant's own.
     const own: Page<MachineClassRow> =
       currentReach() === undefined
         ? await this.work.run(tenantId, (tx) => this.classes.list(tx, page))

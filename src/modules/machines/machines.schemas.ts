@@ -141,7 +141,8 @@ export const listMachineClasses = declareRoute({
   path: 'tenants/{tenant}/machine-classes',
   tag: 'Machines',
   summary: "Lists the tenant's machine classes by name",
-  description: 'The first page starts with the classes that the platform offers, in addition to pageSize.',
+  description:
+    'The first page starts with the classes that the platform offers, in addition to pageSize. An operator for a prefix gets only those.',
   access: { resource: 'machine-class', verb: 'list' },
   params: TenantParams,
   query: z.strictObject(PageQuery),
@@ -191,7 +192,7 @@ export const getMachineClass = declareRoute({
   path: 'tenants/{tenant}/machine-classes/{name}',
   tag: 'Machines',
   summary: "Reads one of the tenant's own machine classes",
-  access: { resource: 'machine-class', verb: 'list' },
+  access: { resource: 'machine-class', verb: 'get' },
   params: ClassParams,
   response: MachineClassView,
 });

@@ -4,7 +4,7 @@ import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { findHaltedChanges, isHalt, type HaltedChange } from '../../domain/operations/halted-changes';
 import { isRequested } from '../../domain/planner/observe/changes/observe-window';
 import { TENANT_COMMANDS } from '../../domain/planner/status/advised-commands';
-import { haltsInConditions } from '../../domain/planner/status/condition-halts';
+import { haltsAndWaits } from '../../domain/planner/status/condition-halts';
 import { readAsTenant, tenantActs, type ReadRemedy } from '../../domain/planner/status/remedies';
 import type { ConditionReason } from '../../domain/shared/condition-names';
 import type { Violation } from '../../domain/shared/errors';
@@ -44,12 +44,12 @@ export class HaltCheck {
   }
 }
 
-function withRemedy(halt: HaltedChange, { name, stuck, conditions }: ClusterRow): Halt {
-  const remedy = [...stuck, ...haltsInConditions(name, conditions)].find(
+function withRemedy(halt: HaltedChange, cluster: ClusterRow): Halt {
+  const remedy = haltsAndWaits(cluster).find(
     ({ waitsFor }) => HALT_CODES[waitsFor as ConditionReason] === halt.code,
   );
   const { action, command } = readAsTenant(
-    remedy ?? tenantActs('To see what to do, run:', TENANT_COMMANDS.explain(name)),
+    remedy ?? tenantActs('To see what to do, run:', TENANT_COMMANDS.explain(cluster.name)),
     true,
   );
   return { ...halt, action, command };

@@ -43,7 +43,7 @@ export const ACCESS_OF_KIND: Readonly<Record<WatchedKind, AccessKey>> = {
   Operation: { resource: 'operation', verb: 'list' },
   Event: { resource: 'event', verb: 'list' },
   Machine: { resource: 'machine', verb: 'list' },
-  MachineClass: { resource: 'machine-class', verb: 'list' },
+  MachineClass: { resource: 'machine-class', verb: 'get' },
   Provider: { resource: 'provider', verb: 'list' },
   Token: { resource: 'token', verb: 'list' },
   SupportSession: { resource: 'support-session', verb: 'list' },

@@ -28,3 +28,15 @@ test.each([
   expect(await terminal.run('cluster', kind, 'shop', '--file', 'kc')).toBe(5);
   expect(readFileSync(file, 'utf8')).toContain('mine');
 });
+
+test.each([
+  [false, 'get nodes'],
+  [true, 'auth can-i --list'],
+])('a kubeconfig with guest: %s is followed by kubectl %s', async (guest, command) => {
+  server.on('POST tenants/acme/clusters/shop/kubeconfig', {
+    status: 201,
+    body: { kubeconfig: 'clusters: [{name: shop}]\n', expiresAt: '2026-06-01T20:00:00Z', guest },
+  });
+  await terminal.run('cluster', 'kubeconfig', 'shop', '--file', 'kc');
+  expect(terminal.stderr).toContain(`kubectl --kubeconfig kc ${command}`);
+});

@@ -16,12 +16,17 @@ const LONGEST = '24h';
 /** The shortest certificate lifetime that the server allows. `--exec` requests it, and discards the certificate. */
 const UNUSED_SECONDS = 60;
 
+const LIST_NODES = 'get nodes';
+
+const kubectl = (file: string | undefined, command: string): string =>
+  file === undefined ? `kubectl ${command}` : `kubectl --kubeconfig ${file} ${command}`;
+
 const FILES = {
   kubeconfig: {
     kind: 'kubeconfig',
     namesIn: (document) =>
       ((document as { clusters?: { name: string }[] }).clusters ?? []).map((cluster) => cluster.name),
-    next: (file) => `kubectl --kubeconfig ${file} get nodes`,
+    next: (file) => kubectl(file, LIST_NODES),
   },
   talosconfig: {
     kind: 'talosconfig',
@@ -60,18 +65,22 @@ export async function kubeconfig(
   const text = renews
     ? await execKubeconfig(issued.kubeconfig, { cluster: name, target, dataDir })
     : issued.kubeconfig;
+  // A guest may not list nodes, but every user may ask for their own rights.
+  const firstCommand = issued.guest ? 'auth can-i --list --namespace NAMESPACE' : LIST_NODES;
   if (merge) {
     await mergeKubeconfig(session.terminal, text, {
       file: flags.file,
       name: `quorate-${target.tenant}-${name}`,
       endpoint: target.endpoint,
     });
+    session.terminal.err(`Next: ${kubectl(flags.file, firstCommand)}\n`);
     return;
   }
   await writeCredentialFile(session.terminal, flags.file, {
     text,
     expiresAt: renews ? undefined : issued.expiresAt,
     ...FILES.kubeconfig,
+    next: (file) => kubectl(file, firstCommand),
   });
 }
 

@@ -63,7 +63,6 @@ export async function mergeKubeconfig(
       ? error
       : new CliError(`${primary} cannot be written`, { why: [(error as Error).message] });
   }
-  terminal.err(`Next: kubectl${target.file === undefined ? '' : ` --kubeconfig ${target.file}`} get nodes\n`);
 }
 
 /** Returns what it did, as the start of a sentence. */

@@ -1,4 +1,5 @@
 /** The flags that every staged rollout takes. */
+import { parseDuration, TYPED_UNITS } from '../../../domain/shared/parse-duration';
 import type { FleetUpgrade } from '../../api/api-types';
 import { usageError } from '../../cli-error';
 import { countFlag, namesFlag, secondsFlag } from '../session';
@@ -29,7 +30,7 @@ export const termsOf = ({
   overrideWindows,
 }: RolloutFlags): RolloutTerms => ({
   stages: namesFlag(stages),
-  soakSeconds: secondsFlag('--soak', soak, '30d'),
+  soakSeconds: parseDuration(soak, TYPED_UNITS) === 0 ? 0 : secondsFlag('--soak', soak, '30d'),
   atOnce: countFlag('--at-once', atOnce, 1),
   stopAfter: countFlag('--stop-after', stopAfter, 1),
   reason,

@@ -270,6 +270,8 @@ test('a fleet upgrade is previewed, started and paused', async () => {
     stopAfter: 1,
     reason: 'a hole',
   });
+  expect(await terminal.run(...line, '--soak', '0s')).toBe(0);
+  expect(server.asked.at(-1)?.body).toMatchObject({ soakSeconds: 0 });
   server.on('POST fleet/upgrades/u-1:pause', { body: { ...run, state: 'Paused' } });
   expect(await terminal.run('fleet', 'upgrade', 'pause', 'u-1')).toBe(0);
   expect(terminal.stdout).toContain('Paused');

@@ -6,6 +6,8 @@
 /** The planner does not know the tenant's name, so the API fills it in. */
 const TENANT_FLAG = '--tenant TENANT';
 const WHY = '--reason WHY';
+/** Stands for a machine that the reader chooses. */
+export const ANY_MACHINE = 'MACHINE';
 
 export const withTenant = (text: string, tenant: string): string =>
   text.replaceAll(TENANT_FLAG, () => `--tenant ${tenant}`);
@@ -73,6 +75,20 @@ export const OPERATOR_COMMANDS = {
   forceDeleteStandby: (standby: string, machine: string) =>
     operator(`platform standby force-delete ${standby} ${machine} ${WHY}`),
 } as const;
+
+export type TenantCommandName = keyof typeof TENANT_COMMANDS;
+
+/** The inverse of the table: which of the tenant's commands this is, and its arguments in their order. */
+export function readTenantCommand(command: string): { name: TenantCommandName; args: string[] } | undefined {
+  const ARGUMENT = '(\\S+)';
+  for (const name of Object.keys(TENANT_COMMANDS) as TenantCommandName[]) {
+    const match = new RegExp(`^${TENANT_COMMANDS[name](ARGUMENT, ARGUMENT)}$`).exec(command);
+    if (match !== null) {
+      return { name, args: match.slice(1) };
+    }
+  }
+  return undefined;
+}
 
 const READS = [
   TENANT_COMMANDS.explain(''),

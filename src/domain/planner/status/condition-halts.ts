@@ -17,6 +17,13 @@ export const waitsInConditions = (
     return condition === undefined ? [] : { on, cause, condition };
   });
 
+/** Everything that a cluster has advice on. */
+export const haltsAndWaits = (cluster: {
+  readonly name: string;
+  readonly stuck: readonly Halt[];
+  readonly conditions: readonly ConditionDraft[];
+}): Halt[] => [...cluster.stuck, ...haltsInConditions(cluster.name, cluster.conditions)];
+
 export const haltsInConditions = (cluster: string, conditions: readonly ConditionDraft[]): Halt[] =>
   waitsInConditions(cluster, conditions).map((wait) => {
     const { cause } = wait;

@@ -1,6 +1,6 @@
 /** Halts that a condition states. Their rows need no snapshot, so the API applies them to stored conditions too. */
 import type { ConditionWait, Wait } from '../../model/wait';
-import { TENANT_COMMANDS } from '../advised-commands';
+import { ANY_MACHINE, TENANT_COMMANDS } from '../advised-commands';
 import { tenantActs } from '../remedies';
 import type { CauseRules } from './cause-rule';
 
@@ -36,7 +36,8 @@ export const CONDITION_CAUSES = {
     tenantText: quote,
     actor: 'tenant',
     remedy: 'Unlock them.',
-    advise: ({ on }: Wait) => tenantActs('Remove the lock from the template, or run:', unlock(on, 'MACHINE')),
+    advise: ({ on }: Wait) =>
+      tenantActs('Remove the lock from the template, or run:', unlock(on, ANY_MACHINE)),
     stuck: 'never',
     notifyAfterMs: 'never',
   },
