@@ -34,7 +34,7 @@ const dialogs: Plugin = {
       const file = id.slice(id.lastIndexOf('/console/src/') + '/console/src/'.length);
       // Type arguments are part of the tag, and Prettier ends the line after them.
       const tags =
-        /<(?:ConfirmButton|ConfirmDialog|Dialog|Drawer|Modal|ShownOnce)(?:\.Root|<.*>$)?(?=[\s>])/gm;
+        /<(?:ConfirmButton|ConfirmDialog|Dialog|DiscardDialog|Drawer|Modal|ShownOnce)(?:\.Root|<.*>$)?(?=[\s>])/gm;
       const lineAt = (offset: number): number => code.slice(0, offset).split('\n').length;
       return code.replaceAll(tags, (tag, offset: number) => `${tag} data-dialog="${file}:${lineAt(offset)}"`);
     },

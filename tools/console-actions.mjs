@@ -38,6 +38,7 @@ const COMMANDS = {
   revokeProviderAgent: 'provider revoke-agent',
   scaleCluster: 'cluster pool scale',
   setOfferedClassQuota: 'offered-class set-quota',
+  terminateCluster: 'cluster platform terminate',
   suspendTenant: 'tenant suspend',
   advanceClusterCheck: 'cluster check',
   backUpCluster: 'backup create',

@@ -41,6 +41,13 @@ export const bucketQuery = (tenant: string) =>
 export const ORIGIN = ['id', 'clusterId', 'talosVersion', 'kubernetesVersion'] as const;
 export type Origin = Pick<Backup, (typeof ORIGIN)[number]>;
 
+export const RESTORE_PARAMS = [...ORIGIN, 'size'] as const;
+
 /** URL of the page that restores the backup to a new cluster. */
-export const newClusterFrom = (tenant: string, backup: Backup): string =>
-  `/t/${tenant}/new-cluster?${new URLSearchParams([['template', 'restore'], ...ORIGIN.map((name) => [name, backup[name]])]).toString()}`;
+export function newClusterFrom(tenant: string, backup: Backup): string {
+  const query = new URLSearchParams([['template', 'restore'], ...ORIGIN.map((name) => [name, backup[name]])]);
+  if (backup.controlPlaneSize !== null) {
+    query.set('size', backup.controlPlaneSize);
+  }
+  return `/t/${tenant}/new-cluster?${query.toString()}`;
+}

@@ -67,6 +67,9 @@ const conventions: Middleware = {
   },
 };
 
+/** The header with which a request adds an object, and is refused if that exists. */
+export const ADD_ONLY = { 'If-Match': '"0"' } as const;
+
 export const api = createClient<paths>();
 api.use(conventions);
 

@@ -13,7 +13,8 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   CLUSTER_NAME_TAKEN: 'Choose another name, or edit the existing cluster on its Config tab.',
   CLUSTER_NOT_READY: 'Wait until the cluster is ready. The overview shows its progress.',
   CLUSTER_PAUSED: 'Resume the cluster first.',
-  CLUSTER_PROTECTED: 'To delete it, first select Unprotect on its Settings tab.',
+  CLUSTER_PROTECTED:
+    'To delete it, first select Unprotect on its Settings tab. For a suspended tenant, select “Delete it even if it is protected or paused”.',
   CONSENT_REQUIRED: 'The effects have changed since the preview. Review them, and confirm again.',
   CSRF_TOKEN_INVALID: 'Reload the page.',
   FLEET_UPGRADE_EMPTY:
@@ -42,7 +43,7 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
     'Choose clusters with a managed control plane, or ask an admin of the tenant to give consent on the Support access page.',
   SUPPORT_SESSION_CLOSED: 'Open a new session if you need one.',
   TENANT_HAS_CLUSTERS:
-    'Its members must delete them first. If the tenant is suspended, see “Help for this page”.',
+    'Its members must delete them first. Or suspend the tenant, and delete them in its list of clusters.',
   TOO_MANY_WEBHOOKS: 'Delete a webhook first.',
   UPGRADE_ABORTED: 'Select “Try again” on the Upgrades tab, or choose other versions.',
   VERSION_CONFLICT: 'Somebody else has changed it meanwhile. Review it, and make your change again.',

@@ -60,20 +60,26 @@ export async function startFleetUpgrade(request: FleetUpgradeRequest): Promise<s
 
 const CONVERSIONS = '/api/v1/fleet/conversions';
 
-export const conversionPreviewQuery = () =>
+export type StageTerms = Pick<FleetUpgradeRequest, 'stages' | 'soakSeconds'>;
+
+export const conversionPreviewQuery = (terms: StageTerms) =>
   queryOptions({
-    queryKey: ['DryRun', 'Conversion'],
+    queryKey: ['DryRun', 'Conversion', terms],
     gcTime: 0,
     queryFn: async ({ signal }): Promise<Schemas['Foreseen']> => {
       const preview = await unwrap(
-        api.POST(CONVERSIONS, { params: { query: { dryRun: 'true' } }, body: { reason: '-' }, signal }),
+        api.POST(CONVERSIONS, {
+          params: { query: { dryRun: 'true' } },
+          body: { ...terms, reason: '-' },
+          signal,
+        }),
       );
       return 'consequences' in preview ? preview : { consequences: [] };
     },
     retry: false,
   });
 
-export async function startConversion(reason: string): Promise<string> {
-  const started = await unwrap(api.POST(CONVERSIONS, { body: { reason } }));
+export async function startConversion(body: StageTerms & { reason: string }): Promise<string> {
+  const started = await unwrap(api.POST(CONVERSIONS, { body }));
   return 'id' in started ? started.id : '';
 }

@@ -38,6 +38,7 @@ export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
   [/\/settings$/, 'upgrades.md#set-a-maintenance-window'],
   [/\/backups$/, 'backups.md'],
   [/\/usage$/, 'usage.md'],
+  [/\/quota$/, 'usage.md#see-your-quota'],
   [/\/notifications$/, 'notifications.md'],
   [/\/access$/, 'users.md'],
   [/\/support$/, 'support.md'],

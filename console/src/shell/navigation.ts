@@ -84,6 +84,13 @@ export const tenantDestinations = (tenant: string): Destinations => {
           icon: IconClock,
           also: 'hours billing csv',
         },
+        {
+          label: 'Quota',
+          to: to('/quota'),
+          needs: ['quota', 'get'],
+          icon: IconRuler2,
+          also: 'quotas limits',
+        },
       ],
     },
     {

@@ -129,6 +129,10 @@ const ofTenant: RouteObject[] = [
     path: 'usage',
     lazy: page(() => import('../pages/usage/usage-page').then((m) => m.UsagePage), ['usage', 'get']),
   },
+  {
+    path: 'quota',
+    lazy: page(() => import('../pages/quota/quota-page').then((m) => m.QuotaPage), ['quota', 'get']),
+  },
   notifications,
   {
     path: 'access',

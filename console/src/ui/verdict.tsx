@@ -1,5 +1,7 @@
 /** Shows the server's verdict on a cluster, in the same words on every page. */
 import type { ReactNode } from 'react';
+import { attentionLabel } from '../../../src/domain/shared/attention-label';
+import type { Schemas } from '../api/client';
 import { isJudged, type Verdict } from '../api/verdict';
 import { displayLabel } from './format';
 import { Notice } from './notice';
@@ -24,17 +26,29 @@ const hasVerdict = ({ verdict, state }: Judged): boolean => isJudged(verdict) &&
 export const healthLabel = (cluster: Judged): string =>
   hasVerdict(cluster) ? displayLabel(cluster.verdict.status) : cluster.state;
 
-export function ClusterHealth({ verdict, state, halted = false }: Judged & { readonly halted?: boolean }) {
+interface ClusterHealthProps extends Judged {
+  /** The fleet's lists have this instead of `attention`. */
+  readonly halted?: boolean;
+  readonly attention?: Schemas['Attention'] | null;
+}
+
+export function ClusterHealth({ verdict, state, halted = false, attention }: ClusterHealthProps) {
+  const inFleet = halted ? 'Halted' : undefined;
+  const held = attention ? attentionLabel(attention) : inFleet;
   if (!hasVerdict({ verdict, state })) {
-    return <State state={state} />;
+    return held === undefined ? (
+      <State state={state} />
+    ) : (
+      <State state={`${state}, ${held.toLowerCase()}`} tone="warn" />
+    );
   }
   const isAvailable = verdict.status === 'available';
   if (isAvailable && verdict.workers?.loss) {
-    return <State state={halted ? 'Halted, workers lost' : 'Available, workers lost'} tone="warn" />;
+    return <State state={`${held === 'Halted' ? held : 'Available'}, workers lost`} tone="warn" />;
   }
-  if (halted) {
+  if (held !== undefined && (isAvailable || held === 'Halted')) {
     const tone = isAvailable ? 'warn' : toneOfVerdict(verdict);
-    return <State state={`${displayLabel(verdict.status)}, halted`} tone={tone} />;
+    return <State state={`${displayLabel(verdict.status)}, ${held.toLowerCase()}`} tone={tone} />;
   }
   return <VerdictBadge verdict={verdict} />;
 }

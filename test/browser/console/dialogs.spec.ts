@@ -261,6 +261,112 @@ test('no dialog that follows a menu, a key, an edit or a creation shows an error
   expect(tour.errors).toEqual([]);
 });
 
+test('Escape, a click beside a dialog and an example ask before they discard input', async () => {
+  const page = await enter(undefined, /blocker on a POP navigation/);
+  await open(page, '/t/demo/access');
+  await press(page, 'New token');
+  const name = page.getByRole('textbox', { name: 'Name' });
+  const question = page.getByRole('dialog', { name: 'Discard your changes?' });
+  await name.fill('typed');
+  await name.press('Escape');
+  await question.getByRole('button', { name: 'Keep editing' }).press('Escape');
+  await question.waitFor({ state: 'detached' });
+  expect(await name.inputValue()).toBe('typed');
+  await page.mouse.click(5, 5);
+  await press(page, 'Discard');
+  await name.waitFor({ state: 'detached' });
+
+  await open(page, '/t/demo/new-cluster');
+  await name.fill('typed');
+  await page.getByText('Start from an example').click();
+  await tour.open(page, () => press(page, /^managed-ha/));
+  expect(await name.inputValue()).toBe('typed');
+});
+
+test('a halted config is in the list of clusters, and has its remedies on the Overview and the Config tab', async () => {
+  const page = await enter();
+  const halt = { cause: 'ConfigRolledBack', on: 'shop', message: 'the patch broke etcd', actor: 'tenant' };
+  const attention = { ...halt, halted: true };
+  const remedies = ['edit-template', 'retry'].map((kind) => ({ kind, machine: null, refused: null }));
+  const advice = {
+    ...halt,
+    waitsFor: halt.cause,
+    action: 'Fix it.',
+    command: null,
+    retryable: true,
+    remedies,
+  };
+  await page.route('**/watch?*', () => undefined);
+  await pretend(page, '/tenants/demo/clusters', ({ items = [], ...body }) => ({
+    ...body,
+    items: (items as object[]).map((one) => ({ ...one, attention })),
+  }));
+  await pretend(page, '/tenants/demo/clusters/shop', (body) => ({ ...body, attention }));
+  await pretend(page, '/tenants/demo/clusters/shop/explain', (body) => ({ ...body, advice: [advice] }));
+  await page.goto(`${installation.quickstart.url}/t/demo/clusters`);
+  await page
+    .getByRole('row', { name: /shop.*halted.*the patch broke etcd/ })
+    .getByRole('link')
+    .click();
+  const notice = page.getByRole('group', { name: 'Halted rollout' });
+  await notice.getByRole('link', { name: 'Edit the template' }).click();
+  await page.getByRole('textbox', { name: 'Template for shop' }).waitFor();
+  await page.route('**/upgrade:retry', (route) => route.fulfill({ status: 202, json: {} }));
+  const retried = page.waitForRequest('**/clusters/shop/upgrade:retry');
+  await notice.getByRole('button', { name: 'Try again' }).click();
+  await retried;
+});
+
+test('the Backups page fits, shows IDs and abandoned backups, and restores at the same size, but not for a viewer', async () => {
+  await installation.sql(`UPDATE etcd_backups SET abandoned = true, managed = false`);
+  const [{ id }] = (await call<{ items: [{ id: string }] }>('/tenants/demo/backups')).items;
+  const { token } = await call<{ token: string }>('/tenants/demo/tokens', { name: 'eyes', role: 'viewer' });
+  const viewer = await enter(token);
+  expect(await faultsOf(viewer, '/t/demo/backups')).toEqual([]);
+  await viewer.setViewportSize({ width: 1280, height: 800 });
+  const row = viewer.getByRole('row').filter({ hasText: id }).filter({ hasText: 'abandoned' });
+  await row.getByRole('button', { name: /^Restore to new cluster/, disabled: true }).waitFor();
+  const section = await viewer.getByRole('region', { name: 'etcd backups' }).boundingBox();
+  expect((await row.boundingBox())!.width).toBeLessThanOrEqual(section!.width);
+
+  await installation.sql(`UPDATE etcd_backups SET abandoned = false, managed = true`);
+  const page = await enter();
+  await open(page, '/t/demo/backups');
+  await page.getByRole('link', { name: 'Restore to new cluster' }).first().click();
+  await page.getByRole('radio', { name: /^xs/, checked: true }).waitFor();
+});
+
+test("a drain takes its schedule, a Kubernetes release is restored, and a suspended tenant's cluster can be deleted", async () => {
+  await installation.sql(`UPDATE providers SET last_heartbeat_at = now() WHERE name = 'spare'`);
+  const page = await enter(installation.quickstart.operatorToken);
+  const dialog = page.getByRole('dialog');
+  await pretend(page, '/fleet/providers/embedded/preview', (body) => ({ ...body, refusal: null }));
+  await page.route('**/embedded:drain', (route) => route.fulfill({ status: 201, json: {} }));
+  await open(page, '/platform/providers/embedded');
+  await press(page, 'Drain…');
+  await dialog.getByLabel('To the provider').selectOption('spare');
+  await dialog.getByText('Schedule').click();
+  await dialog.getByLabel('Hours between stages').fill('0');
+  await dialog.getByLabel('Reason').fill('an old rack');
+  const drained = page.waitForRequest('**/embedded:drain');
+  await press(page, 'Drain');
+  expect((await drained).postDataJSON()).toMatchObject({ stages: ['1', '10%'], soakSeconds: 0 });
+  await dialog.waitFor({ state: 'detached' });
+
+  const withdrawal = { method: 'PUT', body: JSON.stringify({ withdrawn: 'it leaks memory' }) };
+  await installation.api('/kubernetes-releases/1.36.19', withdrawal, installation.quickstart.operatorToken);
+  await open(page, '/platform/versions');
+  await press(page, 'Restore 1.36.19');
+  await page.getByRole('button', { name: 'Hold back 1.36.19…' }).waitFor();
+
+  const suspension = { by: 'platform:olga', at: NOW, reason: 'unpaid' };
+  await pretend(page, '/tenants/demo', (body) => ({ ...body, suspension }));
+  await open(page, '/platform/tenants/demo');
+  await tour.open(page, () =>
+    page.getByRole('region', { name: 'Clusters' }).getByRole('button', { name: 'Delete…' }).click(),
+  );
+});
+
 test("no dialog of a tenant's rare states shows an error", async () => {
   const page = await enter();
   const binding = {

@@ -94,3 +94,43 @@ test('the Config tab asks before it wipes a pool, and then consents', async () =
   await dialog.waitFor({ state: 'detached' });
   expect(await read('shop')).toMatchObject({ pools: [] });
 });
+
+test('the Machines tab shows a pool of zero workers, and offers to add another', async () => {
+  const page = await open('lab/machines');
+  const body = JSON.stringify({ name: 'spare', machineClass: 'small', autoscale: { min: 0, max: 1 } });
+  await installation.api('/tenants/demo/clusters/lab:add-pool', { method: 'POST', body });
+  await page.getByRole('region', { name: 'spare' }).getByRole('button', { name: 'Scale…' }).waitFor();
+  await page.getByRole('button', { name: 'Add workers…' }).waitFor();
+});
+
+test('Settings turns automatic patches on, and Quota shows the limits', async () => {
+  const page = await open('shop/settings');
+  await page.getByRole('button', { name: 'Edit automatic patches' }).click();
+  await page.getByRole('checkbox', { name: 'Patch Talos automatically' }).check();
+  await page.getByRole('button', { name: 'Apply' }).click();
+  await page.getByText('On for Talos 1.13.').waitFor();
+  await page.getByRole('link', { name: 'Quota' }).click();
+  await page.getByRole('row', { name: /^Clusters.*2 of/ }).waitFor();
+});
+
+test('an operator for a prefix gets worker fields, with an offered class', async () => {
+  const body = JSON.stringify({ name: 'previews', role: 'operator', clusters: ['pr-*'] });
+  const created = await installation.api('/tenants/demo/tokens', { method: 'POST', body });
+  const page = await enter((created.body as { token: string }).token);
+  await page.goto(`${installation.quickstart.url}/t/demo/new-cluster`);
+  await page.getByText('Creates 2 workers in').waitFor();
+  expect(await page.getByLabel('Machine class').inputValue()).toBe('small');
+});
+
+test("the only admin's token is revoked only with the tenant's name", async () => {
+  const page = await enter(undefined, /status of 409/);
+  await page.getByRole('link', { name: 'Access', exact: true }).click();
+  await page
+    .getByRole('row', { name: /^admin/ })
+    .getByRole('button', { name: 'Revoke…' })
+    .click();
+  await page.getByRole('button', { name: 'Revoke', exact: true }).click();
+  await page.getByText(/would leave demo without an admin/).waitFor();
+  await page.getByLabel('Type demo to confirm').waitFor();
+  expect(await page.getByRole('button', { name: 'Revoke anyway' }).isDisabled()).toBe(true);
+});

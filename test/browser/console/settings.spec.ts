@@ -184,7 +184,7 @@ describe('cluster settings in the console', () => {
       .waitFor({ state: 'detached' });
     await order('saved');
     await page.getByRole('link', { name: 'saved', exact: true }).first().waitFor(LONG);
-    await page.getByRole('columnheader', { name: 'Kept until' }).waitFor();
+    await page.getByText('Kept until').first().waitFor();
     for (const cluster of ['saved', 'formed']) {
       await installation.api(`/tenants/demo/clusters/${cluster}`, { method: 'DELETE' });
     }

@@ -111,7 +111,9 @@ export class DialogTour {
 
   private async close(page: Page, dialog: Locator): Promise<void> {
     const done = dialog.getByRole('button', { name: 'Done', exact: true });
-    await ((await done.count()) > 0 ? done.click() : page.keyboard.press('Escape'));
+    // After a choice, Escape would ask first.
+    const button = done.or(dialog.getByRole('button', { name: 'Cancel', exact: true }));
+    await ((await button.count()) > 0 ? button.click() : page.keyboard.press('Escape'));
     await dialog.waitFor({ state: 'detached' });
   }
 }

@@ -1,9 +1,9 @@
 import { api, unwrap, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
-import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import type { Role } from '../../ui/roles';
 import { RevokeInvitation } from '../invitations/invitations';
 import { ChangeRole } from './change-role';
+import { EndAccess } from './end-access';
 
 const BINDING = '/api/v1/tenants/{tenant}/role-bindings/{binding}';
 const TOKEN = '/api/v1/tenants/{tenant}/tokens/{name}';
@@ -45,19 +45,17 @@ function BindingActions({
         talosconfigs end. A demotion also ends their open invitations.
       </ChangeRole>
       {kind === 'group' && (
-        <ConfirmButton
-          look="row"
+        <EndAccess
+          tenant={tenant}
           refused={refused('role-binding', 'delete')}
           title={`Remove ${name}`}
           label="Remove"
-          isDanger
-          act={() => unwrap(api.DELETE(BINDING, { params: { path, header } })).then(onRemoval)}
+          send={(query) => unwrap(api.DELETE(BINDING, { params: { path, header, query } }))}
+          onRemoval={onRemoval}
         >
-          <p>
-            Users who have their role from this group are signed out. Their kubeconfigs, open connections and
-            invitations end. The tokens that they created keep working, and are listed afterwards.
-          </p>
-        </ConfirmButton>
+          Users who have their role from this group are signed out. Their kubeconfigs, open connections and
+          invitations end. The tokens that they created keep working, and are listed afterwards.
+        </EndAccess>
       )}
     </>
   );
@@ -83,20 +81,18 @@ function TokenActions({
           demotion its open invitations.
         </ChangeRole>
       )}
-      <ConfirmButton
-        look="row"
+      <EndAccess
+        tenant={tenant}
         refused={refused('token', 'delete')}
         title={kind === 'token' ? `Revoke ${name}` : `Revoke a login of ${name}`}
         label="Revoke"
-        isDanger
-        act={() => unwrap(api.DELETE(TOKEN, { params: { path, header } })).then(onRemoval)}
+        send={(query) => unwrap(api.DELETE(TOKEN, { params: { path, header, query } }))}
+        onRemoval={onRemoval}
       >
-        <p>
-          It stops working within five seconds, with its kubeconfigs, talosconfigs and open connections. Its
-          owner’s open invitations end too. The tokens that they created keep working, and are listed
-          afterwards.
-        </p>
-      </ConfirmButton>
+        It stops working within five seconds, with its kubeconfigs, talosconfigs and open connections. Its
+        owner’s open invitations end too. The tokens that they created keep working, and are listed
+        afterwards.
+      </EndAccess>
     </>
   );
 }

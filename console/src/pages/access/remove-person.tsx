@@ -49,6 +49,8 @@ export function RemovePerson({ tenant, person, close, onRevoked }: RemovePersonP
       label="Remove"
       isDanger
       isWide
+      hasInput={kept.length > 0}
+      name={data?.tenants.find(({ endsLastAdmin }) => endsLastAdmin)?.tenant}
       isBlocked={data === undefined || isFetching}
       close={close}
       act={() =>

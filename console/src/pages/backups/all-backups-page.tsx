@@ -1,7 +1,8 @@
-import { Button } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link, useParams } from 'react-router';
 import { backupsQuery, newClusterFrom } from '../../api/backups';
+import { useRefusals } from '../../api/permissions';
+import { ActionLink } from '../../ui/forms/action-button';
 import { Listing } from '../../ui/lists/listing';
 import { Empty, Page, Section } from '../../ui/page';
 import { ExportButton } from '../exports/export-button';
@@ -13,6 +14,7 @@ import { DownloadBackup } from './download-backup';
 export function AllBackupsPage() {
   const { tenant = '' } = useParams();
   const list = useInfiniteQuery(backupsQuery(tenant));
+  const refused = useRefusals(tenant)('cluster', 'create');
 
   return (
     <Page
@@ -43,9 +45,9 @@ export function AllBackupsPage() {
                   <>
                     <DownloadBackup tenant={tenant} backup={backup} />
                     <ExportButton tenant={tenant} cluster={backup.cluster} backup={backup.id} />
-                    <Button component={Link} size="xs" variant="subtle" to={newClusterFrom(tenant, backup)}>
+                    <ActionLink look="row" refused={refused} to={newClusterFrom(tenant, backup)}>
                       Restore to new cluster
-                    </Button>
+                    </ActionLink>
                   </>
                 )
               }

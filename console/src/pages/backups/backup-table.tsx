@@ -1,8 +1,9 @@
 import type { ReactNode } from 'react';
 import type { Backup } from '../../api/backups';
+import { CopyText } from '../../ui/copy';
 import { Note, PlainTable } from '../../ui/lists/plain-table';
 import { State, Tag } from '../../ui/state';
-import { Age, Moment } from '../../ui/time';
+import { Age, Moment, useMoment } from '../../ui/time';
 import { bytes } from '../../ui/format';
 
 export function BackupTable({
@@ -21,30 +22,57 @@ export function BackupTable({
       idOf={({ id }) => id}
       cells={{
         ...(first && { [first.title]: first.cell }),
-        Created: ({ takenAt, clusterDeleted }) => (
+        Created: ({ id, takenAt, clusterDeleted }) => (
           <>
             <Moment at={takenAt} />
             <span className="q-dim">
               {' '}
               · <Age at={takenAt} ago />
             </span>
+            <Note>
+              <CopyText text={id} />
+            </Note>
             {clusterDeleted && first === undefined && <Note>Of a deleted cluster that had this name</Note>}
           </>
         ),
-        Verification: (backup) => <Proof backup={backup} />,
-        'Kept until': ({ expiresAt }) => (expiresAt === null ? '–' : <Moment at={expiresAt} />),
-        Trigger: ({ reason }) => <Tag>{reason}</Tag>,
-        Size: ({ storedBytes }) => <span className="q-number">{bytes(storedBytes)}</span>,
-        Versions: ({ talosVersion, kubernetesVersion }) => (
-          <span className="q-dim">
-            Talos&nbsp;{talosVersion}, Kubernetes&nbsp;{kubernetesVersion}
-          </span>
+        State: (backup) => (
+          <>
+            <Proof backup={backup} />
+            {backup.expiresAt !== null && <KeptUntil at={backup.expiresAt} />}
+          </>
         ),
+        Contents: (backup) => <Contents backup={backup} />,
       }}
       actions={action}
     />
   );
 }
+
+const TRIGGERS: Readonly<Record<string, string>> = {
+  schedule: 'Scheduled',
+  request: 'Requested',
+  upgrade: 'Before an upgrade',
+  'minor-upgrade': 'Before a minor upgrade',
+  deletion: 'Before the deletion',
+  restore: 'Before a restore',
+};
+
+function Contents({ backup }: { backup: Backup }) {
+  const { reason, abandoned, storedBytes, talosVersion, kubernetesVersion } = backup;
+  return (
+    <>
+      {TRIGGERS[reason] ?? reason}, <span className="q-number">{bytes(storedBytes)}</span>{' '}
+      {abandoned && <Tag tone="warn">abandoned</Tag>}
+      {abandoned && <Note>It has writes that a restore discarded.</Note>}
+      <Note>
+        Talos&nbsp;{talosVersion}, Kubernetes&nbsp;{kubernetesVersion}
+      </Note>
+    </>
+  );
+}
+
+/** Unlike a `Moment`, it can wrap, which keeps the actions in view. */
+const KeptUntil = ({ at }: { at: string }) => <Note>Kept until {useMoment(at)}</Note>;
 
 function Proof({ backup: { broken, verifiedAt, drilledAt } }: { backup: Backup }) {
   if (broken !== null) {

@@ -14,9 +14,10 @@ import classes from './restore-wizard.module.css';
 
 export function RestoreButton({ backup }: { backup: Backup }) {
   const { tenant, cluster, found } = useCluster();
-  const [target, setTarget] = useState('new');
+  const refused = useRefusals(tenant);
+  const cannotCreate = refused('cluster', 'create');
+  const [target, setTarget] = useState(cannotCreate === undefined ? 'new' : 'in-place');
   const navigate = useNavigate();
-  const refused = useRefusals(tenant)('backup', 'restore');
   const restore = async ({ reason }: { reason: string }): Promise<void> => {
     await api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:restore', {
       params: { path: { tenant, cluster } },
@@ -32,7 +33,7 @@ export function RestoreButton({ backup }: { backup: Backup }) {
     <ConfirmButton
       look="row"
       text="Restore…"
-      refused={backup.broken ?? refused}
+      refused={backup.broken ?? refused('backup', 'restore')}
       title="Restore"
       {...question}
     >
@@ -51,7 +52,11 @@ export function RestoreButton({ backup }: { backup: Backup }) {
           <Radio
             value="new"
             label="A new cluster"
-            description={`${cluster} is not changed. You review the template before the new cluster is created.`}
+            disabled={cannotCreate !== undefined}
+            description={
+              cannotCreate ??
+              `${cluster} is not changed. You review the template before the new cluster is created.`
+            }
           />
           <Radio
             value="in-place"

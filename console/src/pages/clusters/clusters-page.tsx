@@ -64,13 +64,16 @@ function Message({ cluster }: { cluster: Cluster }) {
   );
 }
 
-/** Explains why a cluster is unhealthy, paused or changing. */
-function messageOf({ state, verdict, conditions, pause }: Cluster): string {
+/** Explains why a cluster is unhealthy, paused, held up or changing. */
+function messageOf({ name, state, verdict, conditions, pause, attention }: Cluster): string {
   if (isIncident(verdict)) {
     return verdict.message;
   }
   if (pause !== null) {
     return `Paused by ${pause.by}: ${pause.reason}`;
+  }
+  if (attention !== null) {
+    return attention.on === name ? attention.message : `${attention.on}: ${attention.message}`;
   }
   if (verdict.workers?.loss) {
     return verdict.workers.loss.message;

@@ -15,10 +15,10 @@ import { OperationSteps } from '../operations/operation-steps';
 import { ServiceAddresses } from '../service-addresses/service-addresses';
 import { useCluster } from './cluster-context';
 import { Diagnostics } from './diagnostics';
-import { TenantHalts } from './halts';
 import { QuorumRing } from './machines/quorum-ring';
 import { Workers } from './machines/workers';
 import { Summary } from './summary';
+import { TenantAdvice } from './tenant-advice';
 import classes from './cluster.module.css';
 import { VerdictBanner } from '../../ui/verdict';
 
@@ -34,7 +34,7 @@ export function OverviewPage() {
     <div className={classes.columns}>
       <div className={classes.column}>
         <VerdictBanner verdict={found.verdict} reader="tenant" action={needsBackup(found) && <WayOut />} />
-        {found.conditions.some(isUnfinishedRollout) && <TenantHalts />}
+        <TenantAdvice tab="overview" />
         {shown.map((operation) => (
           <Running key={operation.id} operation={operation} />
         ))}
@@ -62,9 +62,6 @@ export function OverviewPage() {
     </div>
   );
 }
-
-const isUnfinishedRollout = ({ type, status }: Cluster['conditions'][number]): boolean =>
-  status === 'False' && /^(Talos|Kubernetes|Config)UpToDate$|^ConfigAccepted$/.test(type);
 
 const needsBackup = ({ verdict, backup, state }: Cluster): boolean =>
   state !== 'Deleting' &&

@@ -29,6 +29,7 @@ import {
   ServiceAddressesField,
 } from '../templates/settings/setting-fields';
 import { ORDERS } from '../maintenance/upgrade-orders';
+import { PatchFields } from '../templates/settings/patch-fields';
 import { WindowFields } from '../templates/settings/window-fields';
 import { useCluster, type ClusterContext } from './cluster-context';
 import { PauseButton, ResumeButton } from './pause';
@@ -91,9 +92,14 @@ export function SettingsPage() {
   );
 }
 
+function patchesText({ talos, kubernetes }: ClusterContext['found']['follows']): string {
+  const followed = [talos && `Talos ${talos}`, kubernetes && `Kubernetes ${kubernetes}`].filter(Boolean);
+  return followed.length === 0 ? 'Off. The versions are pinned.' : `On for ${followed.join(' and ')}.`;
+}
+
 function Configuration() {
   const context = useCluster();
-  const { managed, backup, labels } = context.found;
+  const { managed, backup, labels, follows } = context.found;
   const { data: maintenance } = useQuery(maintenanceQuery(context));
   const enabled = useMay(context.tenant, 'template', 'status');
   const { data: settings } = useQuery({ ...settingsQuery(context), enabled });
@@ -106,6 +112,7 @@ function Configuration() {
   );
   return (
     <Section title="Configuration">
+      {row('Automatic patches', patchesText(follows), PatchFields)}
       {row('Maintenance window', maintenance && windowText(maintenance.window), WindowFields)}
       {row('Upgrade order', maintenance && ORDERS[maintenance.upgradeOrder].join('. '), UpgradeOrderField)}
       {row(

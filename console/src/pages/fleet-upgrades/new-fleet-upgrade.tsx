@@ -1,5 +1,5 @@
 import { useNavigate } from 'react-router';
-import { TextInput, Checkbox, type MultiSelectProps, MultiSelect, SimpleGrid } from '@mantine/core';
+import { Checkbox, type MultiSelectProps, MultiSelect, SimpleGrid } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { type FleetUpgradeRequest, startFleetUpgrade } from '../../api/fleet-upgrades';
 import { useAllRows } from '../../api/paging';
@@ -8,18 +8,16 @@ import { PLATFORM, tenantsQuery } from '../../api/platform';
 import { Fold } from '../../ui/fold';
 import { counted } from '../../ui/format';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { namesIn } from '../../ui/forms/fields';
 import { VersionSelect } from '../releases/version-select';
 import { FleetUpgradePreview } from './fleet-upgrade-preview';
-import { soakSecondsIn } from './soak-seconds';
+import { describeStages, INITIAL_STAGES, lacksHours, StageFields, stageTerms } from './stage-fields';
 
 const INITIAL = {
   talosVersion: '',
   kubernetesVersion: '',
   includesMinor: false,
   tenants: [] as string[],
-  stages: '1, 10%',
-  hours: '1',
+  ...INITIAL_STAGES,
   overridesWindow: false,
 };
 const KEEP = 'Keep the current version';
@@ -29,19 +27,15 @@ const toRequest = (values: typeof INITIAL, reason: string): FleetUpgradeRequest 
   kubernetesVersion: values.kubernetesVersion || undefined,
   patchOnly: !values.includesMinor,
   tenants: values.tenants,
-  stages: namesIn(values.stages),
-  soakSeconds: soakSecondsIn(values.hours),
+  ...stageTerms(values),
   overridesWindow: values.overridesWindow,
   reason,
 });
 
-const lacksHours = ({ hours }: { hours: string }): boolean => soakSecondsIn(hours) === undefined;
-
-const describeSchedule = ({ tenants, stages, hours, overridesWindow }: typeof INITIAL): string =>
+const describeSchedule = ({ tenants, overridesWindow, ...stages }: typeof INITIAL): string =>
   [
     tenants.length === 0 ? 'All tenants' : counted(tenants.length, 'tenant'),
-    `stages ${[...namesIn(stages), 'all'].join(', ')}`,
-    lacksHours({ hours }) ? 'enter the hours between stages' : `${hours} h apart`,
+    describeStages(stages),
     overridesWindow ? 'ignores maintenance windows' : 'in maintenance windows',
   ].join(' · ');
 
@@ -75,17 +69,7 @@ export function NewFleetUpgrade() {
           <Fold title="Tenants and schedule" note={describeSchedule(values)}>
             <SimpleGrid cols={{ base: 1, sm: 3 }}>
               <TenantsSelect {...field('tenants')} />
-              <TextInput
-                label="Stages"
-                description="Counts or percentages, then the rest."
-                {...field('stages')}
-              />
-              <TextInput
-                label="Hours between stages"
-                description="Soak time to detect delayed failures."
-                {...field('hours')}
-                {...(lacksHours(values) && { error: 'Enter a number of hours, or 0.' })}
-              />
+              <StageFields field={field} values={values} />
             </SimpleGrid>
             <Checkbox
               label="Ignore maintenance windows"

@@ -15,6 +15,7 @@ import { Moment } from '../../ui/time';
 import { GrantFields, grantOf, readerIn } from '../access/grant';
 import { LIFETIMES, secondsOf } from '../access/lifetimes';
 import { useIssuers } from '../identity/use-issuers';
+import { renamingText } from '../../../../src/domain/shared/access-labels';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 type Created = Schemas['CreatedInvitation'];
@@ -58,7 +59,7 @@ export function RevokeInvitation(path: { tenant: string; invitation: string }) {
 }
 
 export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFirstAdmin?: boolean }) {
-  const [created, setCreated] = useState<Created>();
+  const [created, setCreated] = useState<{ invitation: Created; wanted: string }>();
   const issuers = useIssuers(tenant);
   const hasIssuer = issuers.data?.[0] !== undefined;
   return (
@@ -86,7 +87,9 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
             accessTtlSeconds: secondsOf(accessTtlSeconds),
             ...(hasIssuer && { method }),
           };
-          return unwrap(api.POST(PATH, { params: { path: { tenant } }, body })).then(setCreated);
+          return unwrap(api.POST(PATH, { params: { path: { tenant } }, body })).then((invitation) =>
+            setCreated({ invitation, wanted: name }),
+          );
         }}
       >
         {({ field, values }) => (
@@ -108,16 +111,19 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
           </>
         )}
       </ConfirmButton>
-      {created !== undefined && <InvitationLink invitation={created} close={() => setCreated(undefined)} />}
+      {created !== undefined && <InvitationLink {...created} close={() => setCreated(undefined)} />}
     </>
   );
 }
 
 export function InvitationLink({
   invitation: { name, role, url, expiresAt },
+  wanted = name,
   close,
 }: {
   invitation: Created;
+  /** The name that was asked for. */
+  wanted?: string;
   close: () => void;
 }) {
   return (
@@ -126,6 +132,7 @@ export function InvitationLink({
         Send this link privately: the first person to accept it gets the role {role}. It expires at{' '}
         <Moment at={expiresAt} />.
       </p>
+      {wanted !== name && <p>{renamingText(wanted, name)}</p>}
     </ShownOnce>
   );
 }

@@ -1,10 +1,11 @@
 /** Choosing a machine class, and what to do if there is none. */
-import { NativeSelect } from '@mantine/core';
+import { NativeSelect, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { type ChangeEventHandler, type ReactNode, useId } from 'react';
 import type { Schemas } from '../../api/client';
 import { optionsQuery } from '../../api/templates';
+import { usePrincipal } from '../../shell/session-gate';
 import { shapeText } from '../../ui/format';
-import type { NativeSelectProps } from '@mantine/core';
 
 type MachineClass = Schemas['MachineClass'];
 
@@ -16,12 +17,39 @@ function describe(found: MachineClass): string {
   return `${shapeText(found)}${quota === null ? '' : `. ${quota.used} of your ${quota.limit} are in use.`}`;
 }
 
-export function ClassSelect({
-  classes,
-  ...select
-}: NativeSelectProps & { classes: readonly MachineClass[] }) {
+/** A role for some clusters can use the tenant's own classes, but cannot list them. */
+export const useHasUnlistedClasses = (): boolean => Array.isArray(usePrincipal().clusters);
+
+interface ClassSelectProps {
+  readonly label: string;
+  readonly classes: readonly MachineClass[];
+  readonly value?: string;
+  readonly onChange: ChangeEventHandler<HTMLInputElement | HTMLSelectElement>;
+  readonly error?: ReactNode;
+}
+
+export function ClassSelect({ classes, ...select }: ClassSelectProps) {
+  const suggestions = useId();
   const names = classes.map(({ name }) => name);
   const chosen = classes.find(({ name }) => name === select.value);
+  if (useHasUnlistedClasses()) {
+    return (
+      <div>
+        <TextInput
+          {...select}
+          required
+          list={suggestions}
+          description={chosen === undefined ? 'Type the name of a class of your tenant.' : describe(chosen)}
+          inputWrapperOrder={['label', 'input', 'description', 'error']}
+        />
+        <datalist id={suggestions}>
+          {names.map((name) => (
+            <option key={name} value={name} />
+          ))}
+        </datalist>
+      </div>
+    );
+  }
   return (
     <NativeSelect
       {...select}

@@ -1,16 +1,16 @@
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
-import { api, type Schemas } from '../../api/client';
+import type { Schemas } from '../../api/client';
 import { maintenanceQuery } from '../../api/upgrades';
 import { ReadState } from '../../ui/known';
 import { Facts } from '../../ui/facts';
 import { sentence } from '../../ui/format';
 import { refusalOf } from '../../ui/forms/action-button';
-import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { Moment, TimedText } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
+import { MaintenanceButton } from './maintenance-button';
 import { ORDERS } from './upgrade-orders';
 import { windowText } from './window-text';
 import pageClasses from '../../ui/page.module.css';
@@ -18,16 +18,6 @@ import classes from '../clusters/cluster.module.css';
 import { plannedWork } from './planned-work';
 
 type View = Schemas['Maintenance'];
-
-const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/maintenance';
-const ACTIONS = {
-  start: { label: 'Start now', text: 'Machines may restart at once, outside the maintenance window.' },
-  postpone: { label: 'Postpone', text: 'The upgrade moves back by a week. It can be postponed only once.' },
-  release: {
-    label: 'Release',
-    text: 'The change has failed on an earlier cluster, and may fail here too. This cluster still waits for its window.',
-  },
-} as const;
 
 const versionOf = ({ version, follows }: View['talos']): string =>
   follows === null ? `${version}, pinned` : `${version}, follows v${follows}`;
@@ -46,7 +36,9 @@ export function Maintenance() {
   return (
     <Section
       title="Maintenance"
-      aside={<Link to={`/t/${tenant}/clusters/${cluster}/settings`}>Edit the window</Link>}
+      aside={
+        <Link to={`/t/${tenant}/clusters/${cluster}/settings`}>Edit the window or automatic patches</Link>
+      }
     >
       <Schedule maintenance={data} />
       {work.length + data.holds.length + data.warnings.length > 0 && (
@@ -69,16 +61,12 @@ export function Maintenance() {
           {actions.length > 0 && (
             <div className={pageClasses.actions}>
               {actions.map((action) => (
-                <ConfirmButton
+                <MaintenanceButton
                   key={action}
+                  action={action}
                   look="plain"
                   refused={refusalOf(data, `${action}-upgrade`)}
-                  title={`${ACTIONS[action].label}: ${cluster}`}
-                  label={ACTIONS[action].label}
-                  act={() => api.POST(`${PATH}:${action}`, { params: { path: { tenant, cluster } } })}
-                >
-                  <p>{ACTIONS[action].text}</p>
-                </ConfirmButton>
+                />
               ))}
             </div>
           )}

@@ -7,6 +7,7 @@ import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { Notice } from '../../ui/notice';
 import { TimedText } from '../../ui/time';
 import { providerRolloutPath } from '../fleet-upgrades/rollout-title';
+import { INITIAL_STAGES, lacksHours, StagesFold, stageTerms } from '../fleet-upgrades/stage-fields';
 import { AliasNotice, ProviderPreview } from './provider-preview';
 import { ProviderSelect } from './provider-select';
 
@@ -22,22 +23,22 @@ export function DrainProvider({ provider: { name, aliases, state } }: { provider
       label="Drain"
       isWide
       needsReason="private"
-      initial={{ to: '' }}
-      isBlocked={({ to }) => to === ''}
+      initial={{ to: '', ...INITIAL_STAGES }}
+      isBlocked={(values) => values.to === '' || lacksHours(values)}
       act={({ reason, values }) =>
         api.POST('/api/v1/fleet/providers/{name}:drain', {
           params: { path: { name } },
-          body: { ...values, reason },
+          body: { to: values.to, ...stageTerms(values), reason },
         })
       }
     >
-      {({ field, values: { to } }) => (
+      {({ field, values: { to, ...stages } }) => (
         <>
           <p>
-            Every control plane moves to another provider while it serves, each in its maintenance window. One
-            moves first, then a tenth, then the rest, with an hour between these stages.
+            Every control plane moves to another provider while it serves, each in its maintenance window.
           </p>
           <ProviderSelect source={name} {...field('to')} />
+          <StagesFold field={field} values={stages} />
           {to === '' ? (
             <AliasNotice aliases={aliases} />
           ) : (

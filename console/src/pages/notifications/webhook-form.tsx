@@ -79,6 +79,7 @@ export function EditWebhook({
   tenant: string;
   webhook: Webhook;
 }) {
+  const stored = { url: url ?? '', events, enabled };
   return (
     <ConfirmButton
       look="row"
@@ -86,13 +87,15 @@ export function EditWebhook({
       refused={useRefusals(tenant)('webhook', 'update')}
       title={`Edit ${name}`}
       label="Save"
-      initial={{ url: url ?? '', authHeader: '', removesHeader: false, events, enabled }}
-      act={({ values: { removesHeader, ...values } }) =>
+      initial={{ ...stored, authHeader: '', removesHeader: false, before: stored }}
+      // Only changed fields are sent, so that another user's edit of the others stays.
+      act={({ values: { removesHeader, before, ...values } }) =>
         api.PUT(`${WEBHOOKS}/{webhook}`, {
           params: { path: { tenant, webhook: name } },
           body: {
-            ...values,
-            url: values.url === (url ?? '') ? undefined : values.url,
+            url: values.url === before.url ? undefined : values.url,
+            events: values.events.join() === before.events.join() ? undefined : values.events,
+            enabled: values.enabled === before.enabled ? undefined : values.enabled,
             authHeader: removesHeader ? null : values.authHeader.trim() || undefined,
           },
         })

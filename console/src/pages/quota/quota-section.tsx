@@ -5,26 +5,12 @@ import { quotaDefaultsQuery } from '../../api/fleet';
 import { useRefusals } from '../../api/permissions';
 import { quotaQuery } from '../../api/tenant';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { ListTable } from '../../ui/lists/listing';
-import { Meter } from '../../ui/meter';
 import { Section } from '../../ui/page';
-import { AMOUNT_KEYS, AMOUNTS, quotaChangeOf, type Limits } from './quota-change';
+import { quotaChangeOf, type Limits } from './quota-change';
 import { QuotaFields } from './quota-fields';
+import { QuotaTable } from './quota-table';
 
 type Quota = Schemas['Quota'];
-
-interface Row {
-  readonly resource: string;
-  readonly used: number;
-  readonly limit: number | null;
-  readonly isDefault?: boolean;
-}
-
-const rowsOf = (quota: Quota): Row[] => [
-  ...AMOUNT_KEYS.map((name) => ({ ...quota[name], resource: AMOUNTS[name] })),
-  ...quota.sizes.map((size) => ({ ...size, resource: `Control planes, size ${size.name}` })),
-  ...quota.classes.map((offered) => ({ ...offered, resource: `Workers, class ${offered.name}` })),
-];
 
 const limitsOf = ({ clusters, machines, tokens, serviceAddresses, sizeLimits, classes }: Quota): Limits => ({
   clusters: clusters.limit,
@@ -38,26 +24,10 @@ const limitsOf = ({ clusters, machines, tokens, serviceAddresses, sizeLimits, cl
 });
 
 export function QuotaSection({ tenant }: { tenant: string }) {
-  const { data, error, refetch } = useQuery(quotaQuery(tenant));
+  const quota = useQuery(quotaQuery(tenant));
   return (
-    <Section title="Quota" aside={data && <EditQuota tenant={tenant} quota={data} />}>
-      <ListTable
-        query={{ data: data && { items: rowsOf(data) }, error, refetch }}
-        empty={null}
-        idOf={({ resource }) => resource}
-        cells={{
-          Resource: ({ resource }) => resource,
-          'In use': ({ resource, used, limit }) =>
-            used === 0 && limit === 0 ? (
-              <span className="q-dim">Not allowed</span>
-            ) : (
-              <Meter label={resource} used={used} limit={limit} />
-            ),
-          'Limit from': ({ isDefault }) => (
-            <span className="q-dim">{isDefault === true ? 'Default quota' : 'This tenant'}</span>
-          ),
-        }}
-      />
+    <Section title="Quota" aside={quota.data && <EditQuota tenant={tenant} quota={quota.data} />}>
+      <QuotaTable query={quota} />
     </Section>
   );
 }

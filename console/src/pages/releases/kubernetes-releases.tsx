@@ -1,18 +1,20 @@
 import { TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../../api/client';
+import { ADD_ONLY, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, kubernetesReleasesQuery } from '../../api/platform';
+import { RequestButton } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { ListTable } from '../../ui/lists/listing';
 import { Note } from '../../ui/lists/plain-table';
 import { Empty, Section } from '../../ui/page';
 
+const put = (version: string, body: { withdrawn?: string }, header = {}): Promise<unknown> =>
+  api.PUT('/api/v1/kubernetes-releases/{version}', { params: { path: { version }, header }, body });
+
 export function KubernetesReleases() {
   const minors = useQuery(kubernetesReleasesQuery);
   const refused = useRefusals(PLATFORM)('release', 'write');
-  const put = (version: string, body: { withdrawn?: string }) =>
-    api.PUT('/api/v1/kubernetes-releases/{version}', { params: { path: { version } }, body });
   const rule = (
     <p>Clusters that follow a minor version are upgraded to its newest release that is not withdrawn.</p>
   );
@@ -27,7 +29,7 @@ export function KubernetesReleases() {
           title="Add a Kubernetes release"
           label="Add"
           initial={{ version: '' }}
-          act={({ values }) => put(values.version.trim(), {})}
+          act={({ values }) => put(values.version.trim(), {}, ADD_ONLY)}
         >
           {({ field }) => (
             <>
@@ -55,22 +57,31 @@ export function KubernetesReleases() {
           ),
           'Support until': ({ supportEndsOn }) => supportEndsOn ?? 'unknown',
         }}
-        actions={({ latest }) =>
-          latest !== null && (
-            <ConfirmButton
-              key={latest}
-              look="row"
-              text={`Hold back ${latest}…`}
-              refused={refused}
-              title={`Withdraw Kubernetes ${latest}`}
-              label="Withdraw"
-              needsReason
-              act={({ reason }) => put(latest, { withdrawn: reason })}
-            >
-              {rule}
-            </ConfirmButton>
-          )
-        }
+        actions={({ latest, releases }) => (
+          <>
+            {releases
+              .filter(({ withdrawn }) => withdrawn !== null)
+              .map(({ version }) => (
+                <RequestButton key={version} look="row" refused={refused} act={() => put(version, {})}>
+                  Restore {version}
+                </RequestButton>
+              ))}
+            {latest !== null && (
+              <ConfirmButton
+                key={latest}
+                look="row"
+                text={`Hold back ${latest}…`}
+                refused={refused}
+                title={`Withdraw Kubernetes ${latest}`}
+                label="Withdraw"
+                needsReason
+                act={({ reason }) => put(latest, { withdrawn: reason })}
+              >
+                {rule}
+              </ConfirmButton>
+            )}
+          </>
+        )}
       />
     </Section>
   );

@@ -1,6 +1,6 @@
 import { SimpleGrid, NativeSelect } from '@mantine/core';
 import { useQuery, useInfiniteQuery } from '@tanstack/react-query';
-import { unwrap, api, type Schemas } from '../../api/client';
+import { ADD_ONLY, unwrap, api, type Schemas } from '../../api/client';
 import { rowsSoFar, useAllRows } from '../../api/paging';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
@@ -98,6 +98,7 @@ function EditPool({ pool }: { pool?: Pool }) {
   };
   const save = ({ talosVersion, kubernetesVersion, ...body }: typeof initial) =>
     api.POST('/api/v1/standby-pools:set', {
+      params: { header: pool === undefined ? ADD_ONLY : {} },
       body: {
         ...body,
         talosVersion: talosVersion || undefined,
@@ -144,7 +145,8 @@ function EditPool({ pool }: { pool?: Pool }) {
           <CountInput
             data-autofocus
             label="Standbys"
-            description="0 removes the pool and deletes its standbys."
+            description={pool && '0 removes the pool and deletes its standbys.'}
+            min={pool === undefined ? 1 : 0}
             max={100}
             {...field('count')}
           />

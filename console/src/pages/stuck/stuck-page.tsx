@@ -1,23 +1,20 @@
 import { Button, Group } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
-import { unwrap, api, type Schemas } from '../../api/client';
+import type { Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, stuckQuery } from '../../api/platform';
 import { ClusterLink, planePath, supportPath } from '../../ui/cluster-link';
-import { Command } from '../../ui/copy';
 import { displayLabel } from '../../ui/format';
-import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { DRY_RUN, DryRun } from '../../ui/forms/dry-run';
 import { ListTable } from '../../ui/lists/listing';
 import { Note } from '../../ui/lists/plain-table';
 import { Empty, Page, Section } from '../../ui/page';
 import { Tag } from '../../ui/state';
 import { Age } from '../../ui/time';
+import { ForceEnd } from '../clusters/machines/force-end';
 
 type Stuck = Schemas['StuckAnywhere'];
 const ACTORS = { platform: 'Platform', tenant: 'Tenant', nobody: 'Nobody' } as const;
-const FORCE_END = '/api/v1/tenants/{tenant}/clusters/{cluster}/machines/{machine}:force-end';
 
 /** Stuck resources across tenants, with suggested actions. */
 export function StuckPage() {
@@ -84,40 +81,12 @@ function NextStep({ row: { tenant, cluster, managed, waitsFor, command } }: { ro
 }
 
 function Decisions({ row }: { row: Stuck }) {
+  const refused = useRefusals(PLATFORM)('cluster-machine', 'force-end');
+  const target = { tenant: row.tenant ?? '', cluster: row.cluster ?? '', machine: row.name, refused };
   return (
     <Group gap="xs">
-      <ForceEnd row={row} />
-      {row.waitsFor === 'DeletionDecision' && <ForceEnd row={row} destroy />}
+      <ForceEnd {...target} />
+      {row.waitsFor === 'DeletionDecision' && <ForceEnd {...target} destroy />}
     </Group>
-  );
-}
-
-function ForceEnd({ row: { tenant, cluster, name: machine }, destroy }: { row: Stuck; destroy?: true }) {
-  const path = { tenant: tenant ?? '', cluster: cluster ?? '', machine };
-  return (
-    <ConfirmButton
-      look="section"
-      refused={useRefusals(PLATFORM)('cluster-machine', 'force-end')}
-      title={destroy ? `Destroy the VM of ${machine}` : `Force removal of ${machine}`}
-      label={destroy ? 'Destroy VM' : 'Force removal'}
-      isDanger
-      needsReason
-      name={machine}
-      act={({ reason }) =>
-        api.POST(FORCE_END, { params: { path }, body: { reason, ...(destroy && { destroy }) } })
-      }
-    >
-      <DryRun
-        run={() =>
-          unwrap(
-            api.POST(FORCE_END, {
-              params: { path, query: DRY_RUN.query },
-              body: { ...DRY_RUN.body, ...(destroy && { destroy }) },
-            }),
-          )
-        }
-      />
-      <Command>{`quorate cluster machine force-delete ${cluster} ${machine} --tenant ${tenant} --reason WHY${destroy ? ' --destroy' : ''}`}</Command>
-    </ConfirmButton>
   );
 }

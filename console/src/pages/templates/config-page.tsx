@@ -15,6 +15,7 @@ import { Empty, Loading } from '../../ui/page';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { Age, useMoment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
+import { TenantAdvice } from '../clusters/tenant-advice';
 import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
 import { Missing } from './missing';
@@ -43,7 +44,12 @@ export function ConfigPage() {
       <ProblemNotice error={exported.error} retry={exported.refetch} />
     );
   }
-  return <Editor synced={exported.data} />;
+  return (
+    <>
+      <TenantAdvice tab="config" />
+      <Editor synced={exported.data} />
+    </>
+  );
 }
 
 /** Loads a previous revision into the editor, to be previewed and applied like any edit. */

@@ -1,8 +1,7 @@
-import { UnstyledButton } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
-import { ORIGIN, type Origin } from '../../api/backups';
+import { ORIGIN, RESTORE_PARAMS, type Origin } from '../../api/backups';
 import type { Schemas } from '../../api/client';
 import { rowsSoFar } from '../../api/paging';
 import { useMay, useRefusals } from '../../api/permissions';
@@ -19,6 +18,7 @@ import { SupportWarnings } from '../releases/support-ends';
 import { beginFrom } from './backup-field';
 import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
+import { Examples } from './examples';
 import { Fold } from '../../ui/fold';
 import { Missing } from './missing';
 import { STARTERS } from './starters';
@@ -28,7 +28,6 @@ import { TemplateForm } from './template-form';
 import { writeField, writeValue, readField, addWorkers, minorName } from './template-text';
 import { syncable, usePreview, type Validation } from './use-preview';
 import { Workbench } from './workbench';
-import classes from './template.module.css';
 import { HidesTemplate } from '../../ui/problem-notice';
 
 /** True if the URL specifies a backup to restore. */
@@ -38,6 +37,7 @@ const NAME = { kind: 'Cluster', path: ['name'] } as const;
 const TALOS = { kind: 'Cluster', path: ['talos', 'version'] } as const;
 const KUBERNETES = { kind: 'Cluster', path: ['kubernetes', 'version'] } as const;
 const MANAGED = { kind: 'ControlPlane', path: ['managed', 'enabled'] } as const;
+const SIZE = { kind: 'ControlPlane', path: ['managed', 'size'] } as const;
 const METRICS_SERVER = { kind: 'Cluster', path: ['features', 'metricsServer'] } as const;
 
 type Versions = Schemas['Options']['defaultVersions'];
@@ -51,6 +51,9 @@ const withVersions = (text: string, versions: Versions | undefined): string =>
         KUBERNETES,
         minorName(versions.kubernetesVersion),
       );
+
+const withSize = (text: string, size: string | undefined): string =>
+  size === undefined ? text : writeField(text, SIZE, size);
 
 /** The beginning of a new cluster's name: its tenant's, or one that the caller's prefix allows. */
 function useNameStem(tenant: string): string {
@@ -162,11 +165,11 @@ function useCreateOnEnter(
 function CreateCluster({ tenant, options, workerClass }: CreateProps) {
   const navigate = useNavigate();
   const stem = useNameStem(tenant);
-  const [{ template: chosen, ...url }, choose] = useUrlState(['template', ...ORIGIN]);
+  const [{ template: chosen, size, ...url }, choose] = useUrlState(['template', ...RESTORE_PARAMS]);
   const starter = STARTERS.find(({ name }) => name === chosen) ?? STARTERS[0];
   const [begun, setBegun] = useState<Draft>(() => ({
     template: isOrigin(url)
-      ? beginFrom(starter?.text ?? '', url)
+      ? beginFrom(withSize(starter?.text ?? '', size), url)
       : withWorkers(
           withDefaults(starter?.text ?? '', stem, options),
           chosen === undefined ? workerClass : undefined,
@@ -214,8 +217,8 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
             <MetricsNotice text={draft.template} options={options} />
             {quota !== undefined && (
               <p className="q-dim q-number">
-                Quota used: {quota.clusters.used} of {quota.clusters.limit} clusters, {quota.machines.used} of{' '}
-                {quota.machines.limit} machines
+                <Link to={`/t/${tenant}/quota`}>Quota</Link> used: {quota.clusters.used} of{' '}
+                {quota.clusters.limit} clusters, {quota.machines.used} of {quota.machines.limit} machines
               </p>
             )}
             <Command>{`quorate template sync -f ${name || 'cluster'}.yaml --wait`}</Command>
@@ -229,29 +232,15 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
           violations={violations}
           onEnter={createSoon}
         />
-        <Fold title="Start from an example" note={chosen}>
-          <div className={classes.starters} role="group" aria-label="Starter templates">
-            {STARTERS.map((one) => (
-              <UnstyledButton
-                key={one.name}
-                className={classes.starter}
-                aria-pressed={one.name === starter?.name}
-                onClick={() => {
-                  choose({
-                    ...Object.fromEntries(ORIGIN.map((name) => [name, undefined])),
-                    template: one.name,
-                  });
-                  begin(withDefaults(one.text, stem, options));
-                  scrollTo({ top: 0 });
-                }}
-              >
-                <strong>{one.name}</strong>
-                <span>{one.about}</span>
-                {one.first !== undefined && <span className="q-dim">Requires {one.first}</span>}
-              </UnstyledButton>
-            ))}
-          </div>
-        </Fold>
+        <Examples
+          chosen={chosen}
+          pressed={starter}
+          isEdited={draft.template !== begun.template}
+          choose={({ name: template, text }) => {
+            choose({ ...Object.fromEntries(RESTORE_PARAMS.map((param) => [param, undefined])), template });
+            begin(withDefaults(text, stem, options));
+          }}
+        />
         <Fold title="Edit as YAML" opens={showsYaml(chosen, url)} onToggle={setYamlOpen}>
           <TemplateEditor label="Template" draft={draft} write={write} validation={validation} />
         </Fold>

@@ -1,6 +1,5 @@
-import { Button, Group } from '@mantine/core';
 import { useBeforeUnload, useBlocker } from 'react-router';
-import { Dialog } from '../../ui/forms/dialog';
+import { DiscardDialog } from '../../ui/forms/dialog';
 import type { Sync } from './sync-button';
 
 /** Asks before a draft is lost by leaving the page. */
@@ -16,16 +15,8 @@ export function DraftGuard({ isDirty, sync }: { isDirty: boolean; sync: Sync }) 
     }
   });
   return blocker.state === 'blocked' ? (
-    <Dialog title="Discard your changes?" onClose={() => blocker.reset()}>
-      <p>Your changes to the template have not been applied.</p>
-      <Group justify="end" gap="xs" mt="md">
-        <Button data-autofocus variant="default" onClick={() => blocker.reset()}>
-          Keep editing
-        </Button>
-        <Button color="red" onClick={() => blocker.proceed()}>
-          Discard and leave
-        </Button>
-      </Group>
-    </Dialog>
+    <DiscardDialog label="Discard and leave" keep={() => blocker.reset()} discard={() => blocker.proceed()}>
+      Your changes to the template have not been applied.
+    </DiscardDialog>
   ) : null;
 }

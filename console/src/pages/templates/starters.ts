@@ -5,7 +5,7 @@ const files = import.meta.glob<string>('../../../../templates/*.yaml', {
   eager: true,
 });
 
-interface Starter {
+export interface Starter {
   readonly name: string;
   /** The first phrase of the template's opening comment. */
   readonly about: string;

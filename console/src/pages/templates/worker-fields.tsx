@@ -7,7 +7,12 @@ import { useMay } from '../../api/permissions';
 import { classesQuery } from '../../api/templates';
 import { PoolSizeFields, type PoolSize } from '../clusters/machines/pool-size';
 import { labelsOf, pairsOf } from '../machines/labels';
-import { ClassSelect, useClassHint, defaultClassOf } from '../machines/machine-classes';
+import {
+  ClassSelect,
+  useClassHint,
+  useHasUnlistedClasses,
+  defaultClassOf,
+} from '../machines/machine-classes';
 import { Fold } from '../../ui/fold';
 import type { Count } from '../../ui/forms/count';
 import { readPoolSize, writePoolSize } from './pool-text';
@@ -37,7 +42,8 @@ export function WorkerFields(props: FieldsProps) {
   const { tenant, text, setText } = props;
   const { data } = useQuery({ ...classesQuery(tenant), enabled: useMay(tenant, 'machine-class', 'list') });
   const hint = useClassHint();
-  const first = defaultClassOf(rowsSoFar(data))?.name;
+  const unnamed = useHasUnlistedClasses() ? '' : undefined;
+  const first = defaultClassOf(rowsSoFar(data))?.name ?? unnamed;
   const names = poolNames(text);
   const unused =
     ['workers', ...names.map((_, index) => `workers-${index + 2}`)].find((name) => !names.includes(name)) ??
@@ -56,7 +62,7 @@ export function WorkerFields(props: FieldsProps) {
       {names.length === 0 && (
         <p className="q-dim">
           Pods need at least one worker.{' '}
-          {data?.items.length === 0
+          {data !== undefined && first === undefined
             ? `You have no machine class for workers. ${hint.text}`
             : 'You can also add workers later.'}
         </p>

@@ -13,6 +13,7 @@ import { Section, Empty } from '../../ui/page';
 import { Age } from '../../ui/time';
 import { ClusterHealth } from '../../ui/verdict';
 import { monthsAgo } from '../usage/months';
+import { TerminateCluster } from './terminate-cluster';
 
 export function useTenantClusters(tenant: string): ListQuery<FleetCluster> {
   const enabled = useMay(PLATFORM, 'fleet', 'get');
@@ -22,7 +23,7 @@ export function useTenantClusters(tenant: string): ListQuery<FleetCluster> {
   return { data: query.data && { items }, error: query.error, refetch: query.refetch };
 }
 
-export function TenantClusters({ tenant }: { tenant: string }) {
+export function TenantClusters({ tenant, isSuspended }: { tenant: string; isSuspended: boolean }) {
   const month = monthsAgo(0);
   const { data: usage } = useQuery(usageQuery(tenant, { from: month.value, to: month.to }));
   const hoursOf = (rows: readonly { hours: number }[]): string =>
@@ -42,6 +43,9 @@ export function TenantClusters({ tenant }: { tenant: string }) {
             Kubernetes: ({ kubernetesVersion }) => kubernetesVersion,
             Age: ({ createdAt }) => <Age at={createdAt} />,
           }}
+          actions={
+            isSuspended ? ({ name }) => <TerminateCluster tenant={tenant} cluster={name} /> : undefined
+          }
         />
       </Section>
       {usage !== undefined && (

@@ -53,7 +53,9 @@ function TenantSections({ account }: { account: string }) {
     <>
       {isFormFirst && form}
       {tenant !== undefined && <TenantDetails tenant={tenant} />}
-      {!isDeleted && maySeeFleet && <TenantClusters tenant={account} />}
+      {!isDeleted && maySeeFleet && (
+        <TenantClusters tenant={account} isSuspended={Boolean(tenant?.suspension)} />
+      )}
       {!isDeleted && refused('quota', 'get') === undefined && <QuotaSection tenant={account} />}
       {!isFormFirst && form}
       <StaffSessions tenant={account} />

@@ -9,7 +9,7 @@ import { Section } from '../../ui/page';
 import { State, type Tone } from '../../ui/state';
 import { Age, TimedText } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
-import { TenantHalts } from '../clusters/halts';
+import { TenantAdvice } from '../clusters/tenant-advice';
 import { Maintenance } from '../maintenance/maintenance';
 import { Rollout } from './rollout';
 import { isUpgrade, titleOfRun } from './run-title';
@@ -44,7 +44,7 @@ export function UpgradesPage() {
     .map(({ reason, message }) => (reason === 'NotReconciled' ? 'Applying your request…' : message));
   return (
     <>
-      {state === 'Halted' && <TenantHalts />}
+      <TenantAdvice tab="upgrades" />
       {state !== 'Idle' && (
         <Section title={titleOfRun(changes)} aside={<State state={state} tone={TONES[state] ?? 'idle'} />}>
           <div className={classes.summary}>

@@ -1,6 +1,7 @@
 /** Buttons and menu items that explain why they are disabled. */
 import { Button, Menu, Tooltip, type ButtonProps } from '@mantine/core';
 import type { MouseEventHandler, ReactNode } from 'react';
+import { Link } from 'react-router';
 import { plainRefusal } from '../../api/console-help';
 import { useAction } from '../../api/mutation';
 import { Note } from '../lists/plain-table';
@@ -72,6 +73,20 @@ export function ActionButton({ refused, look = 'primary', onClick, children, ...
         {isRefused && <span className="q-hidden">, unavailable: {withLocalTimes(refused)}</span>}
       </Button>
     </Tooltip>
+  );
+}
+
+/** A link to the page of an action. It is a disabled button for those who may not take that. */
+export function ActionLink({
+  to,
+  refused,
+  look = 'primary',
+  ...button
+}: Pick<ActionButtonProps, 'refused' | 'look' | 'leftSection' | 'children'> & { readonly to: string }) {
+  return refused === undefined ? (
+    <Button component={Link} to={to} {...LOOKS[look]} {...button} />
+  ) : (
+    <ActionButton refused={refused} look={look} {...button} />
   );
 }
 

@@ -8,6 +8,7 @@ import { Dialog, type DialogMark } from './dialog';
 import { type Fields, useRequestForm } from './use-request-form';
 import classes from './confirm-dialog.module.css';
 import { SetBlocked } from './use-blocking';
+import { useUnsavedInput } from './use-unsaved-input';
 
 export interface ConfirmProps<V> extends DialogMark {
   readonly title: string;
@@ -20,6 +21,8 @@ export interface ConfirmProps<V> extends DialogMark {
   readonly isWide?: boolean;
   /** The action cannot be confirmed yet, for a reason that the dialog's content shows. */
   readonly isBlocked?: boolean | ((values: V) => boolean);
+  /** The content has input of its own, beside the dialog's fields. */
+  readonly hasInput?: boolean;
   /** The name the user must type to confirm. */
   readonly name?: string | undefined;
   /** The first values of the dialog's own fields. */
@@ -69,6 +72,7 @@ function Question<V extends object>(props: DialogProps<V>) {
     await act({ values: values as V, reason: reason.trim() });
     close();
   });
+  useUnsavedInput(props.hasInput === true);
   const isBlocked = typeof props.isBlocked === 'function' ? props.isBlocked(form.values) : props.isBlocked;
   return (
     <form className={classes.form} autoComplete="off" onSubmit={form.submit}>

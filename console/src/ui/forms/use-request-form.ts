@@ -3,6 +3,7 @@ import { type SyntheticEvent, useState } from 'react';
 import { useAction, SHOWS_ERROR } from '../../api/mutation';
 import { asProblem, type Violation, fieldOf } from '../../api/problem';
 import { fieldSentence } from '../problem-notice';
+import { useUnsavedInput } from './use-unsaved-input';
 
 export interface Fields<V> {
   readonly values: V;
@@ -27,6 +28,8 @@ export function useRequestForm<V extends object, T>(
   const request = useAction(send, SHOWS_ERROR);
   const [error, setError] = useState<Error | null>(null);
   const values = form.values as V;
+  const [first] = useState(initial);
+  useUnsavedInput(JSON.stringify(values) !== JSON.stringify(first));
   const show = (failure: Error, element: HTMLFormElement): void => {
     const errors = asProblem(failure).violations.map((violation) => errorOfInput(violation, element));
     form.setErrors(Object.fromEntries(errors.filter((one) => one !== undefined)));

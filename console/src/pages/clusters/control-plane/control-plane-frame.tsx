@@ -15,7 +15,7 @@ import { WaitingRestore } from '../../backups/waiting-restore';
 import { BundleButton } from '../../support-bundles/bundle-button';
 import type { ClusterContext } from '../cluster-context';
 import { Lead, Tabs } from '../cluster-heading';
-import { HaltNotices } from '../halts';
+import { AdviceNotice } from '../advice-notice';
 import { PlaneButton, RetryButton } from './plane-actions';
 import { PlaneWaysOut } from './ways-out';
 import { VerdictBanner } from '../../../ui/verdict';
@@ -96,11 +96,13 @@ export function ControlPlaneFrame() {
         <>
           <WaitingRestore context={{ tenant, cluster, found: plane.cluster }} />
           <PlaneWaysOut plane={plane} />
-          <HaltNotices
-            advice={plane.explain.advice}
-            reader="operator"
-            action={<RetryButton plane={plane} />}
-          />
+          {plane.explain.advice
+            .filter(({ retryable }) => retryable)
+            .map((advice) => (
+              <AdviceNotice key={`${advice.on} ${advice.waitsFor}`} advice={advice} reader="operator">
+                {advice.actor === 'platform' && <RetryButton plane={plane} />}
+              </AdviceNotice>
+            ))}
           <Tabs cluster={cluster} tabs={isOffered(['event', 'list']) ? TABS : WITHOUT_TIMELINE} />
           <Outlet
             context={{ ...({ tenant, cluster, found: plane.cluster } satisfies ClusterContext), plane }}

@@ -17,7 +17,7 @@ import { Conditions } from '../conditions';
 import { ConfigState, useMachineConfig } from './machine-config';
 import { toneOfMachine } from './machine-tone';
 import { MARKS } from './machine-marks';
-import { MachineMenu } from './machines-page';
+import { MachineMenu } from './machine-menu';
 import classes from '../cluster.module.css';
 
 export function MachinePage() {

@@ -10,7 +10,12 @@ import { ReadState } from '../../../ui/known';
 import { ActionButton } from '../../../ui/forms/action-button';
 import { ConfirmDialog, ConfirmButton } from '../../../ui/forms/confirm-dialog';
 import { Empty } from '../../../ui/page';
-import { ClassSelect, useClassHint, defaultClassOf } from '../../machines/machine-classes';
+import {
+  ClassSelect,
+  useClassHint,
+  useHasUnlistedClasses,
+  defaultClassOf,
+} from '../../machines/machine-classes';
 import { EditPool } from '../../templates/settings/edit-pool';
 import { UndoNotice } from '../../templates/undo-notice';
 import { useCluster } from '../cluster-context';
@@ -46,14 +51,14 @@ export function AddPool({ taken }: { taken: readonly string[] }) {
 
 function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () => void }) {
   const { tenant, cluster, found } = useCluster();
-  // A token for single clusters cannot list the classes, but can name one.
+  const hasUnlisted = useHasUnlistedClasses();
   const mayList = useMay(tenant, 'machine-class', 'list');
   const classes = useQuery({ ...classesQuery(tenant), enabled: mayList, staleTime: 0 });
   const { data } = classes;
   const hint = useClassHint();
   const name = taken.includes('workers') ? `workers-${taken.length + 1}` : 'workers';
   const none =
-    data?.items.length === 0 ? (
+    data?.items.length === 0 && !hasUnlisted ? (
       <Empty title="No machine classes" command={hint.command}>
         {hint.text}
       </Empty>
@@ -80,11 +85,7 @@ function AddPoolDialog({ taken, close }: { taken: readonly string[]; close: () =
       {({ field, values }) => (
         <>
           <TextInput data-autofocus required label="Pool name" {...field('name')} />
-          {data === undefined ? (
-            <TextInput required label="Machine class" {...field('machineClass')} />
-          ) : (
-            <ClassSelect label="Machine class" classes={data.items} {...field('machineClass')} />
-          )}
+          <ClassSelect label="Machine class" classes={rowsSoFar(data)} {...field('machineClass')} />
           <PoolSizeFields field={field} values={values} canAutoscale={found.managed} fewest={1} />
           <UndoNotice />
         </>

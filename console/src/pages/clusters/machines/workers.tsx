@@ -12,6 +12,7 @@ import { toneOfMachine } from './machine-tone';
 import { Note, PlainTable } from '../../../ui/lists/plain-table';
 import { useCluster } from '../cluster-context';
 import { AddPool, PoolActions } from './pool-actions';
+import { poolRows } from './pool-rows';
 import { currentSize, mostWorkers } from './pool-size';
 import classes from '../cluster.module.css';
 
@@ -25,20 +26,13 @@ export function Workers() {
   const query = useQuery(machinesQuery(context));
   const { data } = query;
   const dataDiskOf = useDataDisks();
-  const bySet = Map.groupBy(
-    rowsSoFar(data).filter(({ role }) => role === 'worker'),
-    ({ set }) => set,
-  );
-  // A pool that was removed from the template stays until its machines are gone.
-  const names = [...new Set([...pools.map(({ name }) => name), ...bySet.keys()])];
-  const rows = names.map((name) => ({
-    name,
-    pool: pools.find((one) => one.name === name),
-    machines: bySet.get(name) ?? [],
-  }));
-  const hasNone = data !== undefined && bySet.size === 0 && pools.every((pool) => mostWorkers(pool) === 0);
+  const rows = poolRows(pools, rowsSoFar(data));
+  const hasNone =
+    data !== undefined &&
+    rows.every(({ machines }) => machines.length === 0) &&
+    pools.every((pool) => mostWorkers(pool) === 0);
   return (
-    <Section title="Workers" aside={<AddPool taken={names} />}>
+    <Section title="Workers" aside={<AddPool taken={rows.map(({ name }) => name)} />}>
       {rows.length === 0 && <ReadState of={query} rows={1} />}
       {hasNone && (
         <Empty title="No workers">

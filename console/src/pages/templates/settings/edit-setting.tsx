@@ -76,6 +76,7 @@ function SettingDialog({
       title={title}
       label="Apply"
       isWide
+      hasInput={edited !== undefined}
       isBlocked={!isReady}
       isDanger={preview?.effects.some(({ kind }) => kind === 'destroy') === true}
       act={apply}
