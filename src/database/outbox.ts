@@ -11,6 +11,7 @@ export const OUTBOX_KINDS = [
   'Token',
   'MachineClass',
   'SupportSession',
+  'Tenant',
 ] as const;
 export type OutboxKind = (typeof OUTBOX_KINDS)[number];
 

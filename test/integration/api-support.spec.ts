@@ -270,6 +270,21 @@ describe('a support session', () => {
     expect((await api.send('DELETE', path, { token: by() })).status).toBe(204);
   });
 
+  test('tells its streams of its elevation', async () => {
+    const staff = await api.token('platform', 'platform-admin');
+    const { token, id } = (await open(['demo'], {}, staff)).body;
+    await api.publish();
+    const stream = await watching(token);
+    const body = { clusters: ['demo'], reason: REASON };
+    const path = `tenants/acme/support-sessions/${id}`;
+    expect((await api.send('POST', `${path}:elevate`, { token: staff, body })).status).toBe(200);
+    await api.publish();
+    const frames = await stream.until(({ data }) => data.kind === 'Tenant');
+    stream.close();
+    await api.send('DELETE', path, { token: staff });
+    expect(frames.at(-1)?.event).toBe('MODIFIED');
+  });
+
   test('closes its streams when it expires or the token of its operator ends', async () => {
     const mortal = await api.token('platform', 'platform-support');
     const sessions = [(await open(['demo'])).body, (await open(['demo'], {}, mortal)).body];

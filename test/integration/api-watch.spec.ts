@@ -1,4 +1,5 @@
 import type { AddressInfo } from 'node:net';
+import { NOT_PROBED } from '../../src/domain/planner/model/verdict';
 import { createTestApi, type TestApi } from '../support/api';
 import { EventStream, type ReceivedFrame } from '../support/event-stream';
 
@@ -55,6 +56,66 @@ describe('watch', () => {
     (type: string, kind: string) =>
     (frame: ReceivedFrame): boolean =>
       frame.event === type && frame.data.kind === kind;
+
+  describe('after a change of a setting', () => {
+    const webhook = { name: 'pager', url: 'https://ops.example.com/quorate' };
+    const announced = async (): Promise<number> =>
+      (await api.sql.query(`SELECT FROM outbox WHERE kind = 'Tenant'`)).rows.length;
+
+    test('sends the tenant, and changes the revision that only operators see, who still may not watch', async () => {
+      const staff = await api.token('platform', 'platform-admin');
+      const revision = async (as: string): Promise<unknown> =>
+        (await api.send('GET', 'freeze', { token: as })).body['revisions']?.settings;
+      const before = await revision(staff);
+      expect(await revision(staff)).toBe(before);
+      const stream = watch('?begin=now');
+      await stream.open(token);
+      await stream.until(isBookmark);
+
+      await api.send('PATCH', 'tenants/acme/quota', { token: staff, body: { clusters: 99 } });
+      await api.publish();
+      const frames = await stream.until(about('MODIFIED', 'Tenant'));
+      expect(frames.at(-1)?.data.object).toEqual((await api.send('GET', 'tenants/acme', { token })).body);
+      expect(await revision(staff)).not.toBe(before);
+      expect(await revision(token)).toBeUndefined();
+      expect((await api.send('GET', 'tenants/acme/watch', { token: staff })).status).toBeGreaterThanOrEqual(
+        403,
+      );
+    });
+
+    test('the revision of the clusters changes with a new cluster or verdict, and not with its message', async () => {
+      const staff = await api.token('platform', 'platform-admin');
+      const seen: unknown[] = [];
+      const look = async (): Promise<unknown> =>
+        seen.push((await api.send('GET', 'freeze', { token: staff })).body['revisions'].clusters);
+      await look();
+      await sync('counted', 'a', 'globex', await api.token('globex', 'operator'));
+      await look();
+      for (const message of ['one', 'two']) {
+        const verdict = { ...NOT_PROBED, status: 'unavailable', message };
+        await api.sql.query(`UPDATE clusters SET verdict = $1 WHERE name = 'counted'`, [verdict]);
+        await look();
+      }
+      await api.sql.query(`DELETE FROM clusters WHERE name = 'counted'`);
+      expect(seen.map((one) => seen.indexOf(one))).toEqual([0, 1, 2, 2]);
+    });
+
+    test('a read, a dry run and a refused request announce nothing', async () => {
+      const admin = await api.token('acme', 'admin');
+      await api.send('POST', 'tenants/acme/tokens', { token: admin, body: { name: 'ann', role: 'viewer' } });
+      const before = await announced();
+      const statuses = [
+        await api.send('GET', 'tenants/acme/webhooks', { token: admin }),
+        await api.send('POST', 'tenants/acme/access:revoke?dryRun=true', {
+          token: admin,
+          body: { person: 'ann' },
+        }),
+        await api.send('POST', 'tenants/acme/webhooks', { token: admin, body: webhook }),
+        await api.send('POST', 'tenants/acme/webhooks', { token: admin, body: webhook }),
+      ].map(({ status }) => status);
+      expect([statuses, await announced()]).toEqual([[200, 200, 201, 409], before + 1]);
+    });
+  });
 
   test('sends the current objects, then each change as a GET shows it', async () => {
     await sync('present');

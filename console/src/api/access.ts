@@ -5,7 +5,7 @@ import { PLATFORM } from './platform';
 /** Undefined means all tenants. */
 export type AccessScope = string | undefined;
 
-/** The watch reports only tokens, so the list is polled too. An operator's is not, because each read is audited. */
+/** Polled, because the watch omits expiries and uses. An operator's is not, because each read is audited. */
 export const accessQuery = (tenant: AccessScope, isVisitor: boolean) =>
   pagedQuery(
     isVisitor ? [tenant ?? PLATFORM, 'Access'] : [tenant, 'Token', 'some'],

@@ -59,7 +59,6 @@ export const kernelLogQuery = (machine: string) =>
     queryKey: [PLATFORM, 'FleetKernelLog', machine],
     queryFn: ({ signal }) =>
       unwrap(api.GET('/api/v1/fleet/kernel-logs/{machine}', { params: { path: { machine } }, signal })),
-    refetchOnWindowFocus: false,
     refetchOnReconnect: false,
     gcTime: 0,
   });

@@ -1,7 +1,7 @@
 import { api } from './client';
 import { pagedQuery } from './paging';
 
-/** Polled, because the watch omits invitations. */
+/** Polled, because an expiry has no watch event, and operators have no watch. */
 export const invitationsQuery = (tenant: string) =>
   pagedQuery(
     [tenant, 'Invitation'],

@@ -1,4 +1,4 @@
-import { QueryCache, QueryClient } from '@tanstack/react-query';
+import { QueryCache, QueryClient, type Query } from '@tanstack/react-query';
 import { ApiProblem } from './problem';
 
 const isTransient = (error: unknown): boolean =>
@@ -15,6 +15,12 @@ function retryFailedQueries(): void {
   });
 }
 
+export const isPolled = ({ observers }: Pick<Query, 'observers'>): boolean =>
+  observers.some(({ options }) => Boolean(options.refetchInterval));
+
+/** A dry run or an audited log is read once, on request. It is not kept, and stays as the user has seen it. */
+export const isReadOnce = ({ gcTime }: Pick<Query, 'gcTime'>): boolean => gcTime === 0;
+
 export const queries = new QueryClient({
   queryCache: new QueryCache({ onSuccess: retryFailedQueries }),
   defaultOptions: {
@@ -23,9 +29,9 @@ export const queries = new QueryClient({
     queries: {
       networkMode: 'always',
       refetchOnReconnect: true,
-      // No refetch on focus: the watch invalidates stale queries.
       staleTime: 60_000,
-      refetchOnWindowFocus: false,
+      // A hidden tab polls nothing, so a poll must not wait for its next turn when the user returns.
+      refetchOnWindowFocus: (query) => (isPolled(query) ? 'always' : !isReadOnce(query)),
       retry: (failures, error) => failures < 2 && isTransient(error),
     },
   },

@@ -5,7 +5,7 @@ import { pagedQuery } from './paging';
 
 const PATH = '/api/v1/tenants/{tenant}';
 
-/** Polled, because the watch omits the tenant itself. */
+/** Polled, because guests and operators have no watch. */
 export const tenantQuery = (tenant: string) =>
   queryOptions({
     queryKey: [tenant, 'Tenant', 'one'],
@@ -65,7 +65,7 @@ export const ownMachinesQuery = (tenant: string, request: MachineListParams = {}
 type AuditQuery = NonNullable<paths['/api/v1/tenants/{tenant}/audit']['get']['parameters']['query']>;
 export type AuditListParams = Omit<AuditQuery, 'pageSize' | 'pageToken'>;
 
-/** Always refetched: the watch omits the audit log. */
+/** Always refetched: the watch omits denials and reads. */
 export const auditQuery = (tenant: string, request: AuditListParams) =>
   pagedQuery(
     [tenant, 'Audit', request],

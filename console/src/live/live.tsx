@@ -10,6 +10,7 @@ import {
 } from 'react';
 import { Feed } from './feed';
 import { outdatedBy, patchCaches, type Key } from './patch-caches';
+import { refresh } from './refresh';
 
 const FeedContext = createContext<Feed | undefined>(undefined);
 
@@ -36,26 +37,17 @@ const REFRESH_MS = 1000;
 function gatherRefreshes(queries: QueryClient): (keys: readonly Key[]) => void {
   const waiting = new Map<string, Key>();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const refresh = (): void => {
+  const flush = (): void => {
     timer = undefined;
     for (const queryKey of waiting.values()) {
-      void refetch(queries, queryKey);
+      void refresh(queries, queryKey);
     }
     waiting.clear();
   };
   return (keys) => {
     keys.forEach((key) => waiting.set(JSON.stringify(key), key));
-    timer ??= keys.length > 0 ? setTimeout(refresh, REFRESH_MS) : undefined;
+    timer ??= keys.length > 0 ? setTimeout(flush, REFRESH_MS) : undefined;
   };
-}
-
-async function refetch(queries: QueryClient, queryKey: Key): Promise<void> {
-  // In-flight requests may predate the change, so refetch them when they finish.
-  const early = queries.getQueryCache().findAll({ queryKey, fetchStatus: 'fetching' });
-  await queries.invalidateQueries({ queryKey }, { cancelRefetch: false });
-  if (early.length > 0) {
-    await queries.invalidateQueries({ predicate: (query) => early.includes(query) });
-  }
 }
 
 export interface Pause {

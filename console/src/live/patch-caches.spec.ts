@@ -37,6 +37,7 @@ describe('cached queries after a watch event', () => {
       { type: 'DELETED', kind: 'Cluster', id: 'a' },
       [
         ['t', 'Cluster'],
+        ['t', 'Audit'],
         ['t', 'ClusterSummary'],
       ],
     ],
@@ -49,7 +50,16 @@ describe('cached queries after a watch event', () => {
       ],
     ],
     [{ type: 'MODIFIED', kind: 'Provider', id: 'a', object: {} }, []],
-    [{ type: 'MODIFIED', kind: 'Token', id: 'a', object: {} }, [['t', 'Token', 'some']]],
+    [
+      { type: 'ADDED', kind: 'Token', id: 'a', object: {} },
+      [
+        ['t', 'Token'],
+        ['t', 'Audit'],
+        ['t', 'Invitation'],
+        ['t', 'ClusterSummary', 'quota'],
+      ],
+    ],
+    [{ type: 'MODIFIED', kind: 'Tenant', id: 'a', object: {} }, [['t'], ['session'], ['options']]],
     [{ type: 'BOOKMARK' }, []],
   ])('%j invalidates %j', (frame, keys) => {
     expect(outdatedBy('t', frame)).toEqual(keys);

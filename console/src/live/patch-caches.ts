@@ -63,18 +63,31 @@ export function outdatedBy(tenant: string, { type, kind, object }: Frame): reado
   const lists = type === 'MODIFIED' ? [] : [[tenant, kind]];
   // An update can change which objects match a filtered list.
   const some = type === 'MODIFIED' ? [[tenant, kind, 'some']] : lists;
+  // Backups and probes update clusters all the time, and are not in the audit log.
+  const audit = type === 'MODIFIED' ? [] : [[tenant, 'Audit']];
   switch (kind) {
     case 'Cluster':
-      return [...some, [tenant, 'ClusterSummary'], ...(cluster ? [[tenant, 'OfCluster', cluster]] : [])];
+      return [
+        ...some,
+        ...audit,
+        [tenant, 'ClusterSummary'],
+        ...(cluster ? [[tenant, 'OfCluster', cluster]] : []),
+      ];
     case 'Operation':
-      return [...some, ...(cluster ? [[tenant, 'Timeline', cluster]] : [])];
+      return [...some, ...audit, ...(cluster ? [[tenant, 'Timeline', cluster]] : [])];
     case 'Event':
       return [...lists, ...(cluster ? [[tenant, 'Timeline', cluster]] : [])];
+    // Any setting may have changed, and with it what the user may do.
+    case 'Tenant':
+      return [[tenant], ['session'], ['options']];
+    // A login or an accepted invitation creates a token without a change of settings.
     case 'Token':
-      return some;
-    case 'ClusterMachine':
+      return [...some, ...audit, [tenant, 'Invitation'], [tenant, 'ClusterSummary', 'quota']];
     case 'Machine':
+      return type === 'ADDED' ? [...lists, [tenant, 'MachineJoinToken']] : lists;
     case 'MachineClass':
+      return [...lists, ...audit];
+    case 'ClusterMachine':
     case 'Provider':
     case 'SupportSession':
       return lists;

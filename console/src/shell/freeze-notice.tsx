@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { freezeQuery } from '../api/freeze';
+import { useRefreshOn } from '../live/refresh';
 import { Notice } from '../ui/notice';
 import { Moment } from '../ui/time';
 import classes from './live-notice.module.css';
@@ -7,6 +8,8 @@ import classes from './live-notice.module.css';
 /** The freeze notice is on every page, so users see it before they start editing. */
 export function FreezeNotice({ isOperator }: { isOperator: boolean }) {
   const { data } = useQuery(freezeQuery);
+  // Operators have no watch, so this poll also tells their pages of a changed setting.
+  useRefreshOn(data?.revisions?.settings, []);
   return (
     <div role="status" className={classes.place}>
       {data?.recoveryDrill === true && (

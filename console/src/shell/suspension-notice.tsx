@@ -1,23 +1,15 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { useEffect, useRef } from 'react';
+import { useQuery } from '@tanstack/react-query';
 import { permissionsQuery } from '../api/permissions';
 import { tenantQuery } from '../api/tenant';
+import { useRefreshOn } from '../live/refresh';
 import { Notice } from '../ui/notice';
 import { Moment } from '../ui/time';
 import classes from './support-banner.module.css';
 
 export function SuspensionNotice({ tenant }: { tenant: string }) {
   const { data } = useQuery(tenantQuery(tenant));
-  const queries = useQueryClient();
-  const state = data?.state;
-  const known = useRef(state);
-  useEffect(() => {
-    // The permissions depend on the tenant's state.
-    if (known.current !== undefined && known.current !== state) {
-      void queries.invalidateQueries({ queryKey: permissionsQuery(tenant).queryKey });
-    }
-    known.current = state;
-  }, [queries, state, tenant]);
+  // The permissions depend on the tenant's state, and a guest has no watch.
+  useRefreshOn(data?.state, permissionsQuery(tenant).queryKey);
   return (
     <div role="status" className={classes.guests}>
       {data?.suspension && (

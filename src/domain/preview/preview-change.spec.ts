@@ -285,7 +285,8 @@ describe('a patch together with a change of size', () => {
       [],
     ],
   ])('%s changes the config of only the machines that stay', (_, from, to, expected) => {
-    const [before, after] = [spec(OWN + from), spec(OWN + to)];
+    const before = spec(OWN + from);
+    const after = spec(OWN + to);
     const lines = listConsequences(before, after, preview(before, after), []).map(({ what }) => what);
     const changed = lines.filter((line) => line.includes('config changed'));
     expect(changed.map((line) => line.split(' of ')[0])).toEqual(expected);

@@ -15,7 +15,10 @@ export class FreezeController {
 
   @Route(getFreeze)
   async get(@Checked() call: Call<typeof getFreeze>): Promise<ResponseOf<typeof getFreeze>> {
-    return presentFreeze(await this.queries.execute(new ReadFreeze()), call.principal);
+    return presentFreeze(
+      await this.queries.execute(new ReadFreeze(call.principal.isPlatform)),
+      call.principal,
+    );
   }
 
   @Route(freezePlatform)

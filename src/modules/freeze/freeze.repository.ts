@@ -7,6 +7,12 @@ import { readDatabaseStanding } from '../../database/statements/read-database-st
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { restartNotices } from '../../database/statements/restart-notices';
 
+/** Each value differs after a change, and means nothing else. */
+export interface Revisions {
+  readonly settings: string;
+  readonly clusters: string;
+}
+
 /** The installation's change freeze. All tenants read it; only the platform writes it. */
 @Injectable()
 export class FreezeRepository {
@@ -18,6 +24,13 @@ export class FreezeRepository {
 
   async databaseLoss(): Promise<DatabaseLoss | undefined> {
     return (await readDatabaseStanding(this.prisma)).loss;
+  }
+
+  async revisions(): Promise<Revisions | undefined> {
+    const [row] = await this.prisma.$queryRaw<Revisions[]>`
+      SELECT (SELECT (last_value + is_called::int)::text FROM settings_revision_seq) AS settings,
+             (SELECT coalesce(sum(hashtext(concat(id, verdict ->> 'status'))), 0)::text FROM clusters) AS clusters`;
+    return row;
   }
 
   /** Starts a freeze, replacing any existing one. */

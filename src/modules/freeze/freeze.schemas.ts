@@ -20,11 +20,20 @@ export const FreezeView = z
       .literal(true)
       .optional()
       .describe('The installation is a restored copy that cannot affect clusters, backups or webhooks.'),
+    revisions: z
+      .strictObject({
+        settings: z.string().describe('Differs after a setting has changed in any tenant.'),
+        clusters: z
+          .string()
+          .describe('Differs after a cluster has come or gone, or its verdict has changed.'),
+      })
+      .optional()
+      .describe('Only for platform operators, who have no watch.'),
   })
   .meta({ id: 'Freeze' });
 
 export const presentFreeze = (
-  { freeze, loss, isDrill }: ChangeHolds,
+  { freeze, loss, isDrill, revisions }: ChangeHolds,
   viewer: { readonly isPlatform: boolean },
 ): z.output<typeof FreezeView> => ({
   frozen: freeze !== undefined,
@@ -33,6 +42,7 @@ export const presentFreeze = (
   by: viewer.isPlatform ? (freeze?.by ?? null) : null,
   ...(loss && { databaseLoss: { since: timeOf(loss.since), until: timeOf(loss.until) } }),
   ...(isDrill === true && { recoveryDrill: true }),
+  ...(revisions && { revisions }),
 });
 
 export const getFreeze = declareRoute({

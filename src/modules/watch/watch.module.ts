@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { APP_INTERCEPTOR } from '@nestjs/core';
 import { AccessModule } from '../access/access.module';
 import { ClustersModule } from '../clusters/clusters.module';
 import { EventsModule } from '../events/events.module';
@@ -7,6 +8,8 @@ import { OperationsModule } from '../operations/operations.module';
 import { ProvidersModule } from '../providers/providers.module';
 import { SupportModule } from '../support/support.module';
 import { TenancyModule } from '../tenancy/tenancy.module';
+import { SettingsChangeInterceptor } from './settings-change.interceptor';
+import { SettingsChangeRepository } from './settings-change.repository';
 import { StaleVerdicts } from './stale-verdicts';
 import { WatchHub } from './watch-hub';
 import { WatchController } from './watch.controller';
@@ -24,6 +27,12 @@ import { WatchedObjects } from './watched-kinds';
     TenancyModule,
   ],
   controllers: [WatchController],
-  providers: [StaleVerdicts, WatchHub, WatchedObjects],
+  providers: [
+    SettingsChangeRepository,
+    StaleVerdicts,
+    WatchHub,
+    WatchedObjects,
+    { provide: APP_INTERCEPTOR, useClass: SettingsChangeInterceptor },
+  ],
 })
 export class WatchModule {}

@@ -29,7 +29,7 @@ export const watchChanges = declareRoute({
   tag: 'Operations',
   summary: 'Streams changes as server-sent events',
   description:
-    "Without Last-Event-ID, sends all clusters and the newest operations as ADDED, then a BOOKMARK, then changes. Use a frame's id to resume after it. A keepalive comment is sent every 15 s. The server closes the stream after a few minutes; reconnect to resume.",
+    "Without Last-Event-ID, sends all clusters and the newest operations as ADDED, then a BOOKMARK, then changes. Use a frame's id to resume after it. The Tenant is sent after a change of any of its settings, such as its quota, members or webhooks. A keepalive comment is sent every 15 s. The server closes the stream after a few minutes; reconnect to resume.",
   access: { resource: 'change', verb: 'watch' },
   params: TenantParams,
   query: z.strictObject({

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { QueryBus } from '@nestjs/cqrs';
 import type { AccessKey } from '../../domain/access/access-matrix';
 import { assertNever } from '../../domain/shared/assert-never';
 import type { Cursor } from '../../platform/http/paging';
@@ -21,6 +22,8 @@ import { presentSupportSession } from '../support/support.schemas';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { TokenRepository } from '../tenancy/token.repository';
 import { presentToken } from '../tenancy/tokens.schemas';
+import { GetTenant } from '../tenants/tenants.query';
+import { presentTenant, visibleTenant } from '../tenants/tenants.schemas';
 
 /** The kinds that a tenant can watch. Machine requests are excluded, because managed ones belong to the platform. */
 export const WATCHED_KINDS = [
@@ -33,6 +36,7 @@ export const WATCHED_KINDS = [
   'Provider',
   'Token',
   'SupportSession',
+  'Tenant',
 ] as const;
 export type WatchedKind = (typeof WATCHED_KINDS)[number];
 
@@ -47,6 +51,7 @@ export const ACCESS_OF_KIND: Readonly<Record<WatchedKind, AccessKey>> = {
   Provider: { resource: 'provider', verb: 'list' },
   Token: { resource: 'token', verb: 'list' },
   SupportSession: { resource: 'support-session', verb: 'list' },
+  Tenant: { resource: 'tenant', verb: 'get' },
 };
 
 export interface InitialObject {
@@ -69,6 +74,7 @@ export class WatchedObjects {
     private readonly providers: TenantProviderRepository,
     private readonly tokens: TokenRepository,
     private readonly supportSessions: SupportSessionRepository,
+    private readonly queries: QueryBus,
   ) {}
 
   /** Returns undefined if the object no longer exists. */
@@ -94,6 +100,10 @@ export class WatchedObjects {
         return as(await this.tokens.findById(tx, id), presentToken);
       case 'SupportSession':
         return as(await this.supportSessions.find(tx, id), presentSupportSession);
+      case 'Tenant':
+        return presentTenant(
+          visibleTenant(await this.queries.execute(new GetTenant(viewer.tenant.name)), viewer.principal),
+        );
       default:
         return assertNever(kind);
     }

@@ -45,11 +45,13 @@ export async function enter(token = installation.quickstart.token, expected?: Re
   await visitor.page.getByRole('navigation', { name: 'Pages' }).waitFor();
   return visitor.page;
 }
+export const templateOf = (name: string, more = ''): string =>
+  `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.36.3\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: xs\n${more}`;
 export const order = (name: string, more = ''): Promise<{ status: number }> =>
   installation.api('/tenants/demo/templates:sync', {
     method: 'POST',
     body: JSON.stringify({
-      template: `kind: Cluster\nname: ${name}\nkubernetes:\n  version: v1.36.3\ntalos:\n  version: v1.13.9\n---\nkind: ControlPlane\nmanaged:\n  enabled: true\n  size: xs\n${more}`,
+      template: templateOf(name, more),
     }),
   });
 

@@ -180,6 +180,8 @@ describe('navigation in the console', () => {
     const { token } = (await make('/tenants/quiet/tokens', { name: 'first', role: 'admin' })) as {
       token: string;
     };
+    // A new watch replays the last seconds, in which this token has changed the tenant's settings.
+    await installation.sql(`DELETE FROM outbox WHERE kind IN ('Tenant', 'Token')`);
     const page = await enter(token);
     await page.clock.install();
     const read: string[] = [];

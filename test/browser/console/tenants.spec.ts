@@ -1,8 +1,8 @@
 /** Support sessions in a tenant, and the pages that edit a tenant and its tokens. */
 import { readFileSync } from 'node:fs';
 import { barriers, barriersBehind } from '../support/browser';
-import { open } from '../support/pages';
-import { enter, installation, order, startConsole } from './fixture';
+import { open, settle } from '../support/pages';
+import { enter, installation, order, startConsole, templateOf } from './fixture';
 
 startConsole();
 
@@ -47,6 +47,13 @@ describe('the console', () => {
     const { body } = await installation.api('/tenants/demo/support-sessions');
     const [session] = (body as { items: { id: string; reason: string }[] }).items;
     expect(session?.reason).toBe('etcd answers slowly');
+    const elevation = {
+      method: 'POST',
+      body: JSON.stringify({ clusters: ['visited'], reason: 'to pause it' }),
+    };
+    const { operatorToken } = installation.quickstart;
+    await installation.api(`/tenants/demo/support-sessions/${session?.id}:elevate`, elevation, operatorToken);
+    await banner.getByText('(elevated for visited)').waitFor();
     // No further request gets an answer, so the page cannot learn it from a poll. Only the open watch can tell it.
     await page.route('**/api/**', () => undefined);
     await installation.api(`/tenants/demo/support-sessions/${session?.id}`, { method: 'DELETE' });
@@ -127,6 +134,49 @@ describe('the console', () => {
     await page.getByText('for an hour alone').waitFor();
     await page.clock.runFor(62 * 60_000);
     await page.getByText('for an hour alone').waitFor({ state: 'hidden' });
+  });
+
+  test("an operator's open page follows a tenant's clusters and a portal's quota, and reads nothing more meanwhile", async () => {
+    const { operatorToken, url } = installation.quickstart;
+    const send = (
+      method: string,
+      path: string,
+      body: object,
+      as = operatorToken,
+    ): Promise<{ body: unknown }> =>
+      installation.api(`/tenants${path}`, { method, body: JSON.stringify(body) }, as);
+    await send('POST', '', { name: 'followed' });
+    const { body } = await send('POST', '/followed/tokens', { name: 'first', role: 'admin' });
+    const page = await enter(operatorToken);
+    await page.clock.install();
+    await settle(page, () => page.goto(`${url}/platform/tenants/followed`));
+    const row = page.getByRole('region', { name: 'Quota' }).getByRole('row', { name: /^Clusters/ });
+    await row.getByText(/^0 of/).waitFor();
+    const quotaReads: string[] = [];
+    page.on('request', (request) => request.url().endsWith('/quota') && quotaReads.push(request.url()));
+    const poll = (): Promise<void> => settle(page, () => page.clock.runFor(31_000));
+    await poll();
+    expect(quotaReads).toEqual([]);
+
+    await send('PATCH', '/followed/quota', { clusters: 7 });
+    await poll();
+    await row.getByText('0 of 7').waitFor();
+    await send(
+      'POST',
+      '/followed/templates:sync',
+      { template: templateOf('first') },
+      (body as { token: string }).token,
+    );
+    await poll();
+    await row.getByText('1 of 7').waitFor();
+  });
+
+  test("a tenant's open page shows a webhook that somebody else has added", async () => {
+    const page = await enter();
+    await settle(page, () => page.getByRole('link', { name: 'Notifications' }).click());
+    const body = JSON.stringify({ name: 'theirs', url: 'https://hooks.invalid/quorate', enabled: false });
+    await installation.api('/tenants/demo/webhooks', { method: 'POST', body });
+    await page.getByText('theirs').waitFor();
   });
 
   test("edits a tenant's quota, name and labels, and keeps what a portal has changed meanwhile", async () => {

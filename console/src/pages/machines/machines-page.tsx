@@ -53,6 +53,7 @@ function Machines({ tenant }: { tenant: string }) {
       <Listing
         query={useInfiniteQuery({
           ...ownMachinesQuery(tenant, url as MachineListParams),
+          refetchInterval: 15_000,
           placeholderData: keepPreviousData,
         })}
         empty={
@@ -110,7 +111,8 @@ function Providers({ tenant }: { tenant: string }) {
   return (
     <Section title="Providers">
       <ListTable
-        query={useInfiniteQuery(providersQuery(tenant))}
+        // The watch omits heartbeats.
+        query={useInfiniteQuery({ ...providersQuery(tenant), refetchInterval: 30_000 })}
         empty={
           <Empty title="No providers">
             Managed control planes and the classes that the platform offers need no provider.

@@ -3,9 +3,10 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { type FleetCluster, fleetClustersQuery } from '../../api/fleet';
 import { usageQuery } from '../../api/monitoring';
-import { useAllRows } from '../../api/paging';
+import { rowsOf, useAllRows } from '../../api/paging';
 import { useMay } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
+import { useRefreshOn } from '../../live/refresh';
 import { planePath } from '../../ui/cluster-link';
 import { Facts } from '../../ui/facts';
 import { type ListQuery, ListTable } from '../../ui/lists/listing';
@@ -24,6 +25,15 @@ export function useTenantClusters(tenant: string): ListQuery<FleetCluster> {
 }
 
 export function TenantClusters({ tenant, isSuspended }: { tenant: string; isSuspended: boolean }) {
+  const clusters = useTenantClusters(tenant);
+  // The quota's use and the usage follow the clusters and their machines.
+  useRefreshOn(
+    clusters.data &&
+      JSON.stringify(
+        rowsOf(clusters.data).map(({ id, state, size, placements }) => [id, state, size, placements]),
+      ),
+    [tenant],
+  );
   const month = monthsAgo(0);
   const { data: usage } = useQuery(usageQuery(tenant, { from: month.value, to: month.to }));
   const hoursOf = (rows: readonly { hours: number }[]): string =>
@@ -32,7 +42,7 @@ export function TenantClusters({ tenant, isSuspended }: { tenant: string; isSusp
     <>
       <Section title="Clusters">
         <ListTable
-          query={useTenantClusters(tenant)}
+          query={clusters}
           empty={<Empty title="No clusters yet" />}
           idOf={({ id }) => id}
           cells={{

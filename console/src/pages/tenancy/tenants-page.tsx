@@ -1,10 +1,12 @@
 import { Button, Checkbox, Group } from '@mantine/core';
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';
 import type { Schemas } from '../../api/client';
+import { freezeQuery } from '../../api/freeze';
 import { useMay } from '../../api/permissions';
 import { PLATFORM, tenantsQuery } from '../../api/platform';
+import { useRefreshOn } from '../../live/refresh';
 import { DataTable } from '../../ui/lists/data-table';
 import { SelectorFilter } from '../../ui/lists/label-filter';
 import { Page, Empty } from '../../ui/page';
@@ -20,6 +22,9 @@ export function TenantsPage() {
   const maySeeAccess = useMay(PLATFORM, 'access', 'list-all');
   const [isDeleted, setDeleted] = useState(false);
   const [{ labelSelector }, setUrl] = useUrlState(['labelSelector']);
+  // The frame polls the freeze.
+  const { data: freeze } = useQuery({ ...freezeQuery, enabled: false });
+  useRefreshOn(freeze?.revisions?.clusters, [PLATFORM, 'Tenant', 'list']);
   return (
     <Page
       title="Tenants"

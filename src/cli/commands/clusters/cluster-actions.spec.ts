@@ -157,7 +157,8 @@ test('explain lists replaced machines with the reason and member counts', async 
 });
 
 test('explain names the writes that a rebuild has lost', async () => {
-  const [from, until] = ['2026-06-01T11:00:00.000Z', '2026-06-01T11:30:00.000Z'];
+  const from = '2026-06-01T11:00:00.000Z';
+  const until = '2026-06-01T11:30:00.000Z';
   const lostWrites = { from, until, endedAt: fakeOperation().createdAt };
   server.on('GET tenants/acme/clusters/shop/explain', { body: { ...EXPLAIN, lostWrites } });
   await terminal.run('cluster', 'explain', 'shop');

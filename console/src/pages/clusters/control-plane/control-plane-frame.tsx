@@ -2,7 +2,7 @@
 import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useOutletContext, useParams } from 'react-router';
-import { controlPlaneQuery, type ControlPlane } from '../../../api/control-plane';
+import { controlPlaneQuery, readOnlyPatchesQuery, type ControlPlane } from '../../../api/control-plane';
 import { useOffered } from '../../../api/permissions';
 import { PLATFORM } from '../../../api/platform';
 import { asProblem } from '../../../api/problem';
@@ -12,6 +12,7 @@ import { Notice } from '../../../ui/notice';
 import { Empty, Page } from '../../../ui/page';
 import { Age } from '../../../ui/time';
 import { WaitingRestore } from '../../backups/waiting-restore';
+import { useRefreshOn } from '../../../live/refresh';
 import { BundleButton } from '../../support-bundles/bundle-button';
 import type { ClusterContext } from '../cluster-context';
 import { Lead, Tabs } from '../cluster-heading';
@@ -33,9 +34,22 @@ const TABS = { ...WITHOUT_TIMELINE, timeline: 'Timeline' } as const;
 /** Extends the tenant's context, so that the monitoring and log pages serve both. */
 export const usePlane = (): ControlPlane => useOutletContext<{ plane: ControlPlane }>().plane;
 
+/** Changes whenever something has happened to the cluster. Probes and backups do not change it. */
+const signOf = ({ cluster, operations, machines }: ControlPlane): string =>
+  JSON.stringify([
+    [cluster.generation, cluster.state, cluster.pause, cluster.verdict.status],
+    cluster.conditions.map(({ status, reason }) => [status, reason]),
+    [...operations, ...machines].map(({ id, state }) => [id, state]),
+  ]);
+
 export function ControlPlaneFrame() {
   const { account: tenant = '', cluster = '' } = useParams();
   const { data: plane, error, refetch } = useQuery(controlPlaneQuery({ tenant, cluster }));
+  useRefreshOn(
+    plane && signOf(plane),
+    [tenant, 'Timeline', cluster],
+    readOnlyPatchesQuery({ tenant, cluster }).queryKey,
+  );
   const { isOffered } = useOffered(PLATFORM);
   const status = error === null ? undefined : asProblem(error).status;
   const back = (
