@@ -108,6 +108,28 @@ test.each([
   expect(told).toEqual(expected);
 });
 
+test.each([
+  ['in place', RESTORE.clusterId, 'Warning', /writes from then until .* are lost$/],
+  ['into a new cluster', 'copy', 'Normal', /^the cluster was created from the backup (?!.*lost)/],
+])('only a restore in place reports lost writes: one %s', async (_what, id, type, message) => {
+  const events: unknown[] = [];
+  const tools: StepTools = stepTools({
+    store: {
+      askForBackup: async () => undefined,
+      endRestore: async () => undefined,
+      withEvent: (event) => {
+        events.push(event);
+        return tools.store;
+      },
+    },
+    nodes: { listCordoned: async () => [], listOlder: async () => [] },
+    now: () => NOW,
+  });
+  const rows = clusterRows({ cluster: { id, restore: RESTORE }, machines: [aMachineRow('m')] });
+  await executeStep(tools, endRestore([]), rows, {} as Lease);
+  expect(events).toEqual([{ type, reason: 'Restored', message: expect.stringMatching(message) }]);
+});
+
 test("a restore of a claimed cluster deletes stale Nodes with either of its names, but not a user's own", async () => {
   const stale = ['c-3fa85f6457-cp-0123456789ab', 'shop-workers-0123456789ab'];
   const deleted: string[] = [];
