@@ -82,6 +82,22 @@ test('removing a pool and scaling it to zero name its protected worker', async (
   expect(await named.count()).toBe(0);
 });
 
+test("the Machines tab refuses to replace a protected worker, and shows a request's later refusal", async () => {
+  const { items } = (await read('shop/machines')) as { items: { name: string; role: string }[] };
+  const { name } = items.find(({ role }) => role === 'worker')!;
+  const post = (verb: string): Promise<unknown> =>
+    installation.api(`/tenants/demo/clusters/shop/machines/${name}:${verb}`, {
+      method: 'POST',
+      body: JSON.stringify({ reason: 'it has the only copy' }),
+    });
+  await post('keep');
+  const page = await open('shop/machines');
+  await page.getByRole('button', { name: `Actions for ${name}` }).click();
+  await page.getByRole('menuitem', { name: /^Replace now.*unprotect it first/ }).waitFor();
+  await post('remediate');
+  await page.getByText(/cannot be replaced: .*unprotect it\.$/).waitFor();
+});
+
 test('the Config tab asks before it wipes a pool, and then consents', async () => {
   const page = await open('shop/config');
   await typeTemplate(page, (text) => text.replace(/---\nkind: Workers[^]*/, ''));

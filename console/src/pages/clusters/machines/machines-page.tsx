@@ -19,11 +19,13 @@ import { MachineMenu } from './machine-menu';
 import { toneOfMachine } from './machine-tone';
 import { AddPool, PoolActions } from './pool-actions';
 import { poolRows } from './pool-rows';
+import { RefusedReplacement } from './refused-replacement';
 
 export function MachinesPage() {
   return (
     <>
       <TenantAdvice tab="machines" />
+      <RefusedReplacement />
       <Known of={useQuery(machinesQuery(useCluster()))}>
         {({ items, nextPageToken }) => (
           <>
