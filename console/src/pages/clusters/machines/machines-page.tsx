@@ -49,7 +49,7 @@ function MachineSets({ machines }: { machines: readonly ClusterMachine[] }) {
   return (
     <>
       <MachineSet
-        name={members[0]?.set ?? 'Control plane'}
+        name="Control plane"
         machines={members}
         note={found.managed ? 'managed' : undefined}
       >
