@@ -19,6 +19,7 @@ import { renamingText } from '../../../../src/domain/shared/access-labels';
 import { NAME_RULE } from '../../../../src/domain/shared/display-labels';
 
 type Created = Schemas['CreatedInvitation'];
+type Entered = Pick<Created, 'name' | 'role' | 'method'> & { clusters: string; accessTtlSeconds: string };
 const PATH = '/api/v1/tenants/{tenant}/invitations';
 
 /** An operator's invitations for a tenant that has no admin. */
@@ -64,9 +65,7 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
   const hasIssuer = issuers.data?.[0] !== undefined;
   return (
     <>
-      <ConfirmButton<
-        Pick<Created, 'name' | 'role' | 'method'> & { clusters: string; accessTtlSeconds: string }
-      >
+      <ConfirmButton<Entered>
         look={isFirstAdmin ? 'section' : 'primary'}
         text={isFirstAdmin ? 'Invite the first admin' : 'Invite'}
         refused={useRefusals(tenant)('invitation', 'create')}

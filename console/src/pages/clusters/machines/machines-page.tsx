@@ -48,11 +48,7 @@ function MachineSets({ machines }: { machines: readonly ClusterMachine[] }) {
   const pools = poolRows(found.pools, machines);
   return (
     <>
-      <MachineSet
-        name="Control plane"
-        machines={members}
-        note={found.managed ? 'managed' : undefined}
-      >
+      <MachineSet name="Control plane" machines={members} note={found.managed ? 'managed' : undefined}>
         <ActionLink look="row" refused={refused} to={`/t/${tenant}/clusters/${cluster}/config`}>
           Resize
         </ActionLink>
