@@ -1,6 +1,6 @@
 /** Shows the server's verdict on a cluster, in the same words on every page. */
 import type { ReactNode } from 'react';
-import { attentionLabel } from '../../../src/domain/shared/attention-label';
+import { attentionLabel } from '../../../src/domain/shared/display-labels';
 import type { Schemas } from '../api/client';
 import { isJudged, type Verdict } from '../api/verdict';
 import { displayLabel } from './format';

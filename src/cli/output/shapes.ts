@@ -1,7 +1,6 @@
-import { attentionLabel } from '../../domain/shared/attention-label';
 import { roleText, clustersText } from '../../domain/shared/access-labels';
 import { describeDetail } from '../../domain/shared/audit-labels';
-import { describeRunning, displayLabel } from '../../domain/shared/display-labels';
+import { attentionLabel, describeRunning, displayLabel } from '../../domain/shared/display-labels';
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
 import { bytes, duration, relativeAge } from './relative-age';

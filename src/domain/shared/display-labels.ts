@@ -174,3 +174,11 @@ export const formatViolation = ({
 /** The server's checks and the console's hints share these. */
 export const NAME_RULE = 'lower-case letters, digits and hyphens, and begin and end with a letter or digit';
 export const CONTROL_PLANE_COUNTS = 'Use 1, 3 or 5.';
+
+/** One word for what keeps a cluster from going on, in the lists of the CLI and the console. */
+export function attentionLabel({ cause, halted }: { cause: string | null; halted: boolean }): string {
+  if (halted) {
+    return 'Halted';
+  }
+  return cause === 'Aborted' ? 'Aborted' : 'Blocked';
+}
