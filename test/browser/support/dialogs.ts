@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
+import { internalNames } from './internal-names';
 import { settle } from './pages';
 
 const BUILD = join(__dirname, '../../../dist-console');
@@ -59,6 +60,7 @@ export class DialogTour {
 
   /** Opens each dialog that a button of the page offers. Of like buttons in a table, it presses the first. */
   async openAll(page: Page): Promise<void> {
+    this.errors.push(...(await internalNames(page.locator('body'))).map((text) => `${page.url()}: ${text}`));
     // A button outside a section is in the frame, which several pages share.
     const keys = await page.evaluate<string[]>(`
       [...document.querySelectorAll('${OPENER}')].map((button) => {
@@ -104,7 +106,7 @@ export class DialogTour {
 
   private async check(dialog: Locator, place: string): Promise<void> {
     const alerts = await dialog.locator('[role="alert"], .mantine-InputWrapper-error').allInnerTexts();
-    this.errors.push(...alerts.map((text) => `${place}: ${text}`));
+    this.errors.push(...[...alerts, ...(await internalNames(dialog))].map((text) => `${place}: ${text}`));
     const hidden = [...(await buttonsOutOfView(dialog)), ...(await inputsOutOfView(dialog.page()))];
     this.errors.push(...hidden.map((text) => `${place}: "${text}" is out of view`));
   }

@@ -5,6 +5,7 @@ import type { Page, Request } from 'playwright-core';
 import ts from 'typescript';
 import { until } from '../../e2e/support/installation';
 import { barriers, cutOff } from './browser';
+import { internalNames } from './internal-names';
 
 const RENDER_MS = 60_000;
 /** The frame names the path that it has rendered, without a support session's prefix. Some pages have no frame. */
@@ -108,7 +109,7 @@ const LOOKS = [
 /** Opens a page without a reload, and lists its faults in each look. With SCREENSHOTS=FOLDER, also saves pictures. */
 export async function faultsOf(page: Page, path: string): Promise<string[]> {
   await open(page, path);
-  const found: string[] = [];
+  const found = (await internalNames(page.locator('body'))).map((fault) => `${path}: ${fault}`);
   const folder = process.env['SCREENSHOTS'];
   for (const { name, colorScheme, width, rules } of LOOKS) {
     await page.emulateMedia({ colorScheme });

@@ -34,8 +34,8 @@ export function AddGroup({ tenant }: { tenant: string }) {
           <Known of={ofPeople}>
             {() => (
               <Empty title="No identity provider is configured">
-                A platform operator can add one with the setting OIDC_ISSUERS. Until then, invite colleagues
-                one by one.
+                A platform operator can add one with the setting <code>OIDC_ISSUERS</code>. Until then, invite
+                colleagues one by one.
               </Empty>
             )}
           </Known>

@@ -44,6 +44,26 @@ describe('quorate audit', () => {
     return terminal.run('audit', 'verify', '--file', file, '--offline');
   };
 
+  test('-o wide adds the name of a grant and its details, and the default table has neither', async () => {
+    const id = '019b0000-0000-7000-8000-00000000000a';
+    const row = {
+      seq: 1,
+      at: '2026-06-01T12:00:00Z',
+      actor: 'token:ann',
+      action: 'role-binding.create',
+      object: `role-binding/${id}`,
+      outcome: 'allowed',
+      requestId: 'req-grant',
+      detail: { role: 'admin' },
+      names: { [id]: 'corp:sre' },
+    };
+    server.on('GET tenants/acme/audit', { body: { items: [row], nextPageToken: '' } });
+    await terminal.run('audit', 'list');
+    expect(terminal.stdout).toMatch(/OUTCOME\n.* allowed\n$/);
+    await terminal.run('audit', 'list', '-o', 'wide');
+    expect(terminal.stdout).toMatch(/allowed +corp:sre +Role: admin\n$/);
+  });
+
   test('streams an export that can be verified on its own', async () => {
     server.on('GET tenants/acme/audit:export', { body: whole });
     expect(await terminal.run('audit', 'export')).toBe(0);
