@@ -4,13 +4,12 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { api, unwrap, type Schemas } from '../api/client';
 import { PRIVATE_CA } from '../manual/topics';
+import { Known } from '../ui/known';
 import { Command } from '../ui/copy';
-import { Loading } from '../ui/page';
-import { ProblemNotice } from '../ui/problem-notice';
 
 export function GetTheCli({ children }: { children: ReactNode }) {
   const [isOpen, setOpen] = useState(false);
-  const { data, error } = useQuery({
+  const query = useQuery({
     queryKey: ['client-setup'],
     queryFn: () => unwrap(api.GET('/api/v1/client-setup')),
     enabled: isOpen,
@@ -21,8 +20,7 @@ export function GetTheCli({ children }: { children: ReactNode }) {
         {children}
       </Anchor>
       <Modal opened={isOpen} onClose={() => setOpen(false)} title="Get the CLI" size="xl">
-        {error !== null && <ProblemNotice error={error} />}
-        {error === null && (data === undefined ? <Loading /> : <Steps setup={data} />)}
+        <Known of={query}>{(setup) => <Steps setup={setup} />}</Known>
       </Modal>
     </>
   );

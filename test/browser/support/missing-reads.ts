@@ -88,6 +88,17 @@ async function delayReads(page: Page, url: string): Promise<Map<string, string>>
   return claimed;
 }
 
+const namesFailure = (page: Page): Promise<boolean> =>
+  page
+    .getByRole('alert')
+    .filter({ hasText: TITLE })
+    .first()
+    .waitFor()
+    .then(
+      () => true,
+      () => false,
+    );
+
 /**
  * A claim is a guess if the page does not make it when it has all its data. So give the page data that is neither empty
  * nor healthy wherever that is cheap.
@@ -97,13 +108,14 @@ export async function guessesOf(page: Page, url: string): Promise<string[]> {
   const claimed = [...(await delayReads(page, url))];
   const unnamed: string[] = [];
   for (const broken of before.reads) {
-    let hasFailed = false;
+    let failures = 0;
     await loadWhole(page, url, (read, route) => {
-      hasFailed ||= read === broken;
+      failures += Number(read === broken);
       return read === broken ? route.fulfill(FAILURE) : route.fallback();
     });
-    const isNamed = (await page.getByRole('alert').filter({ hasText: TITLE }).count()) > 0;
-    unnamed.push(...(isNamed || !(hasFailed as boolean) ? [] : [`says nothing of the failure of ${broken}`]));
+    if (failures > 0 && !(await namesFailure(page))) {
+      unnamed.push(`says nothing of the failure of ${broken}`);
+    }
     claimed.push(...(await claimsOf(page)).map((claim): [string, string] => [claim, `without ${broken}`]));
   }
   // The installation goes on working meanwhile.

@@ -5,11 +5,10 @@ import { rowsSoFar } from '../../api/paging';
 import { labelOf, warningsOf } from '../../../../src/domain/shared/access-labels';
 import { revokeAccess, type AccessScope } from '../../api/access';
 import type { Schemas } from '../../api/client';
+import { ReadState } from '../../ui/known';
 import { ConfirmDialog } from '../../ui/forms/confirm-dialog';
 import { PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
-import { Loading } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { LastTime } from '../../ui/time';
 import { KIND_NAMES } from './kinds';
 import { RemainingList } from './revocation-notices';
@@ -27,7 +26,7 @@ interface RemovePersonProps {
 export function RemovePerson({ tenant, person, close, onRevoked }: RemovePersonProps) {
   const [kept, setKept] = useState<readonly Entry[]>([]);
   const keep = kept.map(({ key }) => key);
-  const { data, error, isFetching } = useQuery({
+  const { data, error, refetch, isFetching } = useQuery({
     queryKey: ['revocation', tenant, person, keep],
     queryFn: () => revokeAccess(tenant, { person, keep }, 'true'),
     placeholderData: keepPreviousData,
@@ -57,8 +56,7 @@ export function RemovePerson({ tenant, person, close, onRevoked }: RemovePersonP
         revokeAccess(tenant, { person: data?.person ?? person, keep, previewed }, 'false').then(onRevoked)
       }
     >
-      {error !== null && <ProblemNotice error={error} />}
-      {data === undefined && error === null && <Loading />}
+      <ReadState of={{ data, error, refetch }} />
       {data?.tenants.map((one) => (
         <TenantPreview key={one.tenant} preview={one} keep={keep} toggle={toggle} />
       ))}

@@ -4,10 +4,10 @@ import { useQuery } from '@tanstack/react-query';
 import { bucketQuery } from '../../api/backups';
 import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
+import { ReadState } from '../../ui/known';
 import { Facts } from '../../ui/facts';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Section } from '../../ui/page';
 import { Age } from '../../ui/time';
 import list from '../../ui/lists/list.module.css';
 
@@ -42,9 +42,8 @@ export function OwnBucket({ tenant }: { tenant: string }) {
         </Group>
       }
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
+      {mayNotSee === undefined && <ReadState of={{ data, error, refetch }} rows={1} />}
       {mayNotSee !== undefined && <p className={`${list.line} q-dim`}>{mayNotSee}</p>}
-      {data === undefined && mayNotSee === undefined && error === null && <Loading rows={1} />}
       {data?.bucket === null && (
         <p className={`${list.line} q-dim`}>
           Not configured. All backups use platform storage. Control planes on your own machines can back up to

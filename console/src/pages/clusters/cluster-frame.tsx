@@ -4,9 +4,9 @@ import { Link, Outlet, useParams } from 'react-router';
 import { clusterQuery, type ClusterRef } from '../../api/cluster';
 import { type Needs, useOffered } from '../../api/permissions';
 import { asProblem } from '../../api/problem';
+import { ReadState } from '../../ui/known';
 import { Notice } from '../../ui/notice';
-import { Empty, Loading, Page } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Page } from '../../ui/page';
 import { Age } from '../../ui/time';
 import { WaitingRestore } from '../backups/waiting-restore';
 import { CheckButton } from '../checks/cluster-check';
@@ -60,7 +60,7 @@ export function ClusterFrame() {
         )
       }
     >
-      {error !== null && <ProblemNotice error={error} retry={refetch} />}
+      <ReadState of={{ data: found, error, refetch }} rows={8} />
       {found?.pause && context && (
         <Notice tone="warn" action={<ResumeButton context={context} />}>
           <strong>Reconciliation is paused</strong>
@@ -81,7 +81,6 @@ export function ClusterFrame() {
           <Outlet context={context} />
         </>
       )}
-      {found === undefined && error === null && <Loading rows={8} />}
     </Page>
   );
 }

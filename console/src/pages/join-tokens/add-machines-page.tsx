@@ -7,6 +7,7 @@ import { optionsQuery } from '../../api/templates';
 import { ownMachinesQuery } from '../../api/tenant';
 import { Command } from '../../ui/copy';
 import { useRequestForm } from '../../ui/forms/use-request-form';
+import { Known } from '../../ui/known';
 import { Listing } from '../../ui/lists/listing';
 import { Notice } from '../../ui/notice';
 import { Empty, Page, Section } from '../../ui/page';
@@ -24,17 +25,22 @@ const LIFETIMES = [
 
 export function AddMachinesPage() {
   const { tenant = '' } = useParams();
-  const { data: options } = useQuery(optionsQuery);
+  const options = useQuery(optionsQuery);
   const available = useInfiniteQuery(ownMachinesQuery(tenant, { free: 'true' }));
-  if (options?.machineJoining === false) {
+  if (options.data?.machineJoining !== true) {
     return (
       <Page title="Add machines" back={<Link to={`/t/${tenant}/machines`}>Machines</Link>}>
-        <Empty
-          title="Joining machines is turned off"
-          action={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}
-        >
-          Add workers to a cluster from a machine class, or ask your platform operator to enable SideroLink.
-        </Empty>
+        <Known of={options}>
+          {() => (
+            <Empty
+              title="Joining machines is turned off"
+              action={<Link to={`/t/${tenant}/clusters`}>Clusters</Link>}
+            >
+              Add workers to a cluster from a machine class, or ask your platform operator to enable
+              SideroLink.
+            </Empty>
+          )}
+        </Known>
       </Page>
     );
   }

@@ -1,3 +1,4 @@
+import { ReadState } from '../../ui/known';
 import list from '../../ui/lists/list.module.css';
 import classes from './monitoring.module.css';
 import { SegmentedControl } from '@mantine/core';
@@ -5,8 +6,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import { type ClusterMetrics, metricsQuery, type MetricsRange } from '../../api/monitoring';
 import { Notice } from '../../ui/notice';
-import { Empty, Loading, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Empty, Section } from '../../ui/page';
 import { Glyph, Tag } from '../../ui/state';
 import { Age, formatDuration, TimedText } from '../../ui/time';
 import { useUrlState } from '../../ui/use-url-state';
@@ -27,16 +27,16 @@ export function MonitoringPage() {
     error,
     refetch,
   } = useQuery({ ...metricsQuery(context, range), select: (all) => since(context.found.createdAt, all) });
-  const problem = error !== null && <ProblemNotice error={error} retry={refetch} />;
+  const readState = <ReadState of={{ data: metrics, error, refetch }} rows={8} />;
   if (metrics === undefined) {
-    return problem || <Loading rows={8} />;
+    return readState;
   }
   if (metrics.availability.ratio === null) {
     return <Empty title="No metrics yet">Collection begins when the control plane is ready.</Empty>;
   }
   return (
     <>
-      {problem}
+      {readState}
       {metrics.verdict.status !== 'available' && (
         <Notice tone={toneOfVerdict(metrics.verdict)}>{metrics.verdict.message}</Notice>
       )}

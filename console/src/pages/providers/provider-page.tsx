@@ -5,12 +5,12 @@ import { api, unwrap, type Schemas } from '../../api/client';
 import { useAction } from '../../api/mutation';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, providerQuery } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { Command } from '../../ui/copy';
 import { Facts } from '../../ui/facts';
 import { ActionButton } from '../../ui/forms/action-button';
 import { ShownOnce } from '../../ui/forms/shown-once';
-import { Loading, Page, Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
+import { Page, Section } from '../../ui/page';
 import { ProviderHealth } from '../../ui/state';
 import { Moment } from '../../ui/time';
 import { TYPES_WITH_CHOICE } from '../../../../src/domain/shared/isolation-choice';
@@ -29,7 +29,7 @@ type Provider = Schemas['ProviderDetails'];
 export function ProviderPage() {
   const { provider: name = '' } = useParams();
   const refused = useRefusals(PLATFORM);
-  const { data, error } = useQuery(providerQuery(name));
+  const { data, error, refetch } = useQuery(providerQuery(name));
   return (
     <Page
       title={name}
@@ -37,9 +37,8 @@ export function ProviderPage() {
       lead={data && <ProviderHealth health={data.state} />}
       actions={data && <PlacementButtons provider={data} />}
     >
-      {error !== null && <ProblemNotice error={error} />}
-      {error === null && data === undefined && <Loading />}
-      {error === null && data !== undefined && (
+      <ReadState of={{ data, error, refetch }} />
+      {data !== undefined && (
         <>
           <LossNotice provider={data} />
           <DrainNotice provider={data} />

@@ -5,22 +5,22 @@ import { useState } from 'react';
 import { api, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM, policyQuery } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { Facts } from '../../ui/facts';
 import { ActionButton } from '../../ui/forms/action-button';
 import { ConfirmDialog } from '../../ui/forms/confirm-dialog';
 import { CountInput } from '../../ui/forms/fields';
 import { Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { useVersions, VersionSelect } from './version-select';
 
 type Policy = Schemas['VersionPolicy'];
 
 export function VersionPolicy() {
-  const { data: policy, error } = useQuery(policyQuery);
+  const { data: policy, error, refetch } = useQuery(policyQuery);
   const refused = useRefusals(PLATFORM)('version-policy', 'write');
   const [isConfirming, setConfirming] = useState(false);
   if (policy === undefined) {
-    return error && <ProblemNotice error={error} />;
+    return <ReadState of={{ data: policy, error, refetch }} />;
   }
   const rules = policy.effective;
   return (

@@ -3,12 +3,12 @@ import { Link } from 'react-router';
 import { unwrap, api } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
 import { PLATFORM } from '../../api/platform';
+import { ReadState } from '../../ui/known';
 import { Command } from '../../ui/copy';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { PlainTable } from '../../ui/lists/plain-table';
 import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
-import { ProblemNotice } from '../../ui/problem-notice';
 import { Age } from '../../ui/time';
 
 const breakersQuery = (provider: string | undefined) =>
@@ -29,7 +29,7 @@ export function BreakersSection({ provider }: { provider?: string }) {
   const { data, error, refetch } = useQuery(breakersQuery(provider));
   const refused = useRefusals(PLATFORM);
   if (data === undefined || data.breakers.length === 0) {
-    return error === null ? null : <ProblemNotice error={error} retry={refetch} />;
+    return <ReadState of={{ data, error, refetch }} rows={1} />;
   }
   return (
     <Section

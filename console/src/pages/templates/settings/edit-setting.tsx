@@ -4,11 +4,12 @@ import { type ComponentType, useState } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { useRefusals } from '../../../api/permissions';
 import { templateQuery, type Draft, syncTemplate } from '../../../api/templates';
+import { ReadState } from '../../../ui/known';
 import { ActionButton, type ButtonChoices } from '../../../ui/forms/action-button';
 import { ConfirmDialog } from '../../../ui/forms/confirm-dialog';
 import { Notice } from '../../../ui/notice';
 import { Loading } from '../../../ui/page';
-import { HidesTemplate, ProblemNotice } from '../../../ui/problem-notice';
+import { HidesTemplate } from '../../../ui/problem-notice';
 import { useCluster } from '../../clusters/cluster-context';
 import { BriefOutcome } from '../effects';
 import { UndoNotice } from '../undo-notice';
@@ -70,7 +71,7 @@ function SettingDialog({
       await syncTemplate(tenant, draft, preview).finally(() => setSent(false));
     }
   };
-  const unloaded = error === null ? <Loading /> : <ProblemNotice error={error} retry={refetch} />;
+  const unloaded = <ReadState of={{ data: undefined, error, refetch }} />;
   return (
     <ConfirmDialog
       title={title}
