@@ -11,9 +11,9 @@ const FAILURE = {
   json: { title: TITLE, code: 'INTERNAL', status: 500, help: '', retryable: false },
 };
 
-/** A zero, an empty state or a healthy state. */
+/** A zero that is no age, an empty state or a healthy state. */
 const CLAIM =
-  /(^|[ (])0(\/| [a-z]|\)|$)|^(No|None|Nothing|Never|Not)\b|\b(Available|Healthy|Ready|Current)\b/;
+  /(^|[ (])0(\/| (?!s\b)[a-z]|\)|$)|^(No|None|Nothing|Never|Not)\b|\b(Available|Healthy|Ready|Current)\b/;
 
 const isRead = ({ pathname }: URL): boolean =>
   pathname.startsWith('/api/v1/') && !pathname.endsWith('/watch');
