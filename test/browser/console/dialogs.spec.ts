@@ -97,6 +97,7 @@ test("no dialog of a tenant's pages shows an error before any input", async () =
   await tour.openAll(page);
   const lifetime = { expiresAt: NOW, allowedActions: ['extend'], refusedActions: [] };
   await pretend(page, '/tenants/demo/clusters/shop', (body) => ({ ...body, ...lifetime }));
+  await page.reload();
   await open(page, SHOP);
   await tour.open(page, () => press(page, 'Extend…'));
   expect(tour.seen.size).toBeGreaterThan(0);
