@@ -155,7 +155,7 @@ export const STEPS = {
       'console',
       'package.json',
       'templates',
-      'src/domain/shared/display-labels.ts',
+      'src/domain/shared',
       'docs/reference/template.schema.json',
     ],
     manual: ['docs', 'README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'],
