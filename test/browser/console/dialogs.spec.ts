@@ -318,6 +318,59 @@ test('a halted config is in the list of clusters, and has its remedies on the Ov
   await retried;
 });
 
+test('each remedy sends its request, and one that breaks clients of a removed API asks first', async () => {
+  const page = await enter();
+  const machine = 'worker-1';
+  const wait = { cause: 'Kept', on: machine, message: 'it waits', actor: 'tenant' };
+  const remedies = [
+    ...['unlock', 'unprotect', 'replace', 'force-delete'].map((kind) => ({ kind, machine, refused: null })),
+    ...['resume-rollout', 'start-window', 'retry'].map((kind) => ({ kind, machine: null, refused: null })),
+  ];
+  const advice = { ...wait, waitsFor: 'Kept', action: 'Act.', command: null, retryable: false, remedies };
+  const dropped = {
+    type: 'KubernetesUpToDate',
+    status: 'False',
+    reason: 'DroppedApisInUse',
+    message: 'clients still use flowschemas',
+  };
+  await page.route('**/watch?*', () => undefined);
+  await pretend(page, '/tenants/demo/clusters/shop', ({ conditions = [], ...body }) => ({
+    ...body,
+    attention: { ...wait, halted: false },
+    conditions: [{ ...(conditions as object[])[0], ...dropped }],
+  }));
+  await pretend(page, '/tenants/demo/clusters/shop/explain', (body) => ({ ...body, advice: [advice] }));
+  await page.route(/\/clusters\/shop\/.*:/, (route) => route.fulfill({ json: { consequences: [] } }));
+  await page.goto(`${installation.quickstart.url}${SHOP}`);
+  const dialog = page.getByRole('dialog');
+  const take = (name: string): Promise<void> =>
+    page.getByRole('group', { name: 'Wait' }).getByRole('button', { name }).click();
+  await tour.open(page, () => take('Upgrade anyway…'));
+  for (const [name, path, inputs] of [
+    ['Unlock', `machines/${machine}:unlock`],
+    ['Unprotect', `machines/${machine}:unkeep`],
+    ['Resume the rollout', 'upgrade:resume'],
+    ['Replace now…', `machines/${machine}:remediate`, ['Reason']],
+    ['Force removal…', `machines/${machine}:force-end`, ['Reason', 'to confirm']],
+    ['Start now…', 'maintenance:start', []],
+    ['Upgrade anyway…', 'upgrade:retry', []],
+  ] as const) {
+    const sent = page.waitForRequest(`**/clusters/shop/${path}`);
+    await take(name);
+    if (inputs !== undefined) {
+      for (const label of inputs) {
+        await dialog.getByLabel(label).fill(machine);
+      }
+      await dialog.locator('[type="submit"]').click();
+    }
+    expect((await sent).method()).toBe('POST');
+    await dialog.waitFor({ state: 'detached' });
+  }
+  await page.getByRole('link', { name: 'Upgrades' }).click();
+  await page.getByRole('region', { name: 'Maintenance' }).waitFor();
+  await take('Unlock');
+});
+
 test('the Backups page fits, shows IDs and abandoned backups, and restores at the same size, but not for a viewer', async () => {
   await installation.sql(`UPDATE etcd_backups SET abandoned = true, managed = false`);
   const [{ id }] = (await call<{ items: [{ id: string }] }>('/tenants/demo/backups')).items;

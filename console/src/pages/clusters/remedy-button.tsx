@@ -4,13 +4,14 @@ import { api, type Schemas } from '../../api/client';
 import { plainRefusal } from '../../api/console-help';
 import { ActionLink, RequestButton } from '../../ui/forms/action-button';
 import { MaintenanceButton } from '../maintenance/maintenance-button';
+import { RetryButton } from '../upgrades/retry-button';
 import { useCluster } from './cluster-context';
 import { ForceEnd } from './machines/force-end';
 import { MachineButton, type Act } from './machines/machine-menu';
 
 export type Remedy = Schemas['Advice']['remedies'][number];
 
-const UPGRADE = '/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade';
+const RESUME = '/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade:resume';
 
 export function RemedyButton({ kind, machine, refused: reason }: Remedy): ReactElement | null {
   const { tenant, cluster } = useCluster();
@@ -21,15 +22,6 @@ export function RemedyButton({ kind, machine, refused: reason }: Remedy): ReactE
       {text}
     </ActionLink>
   );
-  const request = (verb: 'retry' | 'resume', text: string): ReactElement => (
-    <RequestButton
-      look="section"
-      refused={refused}
-      act={() => api.POST(`${UPGRADE}:${verb}`, { params: { path: { tenant, cluster } } })}
-    >
-      {text}
-    </RequestButton>
-  );
   const chooseMachine = link(tab('machines'), 'Choose a machine');
   const onMachine = (action: Act): ReactElement =>
     machine === null ? chooseMachine : <MachineButton {...{ machine, action, refused }} />;
@@ -38,8 +30,16 @@ export function RemedyButton({ kind, machine, refused: reason }: Remedy): ReactE
     'choose-version': link(tab('upgrades'), 'Choose a version'),
     restore: link(tab('backups'), 'Choose a backup'),
     'read-kernel-log': link(`/t/${tenant}/machines/${machine ?? ''}`, 'Read the kernel log'),
-    retry: request('retry', 'Try again'),
-    'resume-rollout': request('resume', 'Resume the rollout'),
+    retry: <RetryButton look="section" refused={refused} />,
+    'resume-rollout': (
+      <RequestButton
+        look="section"
+        refused={refused}
+        act={() => api.POST(RESUME, { params: { path: { tenant, cluster } } })}
+      >
+        Resume the rollout
+      </RequestButton>
+    ),
     'start-window': <MaintenanceButton action="start" look="section" refused={refused} />,
     'force-delete':
       machine === null ? chooseMachine : <ForceEnd {...{ tenant, cluster, machine, refused }} />,

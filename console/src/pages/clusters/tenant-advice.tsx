@@ -15,19 +15,22 @@ type Kind = Remedy['kind'];
 interface Tab {
   readonly shows: (advice: Advice, cluster: Schemas['Cluster']) => boolean;
   /** The remedies for which the tab has its own controls. */
-  readonly has: readonly Kind[];
+  readonly has: (remedy: Remedy) => boolean;
 }
 
 const offers = ({ remedies }: Advice, kind: Kind): boolean => remedies.some((one) => one.kind === kind);
 
 const TABS = {
   // In an incident, the verdict says what to do about the machines.
-  overview: { shows: (advice, { verdict }) => advice.retryable || !isIncident(verdict), has: [] },
-  machines: { shows: (advice, { name }) => advice.on !== name || offers(advice, 'unlock'), has: [] },
-  config: { shows: (advice) => offers(advice, 'edit-template'), has: ['edit-template'] },
+  overview: { shows: (advice, { verdict }) => advice.retryable || !isIncident(verdict), has: () => false },
+  machines: {
+    shows: (advice, { name }) => advice.on !== name || offers(advice, 'unlock'),
+    has: ({ kind, machine }) => kind === 'unlock' && machine === null,
+  },
+  config: { shows: (advice) => offers(advice, 'edit-template'), has: ({ kind }) => kind === 'edit-template' },
   upgrades: {
-    shows: (advice) => advice.retryable || offers(advice, 'start-window'),
-    has: ['choose-version', 'retry'],
+    shows: (advice) => advice.retryable || offers(advice, 'start-window') || offers(advice, 'unlock'),
+    has: ({ kind }) => kind === 'choose-version' || kind === 'retry',
   },
 } satisfies Record<string, Tab>;
 
@@ -43,7 +46,7 @@ function AdviceList({ tab: { shows, has } }: { tab: Tab }) {
   const notice = (advice: Advice) => (
     <AdviceNotice key={`${advice.on} ${advice.waitsFor}`} advice={advice} reader="tenant">
       {advice.remedies
-        .filter(({ kind }) => !has.includes(kind))
+        .filter((remedy) => !has(remedy))
         .map((remedy) => (
           <RemedyButton key={remedy.kind} {...remedy} />
         ))}

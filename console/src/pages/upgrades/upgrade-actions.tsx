@@ -2,6 +2,7 @@ import { api } from '../../api/client';
 import { ActionButton, refusalOf, RequestButton } from '../../ui/forms/action-button';
 import { ConfirmDialog } from '../../ui/forms/confirm-dialog';
 import { useCluster } from '../clusters/cluster-context';
+import { RetryButton } from './retry-button';
 import classes from '../../ui/page.module.css';
 
 const PATH = '/api/v1/tenants/{tenant}/clusters/{cluster}/upgrade';
@@ -55,11 +56,7 @@ export function UpgradeActions({ isPaused, isRunning, ask }: ActionsProps) {
   const isWithdrawn = found.refusedActions.some(({ code }) => code === 'TALOS_WITHDRAWN');
   return (
     <div className={classes.actions}>
-      {mayRetry && (
-        <RequestButton refused={undefined} act={() => api.POST(`${PATH}:retry`, { params })}>
-          Try again
-        </RequestButton>
-      )}
+      {mayRetry && <RetryButton refused={undefined} />}
       {(isRunning || !(mayRetry || isWithdrawn)) && (
         <>
           {isPaused ? (
