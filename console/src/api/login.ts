@@ -54,7 +54,7 @@ export function takeInvitation(): string | undefined {
   if (code === undefined) {
     return returningLogin()?.invitation;
   }
-  history.replaceState(null, '', location.pathname + location.search);
+  history.replaceState(history.state, '', location.pathname + location.search);
   return code;
 }
 
@@ -66,7 +66,7 @@ export function finishLogin(): FinishedLogin | undefined {
     return undefined;
   }
   sessionStorage.removeItem(KEY);
-  history.replaceState(null, '', begun.path);
+  history.replaceState(history.state, '', begun.path);
   const code = back.get('code');
   if (code === null) {
     throw new ApiProblem({

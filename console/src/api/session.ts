@@ -66,7 +66,8 @@ function takeSignInCode(): Proof | undefined {
   if (code === undefined) {
     return undefined;
   }
-  history.replaceState(null, '', location.pathname + location.search);
+  // Without its state in the first entry, the router cannot ask before Back discards input.
+  history.replaceState(history.state, '', location.pathname + location.search);
   return { code };
 }
 

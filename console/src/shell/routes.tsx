@@ -1,12 +1,13 @@
 /** The route table. Pages load lazily, except for the cluster list. */
 import type { ComponentType } from 'react';
-import { Link, Navigate, useParams, type RouteObject } from 'react-router';
+import { Link, Navigate, Outlet, useParams, type RouteObject } from 'react-router';
 import { useRefusals, type Needs } from '../api/permissions';
 import { PLATFORM } from '../api/platform';
 import { ClustersPage } from '../pages/clusters/clusters-page';
 import { loadChunk } from '../ui/load-chunk';
 import { Empty, Loading, Page } from '../ui/page';
 import { Frame } from './frame';
+import { LeaveGuard } from './leave-guard';
 import { platformDestinations } from './navigation';
 import { RouteError } from './route-error';
 import { usePrincipal } from './session-gate';
@@ -324,6 +325,12 @@ const ofPlatform: RouteObject[] = [
 
 export const routes: RouteObject[] = [
   {
+    element: (
+      <>
+        <Outlet />
+        <LeaveGuard />
+      </>
+    ),
     errorElement: <RouteError />,
     hydrateFallbackElement: <Loading />,
     children: [

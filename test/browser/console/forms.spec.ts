@@ -15,6 +15,9 @@ async function open(path: string): Promise<Page> {
   return page;
 }
 
+const focused = (page: Page, label: string): Promise<void> =>
+  page.getByLabel(label).and(page.locator(':focus')).waitFor();
+
 async function typeTemplate(page: Page, change: (text: string) => string): Promise<void> {
   const editor = page.getByRole('textbox', { name: 'Template for shop' });
   await editor.press('Control+a');
@@ -117,12 +120,15 @@ test('the Machines tab shows a pool of zero workers, and offers to add another',
   await installation.api('/tenants/demo/clusters/lab:add-pool', { method: 'POST', body });
   await page.getByRole('region', { name: 'spare' }).getByRole('button', { name: 'Scale…' }).waitFor();
   await page.getByRole('button', { name: 'Add workers…' }).waitFor();
+  await page.getByRole('button', { name: 'Scale…' }).press('Enter');
+  await focused(page, 'Minimum');
 });
 
 test('Settings turns automatic patches on, and Quota shows the limits', async () => {
   const page = await open('shop/settings');
   await page.getByRole('button', { name: 'Edit automatic patches' }).click();
-  await page.getByRole('checkbox', { name: 'Patch Talos automatically' }).check();
+  await focused(page, 'Patch Talos automatically');
+  await page.keyboard.press('Space');
   await page.getByRole('button', { name: 'Apply' }).click();
   await page.getByText('On for Talos 1.13.').waitFor();
   await page.getByRole('link', { name: 'Quota' }).click();
@@ -147,6 +153,68 @@ test("the only admin's token is revoked only with the tenant's name", async () =
     .click();
   await page.getByRole('button', { name: 'Revoke', exact: true }).click();
   await page.getByText(/would leave demo without an admin/).waitFor();
-  await page.getByLabel('Type demo to confirm').waitFor();
+  await focused(page, 'Type demo to confirm');
   expect(await page.getByRole('button', { name: 'Revoke anyway' }).isDisabled()).toBe(true);
+});
+
+test("the browser's Back button asks before it discards a dialog's input or a new secret", async () => {
+  const page = await enter();
+  const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+  const name = page.getByRole('textbox', { name: 'Name' });
+  await page.getByRole('link', { name: 'Access', exact: true }).click();
+  await press('New token');
+  await name.fill('typed');
+  await page.evaluate('history.back()');
+  await page.getByRole('button', { name: 'Keep editing' }).press('Escape');
+  await page.getByRole('dialog', { name: 'Discard your changes?' }).waitFor({ state: 'detached' });
+  expect(await name.inputValue()).toBe('typed');
+  await name.press('Enter');
+  await page.getByText('Copy it now.').waitFor();
+  await page.evaluate('history.back()');
+  await page.getByText('The secret or link will not be shown again.').waitFor();
+  await press('Discard and leave');
+  await page.waitForURL('**/t/demo');
+});
+
+test('editing a webhook keeps what somebody else has changed in its other fields', async () => {
+  const send = (method: string, path: string, body?: object): Promise<{ body: unknown }> =>
+    installation.api(`/tenants/demo/webhooks${path}`, { method, body: JSON.stringify(body) });
+  await send('POST', '', { name: 'pager', url: 'http://127.0.0.1:9/old', enabled: false });
+  const page = await enter();
+  await page.getByRole('link', { name: 'Notifications' }).click();
+  await page.getByRole('button', { name: 'Edit…' }).click();
+  await page.getByRole('checkbox', { name: 'Enabled' }).waitFor();
+  await send('PUT', '/pager', { events: ['cluster.down'] });
+  await page.getByRole('textbox', { name: 'URL' }).fill('http://127.0.0.1:9/new');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  expect((await send('GET', '')).body).toMatchObject({
+    items: [{ url: 'http://127.0.0.1:9/new', events: ['cluster.down'], enabled: false }],
+  });
+});
+
+// It comes last, because it leaves the tenant suspended.
+test("an operator deletes a suspended tenant's protected cluster only after choosing to", async () => {
+  const { operatorToken, url } = installation.quickstart;
+  await installation.api('/tenants/demo/clusters/lab:protect', { method: 'POST' });
+  const body = JSON.stringify({ reason: 'unpaid' });
+  await installation.api('/tenants/demo:suspend', { method: 'POST', body }, operatorToken);
+  const page = await enter(operatorToken, /status of 409/);
+  const dialog = page.getByRole('dialog');
+  const lab = page.getByRole('region', { name: 'Clusters' }).getByRole('row', { name: /^lab/ });
+  await page.goto(`${url}/platform/tenants/demo`);
+  await lab.getByRole('button', { name: 'Delete…' }).click();
+  await dialog.getByLabel('Delete without a backup').check();
+  await dialog.getByLabel('Reason').fill('unpaid');
+  await dialog.getByLabel('Type lab to confirm').fill('lab');
+  await page.keyboard.press('Enter');
+  await dialog.getByText('CLUSTER_PROTECTED').waitFor();
+  await dialog.getByLabel('Delete it even if it is protected or paused').check();
+  await dialog.getByRole('button', { name: 'Delete cluster' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  await until(
+    'lab is deleted',
+    READY_MS,
+    async () => (await installation.api('/tenants/demo/clusters/lab')).status === 404 || undefined,
+  );
 });

@@ -16,13 +16,13 @@ import { ProblemNotice } from '../../ui/problem-notice';
 import { Age, useMoment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { TenantAdvice } from '../clusters/tenant-advice';
-import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
 import { Missing } from './missing';
 import { useSync, SyncButton } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { ControlPlaneFields } from './template-form';
 import { UndoNotice } from './undo-notice';
+import { useDraftGuard } from './use-draft-guard';
 import { onlyFor, usePreview } from './use-preview';
 import { Workbench } from './workbench';
 
@@ -98,6 +98,7 @@ function Editor({ synced }: { synced: Draft }) {
   const isChanged = !isSame(draft, synced);
   const validation = onlyFor(cluster, usePreview(tenant, draft, isChanged, found.generation));
   const sync = useSync(tenant, draft, () => navigate(`/t/${tenant}/clusters/${cluster}`));
+  useDraftGuard(isChanged, sync);
   return (
     <Workbench
       buttons={
@@ -139,7 +140,6 @@ function Editor({ synced }: { synced: Draft }) {
         violations={validation.violations}
       />
       <Earlier write={write} />
-      <DraftGuard isDirty={isChanged} sync={sync} />
     </Workbench>
   );
 }

@@ -16,7 +16,6 @@ import { useUrlState } from '../../ui/use-url-state';
 import { defaultClassOf } from '../machines/machine-classes';
 import { SupportWarnings } from '../releases/support-ends';
 import { beginFrom } from './backup-field';
-import { DraftGuard } from './draft-guard';
 import { Outcome } from './effects';
 import { Examples } from './examples';
 import { Fold } from '../../ui/fold';
@@ -26,6 +25,7 @@ import { SyncButton, useSync, type Sync } from './sync-button';
 import { TemplateEditor } from './template-editor';
 import { TemplateForm } from './template-form';
 import { writeField, writeValue, readField, addWorkers, minorName } from './template-text';
+import { useDraftGuard } from './use-draft-guard';
 import { syncable, usePreview, type Validation } from './use-preview';
 import { Workbench } from './workbench';
 import { HidesTemplate } from '../../ui/problem-notice';
@@ -197,6 +197,7 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
   const validation = exists ? { ...answered, preview: undefined, violations: [taken(name)] } : answered;
   const { violations } = validation;
   const createSoon = useCreateOnEnter(draft, validation, create);
+  useDraftGuard(isBeyondName(draft, begun), create);
 
   return (
     <Page title="New cluster" back={<Back tenant={tenant} />}>
@@ -245,7 +246,6 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
           <TemplateEditor label="Template" draft={draft} write={write} validation={validation} />
         </Fold>
       </Workbench>
-      <DraftGuard isDirty={isBeyondName(draft, begun)} sync={create} />
     </Page>
   );
 }

@@ -1,8 +1,8 @@
 /** A modal that is open while mounted. */
 import { Button, Group, Modal, type ModalProps } from '@mantine/core';
-import { type ReactNode, useLayoutEffect, useState } from 'react';
+import { type KeyboardEvent, type ReactNode, useLayoutEffect, useState } from 'react';
 import { FailedReads } from '../failed-reads';
-import { UnsavedInputs } from './use-unsaved-input';
+import { UNSAVED, UnsavedInputs } from './use-unsaved-input';
 
 export interface DialogMark {
   /** The build sets it; see vite.config.mts. */
@@ -27,7 +27,7 @@ export function Dialog({ children, onClose, ...props }: Omit<ModalProps, 'opened
       </Modal>
       {isAsking && (
         <DiscardDialog label="Discard" keep={() => setAsking(false)} discard={onClose}>
-          What you have entered has not been saved.
+          {UNSAVED.text}
         </DiscardDialog>
       )}
     </>
@@ -43,14 +43,19 @@ interface DiscardDialogProps extends DialogMark {
 }
 
 export function DiscardDialog({ label, keep, discard, children, ...mark }: DiscardDialogProps) {
+  // Mantine gives Escape to every open modal, so the one below would close or ask too.
+  const ownEscape = {
+    'data-mantine-stop-propagation': true,
+    onKeyDown: ({ key }: KeyboardEvent) => key === 'Escape' && keep(),
+  };
   return (
-    <Dialog {...mark} title="Discard your changes?" onClose={keep}>
+    <Dialog {...mark} title="Discard your changes?" onClose={keep} withCloseButton={false}>
       <p>{children}</p>
       <Group justify="end" gap="xs" mt="md">
-        <Button data-autofocus variant="default" onClick={keep}>
+        <Button {...ownEscape} data-autofocus variant="default" onClick={keep}>
           Keep editing
         </Button>
-        <Button color="red" onClick={discard}>
+        <Button {...ownEscape} color="red" onClick={discard}>
           {label}
         </Button>
       </Group>

@@ -50,11 +50,11 @@ export function PoolSizeFields({
       )}
       {values.isAutoscaled ? (
         <>
-          <CountInput key="min" label="Minimum" {...field('min')} />
+          <CountInput key="min" data-autofocus label="Minimum" {...field('min')} />
           <CountInput key="max" label="Maximum" {...field('max')} />
         </>
       ) : (
-        <CountInput label="Workers" min={fewest} {...field('size')} />
+        <CountInput data-autofocus label="Workers" min={fewest} {...field('size')} />
       )}
     </>
   );
