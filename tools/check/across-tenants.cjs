@@ -142,5 +142,6 @@ module.exports = [
   'modules/tenancy/installation.repository.ts',
   'modules/tenancy/inviter.repository.ts',
   'modules/usage/usage.repository.ts',
+  'modules/watch/settings-change.repository.ts',
   'modules/workload-identity/issuer.repository.ts',
 ];

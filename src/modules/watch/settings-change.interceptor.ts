@@ -13,27 +13,26 @@ import { requestContext } from '../../platform/http/request-context';
 import { routeOf } from '../../platform/http/route';
 import { SettingsChangeRepository } from './settings-change.repository';
 
+/** What operators set up for all tenants, unless the request names one. */
+const SHARED = ['offered-class', 'quota-defaults', 'release', 'size', 'version-policy'] as const;
+
 /** What people set up for a tenant or the installation. Changes of clusters and machines have their own watch events. */
 const SETTINGS: ReadonlySet<AccessKey['resource']> = new Set([
+  ...SHARED,
   'access',
   'backup-bucket',
   'invitation',
   'join-token',
   'machine-join-token',
-  'offered-class',
   'placement',
   'provider',
   'provider-agent',
   'quota',
-  'quota-defaults',
-  'release',
   'role-binding',
-  'size',
   'support-consent',
   'support-session',
   'tenant',
   'token',
-  'version-policy',
   'webhook',
 ] as const);
 
@@ -58,16 +57,21 @@ export class SettingsChangeInterceptor implements NestInterceptor {
     }
     return next.handle().pipe(
       concatMap(async (response: unknown) => {
-        await this.announce(requestContext(request).tenant.id);
+        const { principal, tenant } = requestContext(request);
+        const isOfPlatform = principal.isPlatform && tenant.id === principal.tenantId;
+        await this.announce(tenant.id, isOfPlatform && SHARED.some((one) => one === access.resource));
         return response;
       }),
     );
   }
 
   /** The change has been committed, and its response may hold a secret that is shown once, so a failure is only logged. */
-  private async announce(tenantId: string): Promise<void> {
+  private async announce(tenantId: string, isShared: boolean): Promise<void> {
     try {
       await this.work.run(tenantId, (tx) => this.changes.announce(tx));
+      if (isShared) {
+        await this.changes.announceToTenants();
+      }
     } catch (error) {
       this.logger.warn({ error: String(error) }, 'cannot announce a change of settings');
     }
