@@ -237,6 +237,13 @@ test("the tenants list counts each tenant's clusters by verdict, for those who m
     { total: 2, atRisk: 1, unavailable: 1 },
     { total: 2, atRisk: 0, unavailable: 0 },
   ]);
+  await judge('halved', { status: 'unknown' });
+  await judge('well', { status: 'restoring' });
+  await judge('bare', { status: 'unknown', planned: true });
+  expect(await listFor(staff)).toMatchObject([
+    { unknown: 1, restoring: 1 },
+    { unknown: 0, restoring: 0 },
+  ]);
   expect(await listFor(await api.token('platform', 'platform-auditor'))).toEqual([undefined, undefined]);
   await api.sql.query('UPDATE clusters SET verdict = NULL');
 });

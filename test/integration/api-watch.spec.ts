@@ -100,6 +100,28 @@ describe('watch', () => {
       expect(seen.map((one) => seen.indexOf(one))).toEqual([0, 1, 2, 2]);
     });
 
+    test('an auditor, who may not view the fleet, gets no revision of the clusters', async () => {
+      const { body } = await api.send('GET', 'freeze', {
+        token: await api.token('platform', 'platform-auditor'),
+      });
+      expect(body['revisions']).toEqual({ settings: expect.any(String) });
+    });
+
+    test.each([
+      ['PATCH', 'fleet/quota-defaults', { clusters: 400 }, ['acme', 'globex', 'platform']],
+      ['PATCH', 'tenants/globex/quota', { clusters: 400 }, ['globex']],
+      ['PUT', 'version-policies/tenants/globex', {}, ['globex']],
+      ['POST', 'tenants/platform/webhooks', webhook, ['platform']],
+    ] as const)('%s %s with %j is announced to %j', async (method, path, body, tenants) => {
+      const staff = await api.token('platform', 'platform-admin');
+      await api.sql.query(`DELETE FROM outbox WHERE kind = 'Tenant'`);
+      expect((await api.send(method, path, { token: staff, body })).status).toBeLessThan(300);
+      const { rows } = await api.sql.query(
+        `SELECT t.name FROM outbox o JOIN tenants t ON t.id = o.tenant_id WHERE o.kind = 'Tenant' ORDER BY 1`,
+      );
+      expect(rows).toEqual(tenants.map((name) => ({ name })));
+    });
+
     test('a read, a dry run and a refused request announce nothing', async () => {
       const admin = await api.token('acme', 'admin');
       await api.send('POST', 'tenants/acme/tokens', { token: admin, body: { name: 'ann', role: 'viewer' } });

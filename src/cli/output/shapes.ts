@@ -1,6 +1,11 @@
 import { roleText, clustersText } from '../../domain/shared/access-labels';
 import { describeDetail } from '../../domain/shared/audit-labels';
-import { attentionLabel, describeRunning, displayLabel } from '../../domain/shared/display-labels';
+import {
+  attentionLabel,
+  describeRunning,
+  displayLabel,
+  describeProblems,
+} from '../../domain/shared/display-labels';
 import type * as api from '../api/api-types';
 import type { ListShape, Shape } from './print-result';
 import { bytes, duration, relativeAge } from './relative-age';
@@ -222,12 +227,9 @@ export const providerShape = (now: number): Shape<api.Provider> => ({
   ],
 });
 
-function clusterCountsText({ total, atRisk, unavailable }: NonNullable<api.Tenant['clusters']>): string {
-  const problems = [
-    ...(unavailable > 0 ? [`${unavailable} unavailable`] : []),
-    ...(atRisk > 0 ? [`${atRisk} at risk`] : []),
-  ];
-  return problems.length === 0 ? String(total) : `${total} (${problems.join(', ')})`;
+function clusterCountsText(counts: NonNullable<api.Tenant['clusters']>): string {
+  const problems = describeProblems(counts);
+  return problems === '' ? String(counts.total) : `${counts.total} (${problems})`;
 }
 
 export const tenantShape = (now: number): ListShape<api.Tenant> => ({

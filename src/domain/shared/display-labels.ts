@@ -182,3 +182,14 @@ export function attentionLabel({ cause, halted }: { cause: string | null; halted
   }
   return cause === 'Aborted' ? 'Aborted' : 'Blocked';
 }
+
+const PROBLEMS = [
+  ['unavailable', 'unavailable'],
+  ['unknown', 'unknown'],
+  ['atRisk', 'at risk'],
+  ['restoring', 'restoring'],
+] as const;
+
+/** A tenant's clusters that are not known to be well, worst first: `1 unavailable, 2 at risk`. Empty if there are none. */
+export const describeProblems = (counts: Readonly<Record<(typeof PROBLEMS)[number][0], number>>): string =>
+  PROBLEMS.flatMap(([key, words]) => (counts[key] > 0 ? `${counts[key]} ${words}` : [])).join(', ');

@@ -63,6 +63,8 @@ export interface ClusterCounts {
   readonly atRisk: number;
   /** Planned downtime does not count. */
   readonly unavailable: number;
+  readonly restoring: number;
+  readonly unknown: number;
 }
 
 /** Accesses all tenants, for platform operators and the access check. */
@@ -101,7 +103,9 @@ export class TenantRepository {
     const rows = await this.prisma.$queryRaw<(ClusterCounts & { id: string })[]>`
       SELECT tenant_id AS id, count(*)::int AS total,
              count(*) FILTER (WHERE ${VERDICT_STATUS} = 'at-risk' AND NOT ${IS_PLANNED})::int AS "atRisk",
-             count(*) FILTER (WHERE ${VERDICT_STATUS} = 'unavailable' AND NOT ${IS_PLANNED})::int AS unavailable
+             count(*) FILTER (WHERE ${VERDICT_STATUS} = 'unavailable' AND NOT ${IS_PLANNED})::int AS unavailable,
+             count(*) FILTER (WHERE ${VERDICT_STATUS} = 'restoring' AND NOT ${IS_PLANNED})::int AS restoring,
+             count(*) FILTER (WHERE ${VERDICT_STATUS} = 'unknown' AND NOT ${IS_PLANNED})::int AS unknown
       FROM (SELECT tenant_id, ${currentVerdict()} AS verdict FROM clusters
             WHERE tenant_id = ANY(${tenantIds}::uuid[]) OFFSET 0) clusters GROUP BY 1`;
     return new Map(rows.map(({ id, ...counts }) => [id, counts]));

@@ -15,10 +15,7 @@ export class FreezeController {
 
   @Route(getFreeze)
   async get(@Checked() call: Call<typeof getFreeze>): Promise<ResponseOf<typeof getFreeze>> {
-    return presentFreeze(
-      await this.queries.execute(new ReadFreeze(call.principal.isPlatform)),
-      call.principal,
-    );
+    return presentFreeze(await this.queries.execute(new ReadFreeze(call.principal)), call.principal);
   }
 
   @Route(freezePlatform)

@@ -1,4 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
+import { decideAccess } from '../../domain/access/decide-access';
+import type { Principal } from '../../domain/access/principal';
 import type { DatabaseLoss } from '../../domain/backups/database-loss';
 import type { Hold } from '../../domain/shared/hold';
 import { drillMode } from '../../platform/drill-mode';
@@ -12,8 +14,8 @@ export interface ChangeHolds {
 }
 
 export class ReadFreeze extends Query<ChangeHolds> {
-  /** The revisions tell of other tenants' activity, so only operators may have them. */
-  constructor(readonly withRevisions = false) {
+  /** With a caller, the result has the revisions that this caller may see. */
+  constructor(readonly caller?: Principal) {
     super();
   }
 }
@@ -22,12 +24,25 @@ export class ReadFreeze extends Query<ChangeHolds> {
 export class ReadFreezeHandler implements IQueryHandler<ReadFreeze> {
   constructor(private readonly repository: FreezeRepository) {}
 
-  async execute({ withRevisions }: ReadFreeze): Promise<ChangeHolds> {
+  async execute({ caller }: ReadFreeze): Promise<ChangeHolds> {
     return {
       freeze: await this.repository.current(),
       loss: await this.repository.databaseLoss(),
       isDrill: drillMode.isOn,
-      revisions: withRevisions ? await this.repository.revisions() : undefined,
+      revisions: caller && (await this.revisionsFor(caller)),
+    };
+  }
+
+  /** The revisions tell of other tenants' activity, and an auditor may not see clusters. */
+  private async revisionsFor({ isPlatform, role }: Principal): Promise<Revisions | undefined> {
+    if (!isPlatform) {
+      return undefined;
+    }
+    const access = { resource: 'fleet', verb: 'get' } as const;
+    const maySeeFleet = decideAccess({ role, ownTenant: true, access }) === 'allowed';
+    return {
+      settings: await this.repository.settingsRevision(),
+      ...(maySeeFleet && { clusters: await this.repository.clustersRevision() }),
     };
   }
 }

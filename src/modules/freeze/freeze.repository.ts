@@ -5,12 +5,13 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import { readDatabaseStanding } from '../../database/statements/read-database-standing';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
+import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import { restartNotices } from '../../database/statements/restart-notices';
 
 /** Each value differs after a change, and means nothing else. */
 export interface Revisions {
   readonly settings: string;
-  readonly clusters: string;
+  readonly clusters?: string;
 }
 
 /** The installation's change freeze. All tenants read it; only the platform writes it. */
@@ -26,11 +27,17 @@ export class FreezeRepository {
     return (await readDatabaseStanding(this.prisma)).loss;
   }
 
-  async revisions(): Promise<Revisions | undefined> {
-    const [row] = await this.prisma.$queryRaw<Revisions[]>`
-      SELECT (SELECT (last_value + is_called::int)::text FROM settings_revision_seq) AS settings,
-             (SELECT coalesce(sum(hashtext(concat(id, verdict ->> 'status'))), 0)::text FROM clusters) AS clusters`;
-    return row;
+  async settingsRevision(): Promise<string> {
+    const [row] = await this.prisma.$queryRaw<[{ revision: string }]>`
+      SELECT (last_value + is_called::int)::text AS revision FROM settings_revision_seq`;
+    return row.revision;
+  }
+
+  async clustersRevision(): Promise<string> {
+    const [row] = await this.prisma.$queryRaw<[{ revision: string }]>`
+      SELECT coalesce(sum(hashtext(concat(id, ${VERDICT_STATUS}, ${IS_PLANNED}))), 0)::text AS revision
+      FROM (SELECT id, ${currentVerdict()} AS verdict FROM clusters OFFSET 0) clusters`;
+    return row.revision;
   }
 
   /** Starts a freeze, replacing any existing one. */

@@ -25,7 +25,10 @@ export const FreezeView = z
         settings: z.string().describe('Differs after a setting has changed in any tenant.'),
         clusters: z
           .string()
-          .describe('Differs after a cluster has come or gone, or its verdict has changed.'),
+          .optional()
+          .describe(
+            'Differs after a cluster has come or gone, or its verdict has changed. Not for auditors.',
+          ),
       })
       .optional()
       .describe('Only for platform operators, who have no watch.'),

@@ -19,7 +19,7 @@ export interface ListedTenant extends TenantRow {
   readonly hasAdmin?: boolean;
 }
 
-const NO_CLUSTERS: ClusterCounts = { total: 0, atRisk: 0, unavailable: 0 };
+const NO_CLUSTERS: ClusterCounts = { total: 0, atRisk: 0, unavailable: 0, restoring: 0, unknown: 0 };
 
 export class ListTenants extends Query<Page<ListedTenant>> {
   constructor(

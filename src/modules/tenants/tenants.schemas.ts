@@ -39,7 +39,7 @@ export const TenantView = z
         'Only when an operator reads one tenant: whether it has a valid admin token or an admin role binding.',
       ),
     clusters: z
-      .strictObject({ total: Count, atRisk: Count, unavailable: Count })
+      .strictObject({ total: Count, atRisk: Count, unavailable: Count, restoring: Count, unknown: Count })
       .optional()
       .describe(
         'Only in the list, for operators who may view the fleet. Planned work does not count as a problem.',

@@ -2,6 +2,7 @@ import { Button, Checkbox, Group } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link } from 'react-router';
+import { describeProblems } from '../../../../src/domain/shared/display-labels';
 import type { Schemas } from '../../api/client';
 import { freezeQuery } from '../../api/freeze';
 import { useMay } from '../../api/permissions';
@@ -70,11 +71,11 @@ export function TenantsPage() {
   );
 }
 
-function Health({ atRisk, unavailable }: NonNullable<Schemas['Tenant']['clusters']>) {
-  const risk = atRisk > 0 ? `${atRisk} at risk` : undefined;
-  return unavailable > 0 ? (
-    <State state={`${unavailable} unavailable${risk === undefined ? '' : `, ${risk}`}`} tone="bad" />
+function Health(counts: NonNullable<Schemas['Tenant']['clusters']>) {
+  const problems = describeProblems(counts);
+  return problems === '' ? (
+    <State state="No problems" tone="ok" />
   ) : (
-    <State state={risk ?? 'No problems'} tone={risk === undefined ? 'ok' : 'warn'} />
+    <State state={problems} tone={counts.unavailable > 0 ? 'bad' : 'warn'} />
   );
 }
