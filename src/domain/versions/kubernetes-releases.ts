@@ -1,4 +1,4 @@
-/** Kubernetes patch releases, which only clusters that follow a minor version need. An exact version need not be listed. */
+/** Kubernetes patch releases, for clusters that follow a minor version and for withdrawals. An exact version need not be listed. */
 import { compareVersions, isPrerelease, minorOf, readVersion } from './parse-version';
 
 export interface KubernetesRelease {

@@ -57,7 +57,7 @@ export const putKubernetesRelease = declareRoute({
   tag: 'Releases',
   summary: 'Adds, withdraws or restores a Kubernetes patch release',
   description:
-    'Clusters that follow its minor version are upgraded to the newest release that is not withdrawn. Templates that name an exact version are unaffected.',
+    'Clusters that follow its minor version are upgraded to the newest release that is not withdrawn. A cluster whose template names a withdrawn release keeps it; new clusters and upgrades to it are refused.',
   access: { resource: 'release', verb: 'write' },
   params: z.strictObject({ version: PathName }),
   headers: ADD_ONLY_HEADER,

@@ -411,7 +411,7 @@ test("a drain takes its schedule, a Kubernetes release is restored, and a suspen
   await installation.api('/kubernetes-releases/1.36.19', withdrawal, installation.quickstart.operatorToken);
   await open(page, '/platform/versions');
   await press(page, 'Restore 1.36.19');
-  await page.getByRole('button', { name: 'Hold back 1.36.19…' }).waitFor();
+  await page.getByRole('button', { name: 'Withdraw 1.36.19…' }).waitFor();
 
   const suspension = { by: 'platform:olga', at: NOW, reason: 'unpaid' };
   await pretend(page, '/tenants/demo', (body) => ({ ...body, suspension }));

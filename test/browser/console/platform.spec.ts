@@ -184,6 +184,34 @@ describe('the console', () => {
     await page.getByText('No standby pools').waitFor();
   });
 
+  test('claims no lack of providers for a standby pool while they load', async () => {
+    const page = await enter(installation.quickstart.operatorToken);
+    await page.route('**/tenants/platform/providers?*', () => undefined);
+    await page.goto(`${installation.quickstart.url}/platform/standbys`);
+    await page.getByRole('button', { name: /^New pool.*have not loaded/ }).waitFor();
+  });
+
+  test('offers the other releases as a replacement, newest first, and keeps the focus after a refusal', async () => {
+    const page = await enter(installation.quickstart.operatorToken, /409/);
+    await page.route('**/releases/*:withdraw', async (route) => {
+      await page.locator('[type="submit"]:disabled').waitFor();
+      await route.fulfill({ status: 409 });
+    });
+    await page.getByRole('link', { name: 'Versions' }).click();
+    await page
+      .getByRole('row', { name: /^1\.14\.2/ })
+      .getByRole('button', { name: 'Withdraw…' })
+      .click();
+    const replacement = page.getByLabel('Replacement version');
+    await replacement.selectOption('1.14.1');
+    const offered = await replacement.getByRole('option').allTextContents();
+    expect(offered.filter((one) => /^1\.14\.[02]/.test(one))).toEqual(['1.14.0', '1.14.0-rc.1']);
+    await page.getByLabel('Reason').fill('it eats disks');
+    await page.getByRole('button', { name: 'Withdraw', exact: true }).press('Enter');
+    await page.getByRole('dialog').getByRole('alert').waitFor();
+    await page.locator('[type="submit"]:focus').waitFor();
+  });
+
   test('adds a size, which tenants can then choose, and retires it', async () => {
     const page = await enter(installation.quickstart.operatorToken);
     const offered = async (): Promise<string> => JSON.stringify((await installation.api('/options')).body);

@@ -70,13 +70,17 @@ export function KubernetesReleases() {
               <ConfirmButton
                 key={latest}
                 look="row"
-                text={`Hold back ${latest}…`}
+                text={`Withdraw ${latest}…`}
                 refused={refused}
                 title={`Withdraw Kubernetes ${latest}`}
                 label="Withdraw"
                 needsReason
                 act={({ reason }) => put(latest, { withdrawn: reason })}
               >
+                <p>
+                  Blocks new clusters with this version and upgrades to it. An upgrade that is under way goes
+                  on.
+                </p>
                 {rule}
               </ConfirmButton>
             )}

@@ -6,6 +6,9 @@ import { minorOf } from './support-ends';
 
 type Part = 'talos' | 'kubernetes';
 
+/** A prerelease such as `1.14.0-rc.1` is older than `1.14.0`. */
+const sortKey = (version: string): string => (version.includes('-') ? version : `${version}-z`);
+
 /** The releases that are not withdrawn, newest first. */
 export function useVersions(part: Part): string[] {
   const talos = useQuery({ ...releasesQuery, enabled: part === 'talos' });
@@ -15,7 +18,7 @@ export function useVersions(part: Part): string[] {
   return all
     .filter(({ withdrawn }) => withdrawn === null)
     .map(({ version }) => version)
-    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }));
+    .sort((a, b) => sortKey(b).localeCompare(sortKey(a), 'en', { numeric: true }));
 }
 
 interface VersionSelectProps extends NativeSelectProps {
@@ -24,12 +27,15 @@ interface VersionSelectProps extends NativeSelectProps {
   readonly none: string;
   /** Also offers each minor version, which follows its patch releases. */
   readonly withMinors?: boolean;
+  readonly except?: string;
 }
 
-export function VersionSelect({ part, none, withMinors = false, ...select }: VersionSelectProps) {
+export function VersionSelect({ part, none, withMinors = false, except, ...select }: VersionSelectProps) {
   const versions = useVersions(part).flatMap((version) =>
     withMinors ? [minorOf(version), version] : [version],
   );
-  const choices = [...new Set([...versions, String(select.value)])].filter((value) => value !== '');
+  const choices = [...new Set([...versions, String(select.value)])].filter(
+    (value) => value !== '' && value !== except,
+  );
   return <NativeSelect {...select} data={[{ value: '', label: none }, ...choices]} />;
 }

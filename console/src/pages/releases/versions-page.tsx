@@ -161,6 +161,7 @@ function Offer({ release: { version, withdrawn } }: { release: Release }) {
             part="talos"
             none="Select a version"
             label="Replacement version"
+            except={version}
             {...field('use')}
           />
         </>

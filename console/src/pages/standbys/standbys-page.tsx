@@ -84,9 +84,11 @@ export function StandbysPage() {
 }
 
 function EditPool({ pool }: { pool?: Pool }) {
-  const sizes = rowsSoFar(useQuery(optionsQuery).data?.sizes).map(({ name }) => name);
+  const options = useQuery(optionsQuery);
+  const providerPages = useInfiniteQuery(providersQuery(PLATFORM));
+  const sizes = rowsSoFar(options.data?.sizes).map(({ name }) => name);
   // A pool names its provider by the alias, as a template does.
-  const providers = useAllRows(useInfiniteQuery(providersQuery(PLATFORM))).flatMap(({ name, alias }) =>
+  const providers = useAllRows(providerPages).flatMap(({ name, alias }) =>
     alias === null ? [] : { value: alias, label: `${name} (${alias})` },
   );
   const initial = {
@@ -96,6 +98,10 @@ function EditPool({ pool }: { pool?: Pool }) {
     kubernetesVersion: pool?.kubernetes.chosen ?? '',
     count: pool?.count ?? 2,
   };
+  const lack =
+    options.data === undefined || providerPages.data === undefined || providerPages.hasNextPage
+      ? 'The sizes and providers have not loaded'
+      : 'A pool needs a size and a provider for control planes';
   const save = ({ talosVersion, kubernetesVersion, ...body }: typeof initial) =>
     api.POST('/api/v1/standby-pools:set', {
       params: { header: pool === undefined ? ADD_ONLY : {} },
@@ -111,9 +117,7 @@ function EditPool({ pool }: { pool?: Pool }) {
       text={pool ? 'Edit…' : 'New pool'}
       refused={
         useRefusals(PLATFORM)('standby-pool', 'write') ??
-        (initial.size && initial.provider
-          ? undefined
-          : 'A pool needs a size and a provider for control planes')
+        (initial.size && initial.provider ? undefined : lack)
       }
       title={pool ? `Edit the pool of size ${pool.size}` : 'New standby pool'}
       label="Save"
