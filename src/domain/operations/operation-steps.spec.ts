@@ -144,7 +144,21 @@ describe("with the planner's progress", () => {
     ],
   ])('a machine %s is no success of the %s step', (_, key, cluster) => {
     const work = planCluster(cluster.build()).progress.find(({ name }) => name === STEP[key]);
-    expect(work?.machines).toEqual({ left: 1, total: 1 });
+    expect(work?.machines?.left).toBe(1);
+  });
+
+  test('a worker that a config does not concern is no success of its step', () => {
+    const revert = { hash: 'new', message: 'bad', at: T0, rolledBack: true };
+    const cluster = serving()
+      .set({ id: 'cps', name: 'control-planes', replicas: 1, revert })
+      .set({ id: 'pool', name: 'pool', role: 'worker', sourceKind: 'class', replicas: 1 })
+      .machine('w', 'ready', { setId: 'pool' });
+    const steps = [{ name: STEP.config, state: 'running', message: '' }] as const;
+    const [step] = advanceSteps({ kind: 'update', steps }, planCluster(cluster.build()).progress, {
+      now: T0,
+      isOnHold: false,
+    });
+    expect(step?.count).toEqual({ done: 0, total: 1 });
   });
 
   test('a deletion destroys no machine while it wipes the control plane', () => {

@@ -100,6 +100,7 @@ function rolloutProgress(snapshot: ClusterSnapshot, conditions: Conditions): Wor
     return { ...work, message };
   };
   const { inFlight } = observeRollout(snapshot);
+  const configs = countConfigs(snapshot);
   return [
     runningIf(
       inFlight.some(({ upgrade }) => upgrade?.kind === 'upgrade'),
@@ -107,7 +108,8 @@ function rolloutProgress(snapshot: ClusterSnapshot, conditions: Conditions): Wor
     ),
     runningIf(
       snapshot.machines.some(({ configChange }) => configChange !== undefined),
-      rollout(STEP.config, 'ConfigUpToDate', countConfigs(snapshot), 'up to date'),
+      // Without a total, the step counts only the machines that the change concerns.
+      { ...rollout(STEP.config, 'ConfigUpToDate', configs, 'up to date'), machines: { left: configs.left } },
     ),
     runningIf(
       observeKubernetes(snapshot).inFlight.length > 0,
