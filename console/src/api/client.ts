@@ -3,7 +3,7 @@ import createClient, { type Middleware } from 'openapi-fetch';
 import type { components, paths } from '../generated/api';
 import { SUPPORT_HEADER, supportSession } from './support-context';
 import { noteServerVersion, problemOf, unreachable, type ApiProblem } from './problem';
-import { idempotencyKeyOf, isActing } from './write-attempts';
+import { addIdempotencyKey, isWrite, noteDoubt } from './write-attempts';
 
 export type Schemas = components['schemas'];
 
@@ -26,17 +26,24 @@ const subjectOf = (schemaPath: string): string =>
     .replaceAll(/[{}]|:.*/g, '')
     .replaceAll('-', ' ');
 
-/** Adds what the request was for. Only a refusal proves that a write has not taken effect. */
-function describe(problem: ApiProblem, { method, headers }: Request, schemaPath: string): ApiProblem {
-  if (method === 'GET') {
+/** Adds what a read was for, or whether a write may have taken effect. */
+function describe(problem: ApiProblem, request: Request, schemaPath: string): ApiProblem {
+  if (request.method === 'GET') {
     problem.subject = subjectOf(schemaPath);
-  } else if (isActing() && (problem.status === 0 || problem.status >= 500)) {
-    // The server ignores the key of a request that needs no sign-in.
-    const isGuarded = method !== 'POST' || (headers.has('Idempotency-Key') && csrfToken !== '');
-    problem.doubt = isGuarded ? 'once' : 'unguarded';
   }
+  noteDoubt(problem, request);
   return problem;
 }
+
+/** The connection can also break after the headers. */
+const arrivesWhole = (response: Response): Promise<boolean> =>
+  response
+    .clone()
+    .arrayBuffer()
+    .then(
+      () => true,
+      () => false,
+    );
 
 const conventions: Middleware = {
   async onRequest({ request }) {
@@ -47,13 +54,13 @@ const conventions: Middleware = {
       request.headers.set('X-Quorate-CSRF', csrfToken);
       request.headers.set('X-Quorate-Writer', 'console');
     }
-    const key = request.method === 'POST' ? await idempotencyKeyOf(request) : undefined;
-    if (key !== undefined) {
-      request.headers.set('Idempotency-Key', key);
-    }
+    await addIdempotencyKey(request);
   },
   async onResponse({ request, response, schemaPath }) {
     noteServerVersion(response);
+    if (isWrite(request) && !(await arrivesWhole(response))) {
+      throw describe(unreachable(), request, schemaPath);
+    }
     if (response.ok) {
       return;
     }

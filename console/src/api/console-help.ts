@@ -23,6 +23,9 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   FLEET_UPGRADE_OVER: 'Start a new upgrade for the clusters that are left.',
   FLEET_UPGRADE_REFUSED:
     'Remove the cause, and try again. For an upgrade, the Versions page lists the compatible versions.',
+  IDEMPOTENCY_IN_PROGRESS: 'Wait a moment, and try again.',
+  IDEMPOTENCY_RESPONSE_LOST:
+    'Reload the page to see the result. Make the change again only if it is missing.',
   INVITATION_ACCEPTED: 'To remove the access that it gave, revoke the token or remove the member.',
   NOTHING_PLANNED: 'The Upgrades tab shows what is planned.',
   NOTHING_TO_ABORT: 'The Upgrades tab shows the state of the upgrade.',

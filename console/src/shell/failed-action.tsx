@@ -3,12 +3,13 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useState, useEffect } from 'react';
 import { SHOWS_ERROR } from '../api/mutation';
 import { asProblem } from '../api/problem';
+import { giveUp } from '../api/write-attempts';
 import { Dialog } from '../ui/forms/dialog';
 import { ProblemNotice } from '../ui/problem-notice';
 
 export function FailedAction() {
   const mutations = useQueryClient().getMutationCache();
-  const [failed, setFailed] = useState<{ error: unknown; retry: () => void }>();
+  const [failed, setFailed] = useState<{ error: Error; retry: () => void }>();
   useEffect(
     () =>
       mutations.subscribe((event) => {
@@ -23,13 +24,19 @@ export function FailedAction() {
             // Another failure comes back here.
             mutation.execute(mutation.state.variables).catch(() => undefined);
           };
-          setFailed({ error: event.action.error, retry });
+          setFailed({ error: event.action.error as Error, retry });
         }
       }),
     [mutations],
   );
   return failed === undefined ? null : (
-    <Dialog title="The action failed" onClose={() => setFailed(undefined)}>
+    <Dialog
+      title="The action failed"
+      onClose={() => {
+        giveUp(failed.error);
+        setFailed(undefined);
+      }}
+    >
       <ProblemNotice
         error={failed.error}
         retry={asProblem(failed.error).doubt === 'once' ? failed.retry : undefined}

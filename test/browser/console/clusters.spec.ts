@@ -146,9 +146,12 @@ describe('clusters in the console', () => {
     };
     const checks = [{ name: 'dns', status: 'failed', message: 'No answer.', cause: '<b>CoreDNS</b>' }];
     await page.route('**/checks', (route) => route.fulfill({ json: started }));
-    await page.route('**/checks/c1:advance', (route) =>
-      route.fulfill({ json: { ...started, status: 'failed', checks } }),
-    );
+    // Like the server, this answers a repeated idempotency key as it did the first time.
+    const keys = new Set<string | undefined>();
+    await page.route('**/checks/c1:advance', (route) => {
+      keys.add(route.request().headers()['idempotency-key']);
+      return route.fulfill({ json: keys.size < 2 ? started : { ...started, status: 'failed', checks } });
+    });
     await page.route('**/checks/c1', (route) => route.fulfill({ status: 204 }));
     const deleted = page.waitForRequest((request) => request.method() === 'DELETE');
     await page.getByRole('button', { name: 'Run check' }).click();

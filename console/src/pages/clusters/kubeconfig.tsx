@@ -2,6 +2,7 @@ import { Button, Modal, SegmentedControl } from '@mantine/core';
 import { useState } from 'react';
 import { unwrap, api } from '../../api/client';
 import { SHOWS_ERROR, useWrite } from '../../api/mutation';
+import { giveUp } from '../../api/write-attempts';
 import { GetTheCli } from '../../shell/get-the-cli';
 import { Command } from '../../ui/copy';
 import { ActionButton, refusalOf } from '../../ui/forms/action-button';
@@ -42,6 +43,7 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
         opened={isOpen}
         onClose={() => {
           setOpen(false);
+          giveUp(issue.error);
           issue.reset();
         }}
         title={`Kubeconfig for ${cluster}`}

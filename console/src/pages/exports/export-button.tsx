@@ -45,9 +45,12 @@ export function ExportButton(source: Source) {
 function ExportDialog({ tenant, cluster, backup, close }: Source & { readonly close: () => void }) {
   const waiting = useRef<AbortController>(undefined);
   useEffect(() => () => waiting.current?.abort(), []);
+  // A retry exports the same backup, so that it is the same request.
+  const taken = useRef(backup);
   const made = useAction(async () => {
     waiting.current = new AbortController();
-    return exportBackup(tenant, backup ?? (await takeExportBackup(tenant, cluster, waiting.current.signal)));
+    taken.current ??= await takeExportBackup(tenant, cluster, waiting.current.signal);
+    return exportBackup(tenant, taken.current);
   }, SHOWS_ERROR);
   return (
     <Dialog onClose={close} title={`Export ${cluster}`} size="lg">
