@@ -249,6 +249,13 @@ describe('the state of the fleet upgrade', () => {
       isOver: true,
       says: '2 of 2 clusters upgraded',
     },
+    {
+      name: 'counts an acknowledged failure when it ends',
+      given: run([failed, done('b', 0)], { forgiven: 1 }),
+      state: 'Succeeded',
+      isOver: true,
+      says: '1 of 2 clusters upgraded, 1 failed',
+    },
   ])('$name', ({ given, state, isOver, says }) => {
     expect(planRollout(given, NOW)).toMatchObject({ state, isOver, message: says });
   });

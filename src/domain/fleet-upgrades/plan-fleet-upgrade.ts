@@ -116,7 +116,8 @@ export function planFleetUpgrade(run: FleetUpgradeView, now: Date): FleetUpgrade
     return stands;
   }
   if (isOver) {
-    return { ...stands, state: 'Succeeded', isOver };
+    const message = [progress, ...countAs(failed.length, 'failed', 'failed')].join(', ');
+    return { ...stands, state: 'Succeeded', isOver, message };
   }
   const unconfirmed = members.filter(({ isUnconfirmed }) => isUnconfirmed === true);
   const staged = members.map((one) =>

@@ -236,7 +236,7 @@ describe('an earlier cluster that has failed', () => {
     });
     expect(plan(members, operators)).toMatchObject({
       state: 'Succeeded',
-      message: '0 of 3 clusters upgraded, 2 skipped (held by an earlier cluster: 2)',
+      message: '0 of 3 clusters upgraded, 2 skipped (held by an earlier cluster: 2), 1 failed',
     });
     const halted = plan([prod(), dev(BROKEN, { ...FAILED, isTenantFailure: false })], operators);
     expect([halted.state, halted.changes[0]?.state]).toEqual(['Halted', 'Waiting']);
