@@ -64,6 +64,20 @@ describe('explainRefusal', () => {
       help: 'Use a token of tenant acme with the role viewer, operator or admin: pass --tenant acme or set QUORATE_TENANT, and put the token in QUORATE_TOKEN (over HTTP, in Authorization: Bearer).',
     },
     {
+      name: "support staff who ask for a tenant's audit log",
+      refusal: { role: 'platform-support', ownTenant: false, access: { resource: 'audit', verb: 'list' } },
+      help: 'Use a platform token with the role platform-admin or platform-auditor.',
+    },
+    {
+      name: 'support staff who add a provider to the platform',
+      refusal: {
+        role: 'platform-support',
+        ownTenant: true,
+        access: { resource: 'provider', verb: 'create' },
+      },
+      help: 'Use a platform token with the role platform-admin.',
+    },
+    {
       name: 'a role that is too low',
       refusal: { role: 'viewer', ownTenant: true, access: { resource: 'template', verb: 'sync' } },
       help: 'Ask an admin of tenant acme for a token with the role operator or admin.',

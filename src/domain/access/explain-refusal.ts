@@ -96,6 +96,20 @@ function adviseToken({ role, access, tenantName, ownTenant }: AccessRefusal): st
       findAccessRow(access)?.byPreviewRight === true ? ' The right --preview is enough too.' : '';
     return `Ask an admin of tenant ${tenantName} for ${token} with the role ${listed(tenantRoles)}.${orRight}`;
   }
+  return adviseStaff({ role, access, tenantName, ownTenant }, tenantRoles);
+}
+
+/** For what tenants can do. Staff hold no tenant's token, so another platform role is the better advice. */
+function adviseStaff(
+  { access, tenantName, ownTenant }: AccessRefusal,
+  tenantRoles: readonly AccessRole[],
+): string {
+  const platformRoles = PLATFORM_ROLES.filter(
+    (role) => decideAccess({ role, ownTenant, access, managed: false }) === 'allowed',
+  );
+  if (platformRoles.length > 0) {
+    return `Use a platform token with the role ${listed(platformRoles)}.`;
+  }
   const whose = ownTenant ? 'a tenant other than the platform' : `tenant ${tenantName}`;
   const named = ownTenant ? 'NAME' : tenantName;
   return (
