@@ -33,6 +33,7 @@ export const CONSOLE_HELP: Readonly<Record<string, string>> = {
   DATABASE_OUTDATED: 'Clusters keep running. Try again after an operator has recovered the database.',
   PAGE_TOKEN_INVALID: 'Reload the page.',
   PLATFORM_FROZEN: 'Clusters keep running. Try again after an operator lifts the freeze.',
+  PREVIEW_STALE: 'Review the new preview, and confirm again.',
   PROVIDER_NOT_ISOLATED:
     'Connect an agent that isolates clusters, such as Proxmox’s. If all tenants trust each other, select “Accept a shared network”.',
   RATE_LIMITED: 'Wait a moment, and try again.',

@@ -56,7 +56,8 @@ test('a retry keeps its key although another action has run meanwhile', async ()
 });
 
 test('a click after the failure was dismissed is a new action', async () => {
-  const [attempts, last] = [new Attempts(), unreachable()];
+  const attempts = new Attempts();
+  const last = unreachable();
   await click(attempts, 'one', unreachable());
   await click(attempts, 'one', last);
   giveUp(last);

@@ -209,6 +209,35 @@ describe('navigation in the console', () => {
     await page.getByRole('heading', { name: 'Home' }).waitFor();
   });
 
+  test('gives a draft back after the session has ended and its user has signed in again', async () => {
+    const page = await enter(undefined, /status of 401/);
+    await page.goto(`${installation.quickstart.url}/t/demo/new-cluster`);
+    const name = page.getByRole('textbox', { name: 'Name', exact: true });
+    await name.fill('half');
+    await page.context().clearCookies();
+    // Its preview finds the session gone.
+    await name.fill('half-done');
+    await page.getByText('Your session has ended').waitFor();
+    await page.getByLabel('API token').first().fill(installation.quickstart.token);
+    await page.keyboard.press('Enter');
+    await page.getByText('half-done').first().waitFor({ state: 'attached' });
+    expect(await name.inputValue()).toBe('half-done');
+  });
+
+  test('tells support staff that a control plane is not managed, with no failure and no link to the audit log', async () => {
+    const { url, operatorToken } = installation.quickstart;
+    const body = JSON.stringify({ name: 'helpdesk', role: 'platform-support' });
+    const made = await installation.api('/tenants/platform/tokens', { method: 'POST', body }, operatorToken);
+    const page = await enter((made.body as { token: string }).token, /status of 403/);
+    await page.route('**/control-plane', (route) => route.fulfill({ status: 403 }));
+    await page.goto(`${url}/platform/clusters/demo/own`);
+    await page.getByText('This control plane is not managed').waitFor();
+    expect(await page.getByRole('alert').count()).toBe(0);
+    await page.getByRole('link', { name: 'demo', exact: true }).click();
+    await page.getByRole('region', { name: 'Support sessions' }).waitFor();
+    expect(await page.getByRole('link', { name: 'Audit log' }).count()).toBe(0);
+  });
+
   test('signs out of all tabs, and leaves no cookie or stored token', async () => {
     const page = await enter(undefined, /status of 401/);
     const other = await page.context().newPage();

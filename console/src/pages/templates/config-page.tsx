@@ -23,6 +23,7 @@ import { TemplateEditor } from './template-editor';
 import { ControlPlaneFields } from './template-form';
 import { UndoNotice } from './undo-notice';
 import { useDraftGuard } from './use-draft-guard';
+import { useKeptDraft } from './use-kept-draft';
 import { onlyFor, usePreview } from './use-preview';
 import { Workbench } from './workbench';
 
@@ -93,6 +94,7 @@ function Editor({ synced }: { synced: Draft }) {
   const navigate = useNavigate();
   /** The edited draft and its base. Until the first edit, the editor follows the live template. */
   const [work, setWork] = useState<{ readonly draft: Draft; readonly from: Draft }>();
+  useKeptDraft(work, setWork);
   const { draft, from } = work ?? { draft: synced, from: synced };
   const write = (next: Draft): void => setWork(isSame(next, synced) ? undefined : { draft: next, from });
   const isChanged = !isSame(draft, synced);

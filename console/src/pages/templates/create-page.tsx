@@ -26,6 +26,7 @@ import { TemplateEditor } from './template-editor';
 import { TemplateForm } from './template-form';
 import { writeField, writeValue, readField, addWorkers, minorName } from './template-text';
 import { useDraftGuard } from './use-draft-guard';
+import { useKeptDraft } from './use-kept-draft';
 import { syncable, usePreview, type Validation } from './use-preview';
 import { Workbench } from './workbench';
 import { HidesTemplate } from '../../ui/problem-notice';
@@ -177,6 +178,7 @@ function CreateCluster({ tenant, options, workerClass }: CreateProps) {
     files: {},
   }));
   const [draft, write] = useState(begun);
+  useKeptDraft(draft, write);
   const [isYamlOpen, setYamlOpen] = useState(showsYaml(chosen, url));
   const begin = (template: string): void => {
     const next = { template, files: {} };

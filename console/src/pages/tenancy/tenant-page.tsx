@@ -17,6 +17,7 @@ export function TenantPage() {
   const { account = '' } = useParams();
   const { data: tenant } = useQuery(tenantQuery(account));
   const maySeeAccess = useMay(account, 'access', 'list');
+  const maySeeLog = useMay(account, 'audit', 'list');
   return (
     <Page
       title={account}
@@ -29,9 +30,11 @@ export function TenantPage() {
               Access
             </Button>
           )}
-          <Button component={Link} to={`/platform/audit/${account}`} variant="default">
-            Audit log
-          </Button>
+          {maySeeLog && (
+            <Button component={Link} to={`/platform/audit/${account}`} variant="default">
+              Audit log
+            </Button>
+          )}
           {tenant !== undefined && tenant.state !== 'Deleted' && <TenantActions tenant={tenant} />}
         </>
       }

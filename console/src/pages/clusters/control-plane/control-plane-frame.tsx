@@ -10,6 +10,7 @@ import { ReadState } from '../../../ui/known';
 import { supportPath } from '../../../ui/cluster-link';
 import { Notice } from '../../../ui/notice';
 import { Empty, Page } from '../../../ui/page';
+import { useShowsError } from '../../../ui/shown-errors';
 import { Age } from '../../../ui/time';
 import { WaitingRestore } from '../../backups/waiting-restore';
 import { useRefreshOn } from '../../../live/refresh';
@@ -52,6 +53,7 @@ export function ControlPlaneFrame() {
   );
   const { isOffered } = useOffered(PLATFORM);
   const status = error === null ? undefined : asProblem(error).status;
+  useShowsError(status === 403 ? error : undefined);
   const back = (
     <>
       <Link to="/platform/clusters">Clusters</Link> / <Link to={`/platform/tenants/${tenant}`}>{tenant}</Link>
