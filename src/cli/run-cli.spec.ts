@@ -52,7 +52,7 @@ describe('other commands', () => {
     [['support', 'disallow'], 'DELETE tenants/acme/support-consent', undefined],
     [['machine-class', 'delete', 'big'], 'DELETE tenants/acme/machine-classes/big', undefined],
   ])('%p sends the expected request and prints no secret on stderr', async (args, route, body) => {
-    server.on('GET tenants/new/quota', { body: { sizes: [], classes: [] } }).on(route, {
+    server.on('GET tenants/new/quota', { body: { sizes: [], classes: [] } }).on(route.replace(/\?.*/, ''), {
       status: body === undefined ? 204 : 201,
       body: body && {
         clusters: null,
