@@ -52,8 +52,14 @@ export class FilledApi {
 
   static async start(): Promise<FilledApi> {
     const server = await WebhookReceiver.start();
-    // The answer of an Image Factory, which also does for a bucket.
-    server.respond = (response) => response.end(JSON.stringify({ id: 'a'.repeat(64) }));
+    // A bucket returns what was written, and everything else gets the answer of an Image Factory.
+    server.respond = (response) => {
+      const pathOf = (url = ''): string => new URL(url, server.url).pathname;
+      const written = server.requests.findLast(
+        (one) => one.response.req.method === 'PUT' && pathOf(one.path) === pathOf(response.req.url),
+      );
+      response.end(written?.body ?? JSON.stringify({ id: 'a'.repeat(64) }));
+    };
     const api = await createTestApi({
       TENANT_BUCKET_NETWORKS: '127.0.0.1/32',
       IMAGE_FACTORY_URL: server.url,
