@@ -148,7 +148,7 @@ describe("with the planner's progress", () => {
   });
 
   test('a worker that a config does not concern is no success of its step', () => {
-    const revert = { hash: 'new', message: 'bad', at: T0, rolledBack: true };
+    const revert = { hash: 'new', message: 'bad', at: T0, rolledBack: true } as const;
     const cluster = serving()
       .set({ id: 'cps', name: 'control-planes', replicas: 1, revert })
       .set({ id: 'pool', name: 'pool', role: 'worker', sourceKind: 'class', replicas: 1 })
