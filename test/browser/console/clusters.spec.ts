@@ -283,7 +283,7 @@ describe('clusters in the console', () => {
       await control.click();
     }
     const progress = page.getByRole('region', { name: 'Kubernetes upgrade' });
-    await progress.getByRole('row', { name: /control-plane/ }).waitFor();
+    await progress.getByRole('row', { name: /Control plane/ }).waitFor();
     expect(await isOnFirstScreen(progress)).toBe(true);
     expect(await page.getByRole('radio').count()).toBe(0);
     await page.getByRole('radio', { name: '1.36.8 (current)' }).waitFor(LONG);
