@@ -175,6 +175,11 @@ test('the operator suspends and resumes the tenant, and deletes it once it has n
     .and(operator.locator('dd'))
     .waitFor();
   await click(operator, 'Resume');
+  // Until then, the tenant's cluster has a button to delete it too.
+  await operator
+    .getByRole('region', { name: 'Clusters' })
+    .getByRole('button', { name: 'Delete…' })
+    .waitFor({ state: 'hidden' });
 
   await click(operator, 'Delete…');
   await field(operator, 'Type acme to confirm').fill('acme');
