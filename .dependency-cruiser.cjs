@@ -136,6 +136,10 @@ const LABELS =
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES =
   '^src/domain/shared/(format-time|retry-after|name-inputs|kubeconfig-user|parse-duration|sort-keys)\\.ts$';
+/** The CLI verifies an export with the server's own hash. */
+const AUDIT_CHAIN = '^src/database/audit-chain\\.ts$';
+/** The migrations build these, as a platform restore does. */
+const AUDIT_INDEXES = '^src/database/statements/audit-indexes\\.ts$';
 
 /** Facts about Node and its gRPC library, backoff and the proxy client, which every program needs. */
 const BLOCKED_PORTS = '^src/domain/shared/blocked-ports\\.ts$';
@@ -317,6 +321,7 @@ module.exports = {
           '^src/embedded/start\\.ts$',
           LABELS,
           CLIENT_RULES,
+          AUDIT_CHAIN,
           PROXY,
           PLUMBING,
         ],
@@ -377,7 +382,10 @@ module.exports = {
         'The supervisor runs the server and agents as child processes. Configure them through their environment.',
       severity: 'error',
       from: { path: '^src/embedded/', pathNot: TEST },
-      to: { path: '^src/', pathNot: ['^src/(embedded|simulator)/', BLOCKED_PORTS, BACKOFF, PLUMBING] },
+      to: {
+        path: '^src/',
+        pathNot: ['^src/(embedded|simulator)/', AUDIT_INDEXES, BLOCKED_PORTS, BACKOFF, PLUMBING],
+      },
     },
     {
       name: 'no-circular',

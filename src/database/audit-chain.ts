@@ -1,11 +1,12 @@
-import { createHash } from 'node:crypto';
+/** The audit log's hash chain, on rows as an export has them: times in ISO 8601 with milliseconds, and hashes in hexadecimal. */
+import { hash } from 'node:crypto';
 import { sortKeys } from '../domain/shared/sort-keys';
 
 export interface AuditFacts {
   readonly tenantId: string;
   /** The row's number in its tenant's log, from 1 and without gaps. */
-  readonly seq: bigint;
-  readonly at: Date;
+  readonly seq: number;
+  readonly at: string;
   readonly actor: string;
   readonly action: string;
   readonly object: string;
@@ -14,25 +15,25 @@ export interface AuditFacts {
   readonly detail: unknown;
 }
 
-export interface AuditRow extends AuditFacts {
-  readonly prevHash: Uint8Array;
-  readonly hash: Uint8Array;
+export interface ChainedRow extends AuditFacts {
+  readonly prevHash: string;
+  readonly hash: string;
 }
 
 /** The last audit row's sequence number and hash; 0 and zeros for an empty log. */
 export interface AuditHead {
-  readonly seq: bigint;
-  readonly hash: Uint8Array;
+  readonly seq: number;
+  readonly hash: string;
 }
 
-export const NO_ROWS: AuditHead = { seq: 0n, hash: new Uint8Array(32) };
+export const NO_ROWS: AuditHead = { seq: 0, hash: '0'.repeat(64) };
 
-/** SHA-256 over the previous hash and the row with its keys in a fixed order; the CLI computes the same offline. */
-export function chainHash(previous: Uint8Array, row: AuditFacts): Uint8Array<ArrayBuffer> {
+/** SHA-256 over the previous hash's bytes and the row with its keys in a fixed order. */
+export function chainHash(previous: string, row: AuditFacts): string {
   const canonical = JSON.stringify([
     row.tenantId,
-    row.seq.toString(),
-    row.at.toISOString(),
+    String(row.seq),
+    row.at,
     row.actor,
     row.action,
     row.object,
@@ -40,16 +41,13 @@ export function chainHash(previous: Uint8Array, row: AuditFacts): Uint8Array<Arr
     row.requestId,
     sortKeys(row.detail),
   ]);
-  return new Uint8Array(createHash('sha256').update(previous).update(canonical).digest());
+  const start = Buffer.byteLength(previous, 'hex');
+  const input = Buffer.allocUnsafe(start + Buffer.byteLength(canonical));
+  input.write(previous, 'hex');
+  input.write(canonical, start);
+  return hash('sha256', input);
 }
-
-export const sameHash = (a: Uint8Array, b: Uint8Array): boolean => Buffer.from(a).equals(b);
 
 /** Whether `row` follows `before` in the chain, with a valid hash. */
-export function follows(before: AuditHead, row: AuditRow): boolean {
-  return (
-    row.seq === before.seq + 1n &&
-    sameHash(row.prevHash, before.hash) &&
-    sameHash(row.hash, chainHash(before.hash, row))
-  );
-}
+export const follows = (before: AuditHead, row: ChainedRow): boolean =>
+  row.seq === before.seq + 1 && row.prevHash === before.hash && row.hash === chainHash(before.hash, row);

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { AuditTrail } from '../../src/modules/audit/audit-trail';
-import { VerifyAuditHandler } from '../../src/modules/audit/audit.query';
+import { VerifyAuditHandler } from '../../src/modules/audit/verify-audit.query';
 import { Authenticator } from '../../src/modules/access/authenticator';
 import { ScrapeClusterHandler } from '../../src/modules/monitoring/prometheus.query';
 import { createTestApi, type TestApi } from '../support/api';

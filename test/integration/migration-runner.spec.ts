@@ -1,5 +1,6 @@
 /** Migrations that fail, are killed or wait for locks, and what earlier releases left of such runs. */
 import { execFile, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -173,4 +174,44 @@ test('a database with tables but no record of migrations is refused', async () =
 test('no migration ends its transaction, which would leave it half applied after a failure', () => {
   const ending = readMigrations().filter((migration) => /^\s*(COMMIT|ROLLBACK)\b/im.test(migration.sql));
   expect(ending.map(({ name }) => name)).toEqual([]);
+});
+
+describe("the audit log's indexes", () => {
+  const INDEX = 'audit_events_by_object';
+  const isValid = async (): Promise<boolean | undefined> =>
+    (await sql.query('SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass($1)', [INDEX])).rows[0]
+      ?.indisvalid;
+  const append = (client: Client, object: string): Promise<unknown> =>
+    client.query(
+      `INSERT INTO audit_events (id, tenant_id, seq, at, actor, action, object, outcome, request_id, prev_hash, hash)
+       VALUES (gen_random_uuid(), gen_random_uuid(), 1, now(), $1, $1, $1, 'denied', '', '', '')`,
+      [object],
+    );
+  beforeEach(() => sql.query(`DROP INDEX ${INDEX}`));
+
+  test('are built while servers write, and the next run replaces one that a kill left invalid', async () => {
+    await other.query('BEGIN');
+    await append(other, 'open');
+    const killed = upgrade().catch((error: unknown) => error);
+    const builder = await findWaiting('virtualxid');
+    await append(sql, 'meanwhile');
+    await sql.query('SELECT pg_terminate_backend($1)', [builder]);
+    expect(await killed).toBeInstanceOf(Error);
+    await other.query('COMMIT');
+    expect(await isValid()).toBe(false);
+
+    said = [];
+    expect(await upgrade()).toEqual([]);
+    await upgrade();
+    expect([await isValid(), said.filter((line) => line.includes('index'))]).toEqual([
+      true,
+      [`building index ${INDEX}`],
+    ]);
+  });
+
+  test('do not fail on a row that is too long for an index', async () => {
+    await append(sql, randomBytes(8_000).toString('hex'));
+    await upgrade();
+    expect(await isValid()).toBe(true);
+  });
 });

@@ -25,11 +25,16 @@ const PAGE_SIZE = 500;
 
 type Headers = Readonly<Record<string, string>>;
 
+export interface ListLimit {
+  readonly limit?: number;
+  /** Is called if the list has more items than `limit`. */
+  readonly onCut?: () => void;
+}
+
 /** The input of any route. Other keys are path parameters. */
-interface AnyInput extends CallOptions {
+interface AnyInput extends CallOptions, ListLimit {
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly body?: unknown;
-  readonly limit?: number;
 }
 
 const TRUST_THE_CA =
@@ -219,17 +224,22 @@ export class ApiClient {
   /** Fetches all pages, up to `limit` items. */
   async list<R extends ListRoute>(
     route: R,
-    ...[input]: Optional<Input<'get', NoInfer<R>> & { readonly limit?: number }>
+    ...[input]: Optional<Input<'get', NoInfer<R>> & ListLimit>
   ): Promise<Item<R>[]> {
-    const { limit = Number.POSITIVE_INFINITY, query }: AnyInput = input ?? {};
+    const { limit = Number.POSITIVE_INFINITY, onCut, query }: AnyInput = input ?? {};
     const items: Item<R>[] = [];
     let pageToken: string | undefined;
+    let hasMore: boolean;
     do {
       const paged = { ...input, query: { ...query, pageSize: Math.min(limit, PAGE_SIZE), pageToken } };
       const page = await this.call<{ items: Item<R>[]; nextPageToken?: string }>('GET', route, paged);
       items.push(...page.items);
       pageToken = page.nextPageToken;
-    } while (pageToken !== undefined && pageToken !== '' && items.length < limit);
+      hasMore = pageToken !== undefined && pageToken !== '';
+    } while (hasMore && items.length < limit);
+    if (hasMore || items.length > limit) {
+      onCut?.();
+    }
     return items.slice(0, limit);
   }
 

@@ -1,5 +1,5 @@
 import { parseDuration, TYPED_UNITS } from '../../domain/shared/parse-duration';
-import { ApiClient } from '../api/api-client';
+import { ApiClient, type ListLimit } from '../api/api-client';
 import { resolveTarget, type TargetFlags } from '../config/resolve-target';
 import { usageError } from '../cli-error';
 import { formatOf, type Output } from '../output/print-result';
@@ -34,6 +34,18 @@ export function countFlag(flag: string, text: string, least = 0): number {
     throw usageError(`${flag} ${text} is not a whole number${least === 0 ? '' : ` of ${least} or more`}`);
   }
   return Number(text);
+}
+
+/** Reads `--limit`. A list that it cuts says so, unless the command goes on to follow the list. */
+export function limitFlag(
+  { terminal }: Output,
+  flags: { readonly limit: string; readonly watch?: boolean; readonly follow?: boolean },
+): ListLimit {
+  const limit = countFlag('--limit', flags.limit, 1);
+  const notice = `The list is cut after row ${String(limit)}. Raise --limit to see more.\n`;
+  return flags.watch === true || flags.follow === true
+    ? { limit }
+    : { limit, onCut: () => terminal.err(notice) };
 }
 
 export const namesFlag = (text: string): string[] =>

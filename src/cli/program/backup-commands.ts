@@ -12,7 +12,14 @@ export function declareBackupCommands(program: Command): void {
     usage: 'list',
     about: 'List backups, newest first, including those of deleted clusters',
     examples: ['quorate backup list --cluster shop'],
-    options: [option('--cluster <name>', 'filter by cluster'), WATCH()],
+    options: [
+      option('--cluster <name>', 'filter by cluster'),
+      option(
+        '--limit <rows>',
+        'maximum number of backups; by default 50 in a table, and all in other formats',
+      ),
+      WATCH(),
+    ],
     run: () => load().list,
   }).alias('ls');
   leaf(backup, {

@@ -11,11 +11,17 @@ export class PrismaAuditLog extends AuditLog {
     const { tenantId } = tx;
     // Lock the head of the audit hash chain until commit, or two rows would claim the same predecessor.
     const [last = NO_ROWS] = await client.$queryRaw<AuditHead[]>`
-      INSERT INTO audit_heads AS h (tenant_id, seq, hash) VALUES (${tenantId}::uuid, 0, ${NO_ROWS.hash})
-      ON CONFLICT (tenant_id) DO UPDATE SET seq = h.seq RETURNING h.seq, h.hash`;
-    const row: AuditFacts = { detail: {}, ...entry, tenantId, seq: last.seq + 1n, at: new Date() };
-    const prevHash = new Uint8Array(last.hash);
-    const hash = chainHash(prevHash, row);
+      INSERT INTO audit_heads AS h (tenant_id, seq, hash) VALUES (${tenantId}::uuid, 0, decode(${NO_ROWS.hash}, 'hex'))
+      ON CONFLICT (tenant_id) DO UPDATE SET seq = h.seq RETURNING h.seq::float8 AS seq, encode(h.hash, 'hex') AS hash`;
+    const row: AuditFacts = {
+      detail: {},
+      ...entry,
+      tenantId,
+      seq: last.seq + 1,
+      at: new Date().toISOString(),
+    };
+    const prevHash = Buffer.from(last.hash, 'hex');
+    const hash = Buffer.from(chainHash(last.hash, row), 'hex');
     const detail = row.detail as Prisma.InputJsonObject;
     await client.auditEvent.create({ data: { ...row, id: newId(), detail, prevHash, hash } });
     await client.auditHead.update({ where: { tenantId }, data: { seq: row.seq, hash } });

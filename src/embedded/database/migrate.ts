@@ -1,4 +1,5 @@
 import { Client, escapeIdentifier, escapeLiteral } from 'pg';
+import { buildAuditIndexes } from '../../database/statements/audit-indexes';
 import { log } from '../messages';
 import { applyMigration } from './apply-migration';
 import { readMigrations, type Migration } from './migration-files';
@@ -19,7 +20,10 @@ export async function withClient<T>(url: string, work: (client: Client) => Promi
   return work(client).finally(() => client.end());
 }
 
-/** Applies the pending migrations, and returns their names. It can be interrupted at any time, and run again. */
+/**
+ * Applies the pending migrations, and returns their names. It then builds the audit log's indexes, which takes time only in
+ * a database that is not new. It can be interrupted at any time, and run again.
+ */
 export function migrate(
   url: string,
   { migrations = readMigrations(), say = log }: MigrateOptions = {},
@@ -30,6 +34,10 @@ export function migrate(
     for (const migration of pending) {
       await applyMigration(client, migration, say);
     }
+    await buildAuditIndexes(client, {
+      isConcurrent: true,
+      say: pending.length === migrations.length ? undefined : say,
+    });
     return pending.map(({ name }) => name);
   });
 }

@@ -1,7 +1,12 @@
 import type { Page, PageRequest } from '../../platform/http/paging';
-import type { TenantTx } from '../../database/tenant-unit-of-work';
-import type { AuditHead, AuditRow } from '../../database/audit-chain';
+import type { TenantReader, TenantTx } from '../../database/tenant-unit-of-work';
+import type { AuditFacts, AuditHead, ChainedRow } from '../../database/audit-chain';
 import type { NamesById } from '../../domain/audit/audit-names';
+
+export interface AuditRow extends Omit<AuditFacts, 'seq' | 'at'> {
+  readonly seq: bigint;
+  readonly at: Date;
+}
 
 export interface AuditFilter {
   readonly from?: Date | undefined;
@@ -29,6 +34,6 @@ export abstract class AuditTrail {
   /** Names providers and backups. Only the platform's log gets tenants' names, and an operator no machine's. */
   abstract namesOf(tx: TenantTx, ids: readonly string[], reader: AuditReader): Promise<NamesById>;
   /** Returns at most `limit` rows after `seq`, oldest first. */
-  abstract after(tx: TenantTx, seq: bigint, limit: number): Promise<readonly AuditRow[]>;
+  abstract after(reader: TenantReader, seq: number, limit: number): Promise<readonly ChainedRow[]>;
   abstract head(tx: TenantTx): Promise<AuditHead>;
 }

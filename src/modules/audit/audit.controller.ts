@@ -9,11 +9,11 @@ import { PageTokens } from '../../platform/http/paging';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
 import { invocationOf } from '../../platform/http/invocation-of';
 import type { AuditReader } from './audit-trail';
-import { ListAudit, VerifyAudit } from './audit.query';
+import { ListAudit } from './audit.query';
 import {
-  endLineOf,
+  checkpointOf,
+  cursorOf,
   exportAudit,
-  lineOf,
   listAudit,
   presentAudit,
   presentVerdict,
@@ -22,6 +22,7 @@ import {
 import { ExportAudit, type AuditExport } from './export-audit.command';
 import { auditDetailForOperators } from '../../domain/operator-view/audit-entries';
 import { RedactedChain } from './redacted-chain';
+import { VerifyAudit } from './verify-audit.query';
 
 @Controller()
 export class AuditController {
@@ -67,7 +68,7 @@ export class AuditController {
     }
     const made = await this.commands.execute(new ExportAudit(invocationOf(call)));
     const redacted = readerOf(call) === 'operator' ? new RedactedChain() : undefined;
-    await reply.send(Readable.from(linesOf(call.tenant.id, made, redacted)));
+    await reply.send(Readable.from(linesOf(call.tenant.id, made, redacted), { objectMode: false }));
   }
 
   @Route(verifyAudit)
@@ -75,16 +76,19 @@ export class AuditController {
     @Checked() call: Call<typeof verifyAudit>,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<ResponseOf<typeof verifyAudit>> {
-    const { seq, hash } = call.query;
-    const anchor =
-      seq === undefined || hash === undefined
-        ? undefined
-        : { seq: BigInt(seq), hash: new Uint8Array(Buffer.from(hash, 'hex')) };
+    const { seq, hash, maxRows, pageToken } = call.query;
+    const anchor = seq === undefined || hash === undefined ? undefined : { seq, hash };
     const gone = new AbortController();
     onResponseClosed(reply, () =>
       gone.abort(new DomainError('invalid', 'REQUEST_MALFORMED', 'the client has disconnected')),
     );
-    return presentVerdict(await this.queries.execute(new VerifyAudit(call.tenant.id, anchor, gone.signal)));
+    // Nothing is sent before the verdict. Node closes a silent connection unless its response has this listener.
+    reply.raw.on('timeout', () => undefined);
+    const scope = [call.tenant.id, 'audit:verify', seq, hash];
+    const after = this.pages.read(scope, pageToken);
+    const range = { from: after && checkpointOf(after), maxRows };
+    const verdict = await this.queries.execute(new VerifyAudit(call.tenant.id, anchor, range, gone.signal));
+    return presentVerdict(verdict, this.pages.write(scope, verdict.next && cursorOf(verdict.next)));
   }
 }
 
@@ -100,11 +104,11 @@ function readerOf({ principal, tenant }: Pick<Call<typeof listAudit>, 'principal
 
 async function* linesOf(
   tenantId: string,
-  { rows, head }: AuditExport,
+  { pages, head }: AuditExport,
   redacted: RedactedChain | undefined,
 ): AsyncGenerator<string> {
-  for await (const row of rows) {
-    yield `${JSON.stringify(lineOf(redacted?.next(row) ?? row))}\n`;
+  for await (const rows of pages) {
+    yield rows.map((row) => `${JSON.stringify(redacted?.next(row) ?? row)}\n`).join('');
   }
-  yield `${JSON.stringify(endLineOf(tenantId, redacted?.endAt(head) ?? head))}\n`;
+  yield `${JSON.stringify({ end: { tenantId, ...(redacted?.endAt(head) ?? head) } })}\n`;
 }

@@ -1,7 +1,8 @@
 import { Module } from '@nestjs/common';
 import { AuditController } from './audit.controller';
-import { ListAuditHandler, VerifyAuditHandler } from './audit.query';
+import { ListAuditHandler } from './audit.query';
 import { ExportAuditHandler } from './export-audit.command';
+import { VerifyAuditHandler } from './verify-audit.query';
 
 @Module({
   controllers: [AuditController],

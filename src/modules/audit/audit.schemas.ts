@@ -1,14 +1,12 @@
 import { z } from 'zod';
 import { Count, TenantParams, Time, timeOf } from '../../platform/http/names';
-import { pageOf, PageQuery } from '../../platform/http/paging';
+import { pageOf, PageQuery, type Cursor } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
-import type { AuditHead, AuditRow } from '../../database/audit-chain';
-import { AUDIT_FAULTS, type AuditVerdict } from './audit.query';
 import type { NamedAuditRow } from './name-ids';
+import { AUDIT_FAULTS, type AuditCheckpoint, type AuditVerdict } from './verify-audit.query';
 
 const Hash = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');
 const Text = z.string().max(253).optional();
-const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 const fields = {
   seq: Count.describe('Per-tenant sequence number, starting at 1, with no gaps.'),
@@ -30,22 +28,16 @@ const AuditView = z
   .meta({ id: 'AuditRow' });
 
 export const presentAudit = (row: NamedAuditRow): z.output<typeof AuditView> => ({
-  ...presentStored(row),
+  seq: Number(row.seq),
+  at: timeOf(row.at),
+  actor: row.actor,
+  action: row.action,
+  object: row.object,
+  outcome: row.outcome as z.output<typeof AuditView>['outcome'],
+  requestId: row.requestId,
+  detail: row.detail as Record<string, unknown>,
   names: row.names,
 });
-
-function presentStored(row: AuditRow): Omit<z.output<typeof AuditView>, 'names'> {
-  return {
-    seq: Number(row.seq),
-    at: timeOf(row.at),
-    actor: row.actor,
-    action: row.action,
-    object: row.object,
-    outcome: row.outcome as z.output<typeof AuditView>['outcome'],
-    requestId: row.requestId,
-    detail: row.detail as Record<string, unknown>,
-  };
-}
 
 export const AuditLine = z
   .union([
@@ -53,18 +45,6 @@ export const AuditLine = z
     z.strictObject({ end: z.strictObject({ tenantId: z.string(), seq: Count, hash: Hash }) }),
   ])
   .meta({ id: 'AuditLine' });
-type AuditLine = z.output<typeof AuditLine>;
-
-export const lineOf = (row: AuditRow): AuditLine => ({
-  tenantId: row.tenantId,
-  ...presentStored(row),
-  prevHash: hex(row.prevHash),
-  hash: hex(row.hash),
-});
-
-export const endLineOf = (tenantId: string, { seq, hash }: AuditHead): AuditLine => ({
-  end: { tenantId, seq: Number(seq), hash: hex(hash) },
-});
 
 export const listAudit = declareRoute({
   id: 'listAudit',
@@ -116,29 +96,64 @@ export const verifyAudit = declareRoute({
   tag: 'Audit',
   summary: "Verifies the audit log's hash chain and its last entry",
   description:
-    'Pass seq and hash from an earlier export to check that its last entry is still in the chain. This also detects a fully rewritten log.',
+    'Pass seq and hash from an earlier export to check that its last entry is still in the chain. This also detects a fully rewritten log. For progress, or behind a proxy with a timeout, set maxRows and repeat the request with each nextPageToken.',
   access: { resource: 'audit', verb: 'verify' },
   params: TenantParams,
   query: z
-    .strictObject({ seq: z.coerce.number().int().min(1).optional(), hash: Hash.optional() })
+    .strictObject({
+      seq: z.coerce.number().int().min(1).optional(),
+      hash: Hash.optional(),
+      maxRows: z.coerce
+        .number()
+        .int()
+        .min(1)
+        .optional()
+        .describe('Ends the request after about this many rows. By default it verifies all.'),
+      pageToken: PageQuery.pageToken,
+    })
     .refine(({ seq, hash }) => (seq === undefined) === (hash === undefined), 'give both seq and hash'),
   response: z
     .strictObject({
-      intact: z.boolean(),
+      intact: z.boolean().describe('True only once the whole chain has been verified.'),
       rows: Count.describe('Number of valid rows, counted from the first.'),
       seq: Count.describe('Sequence number of the separately stored chain head.'),
       hash: Hash,
       fault: z.strictObject({ seq: Count, reason: z.enum(AUDIT_FAULTS) }).nullable(),
+      nextPageToken: z.string().describe('Continues the verification. Empty once there is a verdict.'),
     })
     .meta({ id: 'AuditVerdict' }),
 });
 
-export function presentVerdict({ rows, head, fault }: AuditVerdict): ResponseOf<typeof verifyAudit> {
+export const cursorOf = ({ head, at, redactedHash }: AuditCheckpoint): Cursor => [
+  String(head.seq),
+  head.hash,
+  String(at.seq),
+  at.hash,
+  redactedHash,
+];
+
+export const checkpointOf = ([
+  headSeq = '',
+  headHash = '',
+  seq = '',
+  hash = '',
+  redacted = '',
+]: Cursor): AuditCheckpoint => ({
+  head: { seq: Number(headSeq), hash: headHash },
+  at: { seq: Number(seq), hash: hash },
+  redactedHash: redacted,
+});
+
+export function presentVerdict(
+  { rows, head, fault, next }: AuditVerdict,
+  nextPageToken: string,
+): ResponseOf<typeof verifyAudit> {
   return {
-    intact: fault === undefined,
-    rows: Number(rows),
-    seq: Number(head.seq),
-    hash: hex(head.hash),
-    fault: fault === undefined ? null : { seq: Number(fault.seq), reason: fault.reason },
+    intact: fault === undefined && next === undefined,
+    rows,
+    seq: head.seq,
+    hash: head.hash,
+    fault: fault ?? null,
+    nextPageToken,
   };
 }

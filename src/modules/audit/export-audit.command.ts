@@ -2,15 +2,14 @@ import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
-import type { AuditHead, AuditRow } from '../../database/audit-chain';
+import type { AuditHead, ChainedRow } from '../../database/audit-chain';
 import { AuditTrail } from './audit-trail';
-
-const ROWS_AT_ONCE = 500;
+import { readChain } from './read-chain';
 
 export interface AuditExport {
   /** The last exported row, which records the export itself. */
   readonly head: AuditHead;
-  readonly rows: AsyncIterable<AuditRow>;
+  readonly pages: AsyncIterable<readonly ChainedRow[]>;
 }
 
 export class ExportAudit extends Command<AuditExport> {
@@ -32,24 +31,13 @@ export class ExportAuditHandler implements ICommandHandler<ExportAudit> {
       await this.audit.allowed(tx, invocation, 'audit.export', 'audit');
       return this.trail.head(tx);
     });
-    return { head, rows: this.rowsUpTo(invocation.tenantId, head.seq) };
+    return { head, pages: this.pagesUpTo(invocation.tenantId, head.seq) };
   }
 
-  /** Reads one page per transaction, only as fast as the client consumes the rows. */
-  private async *rowsUpTo(tenantId: string, last: bigint): AsyncGenerator<AuditRow> {
-    let seq = 0n;
-    while (seq < last) {
-      const from = seq;
-      const rows = await this.work.run(tenantId, (tx) => this.trail.after(tx, from, ROWS_AT_ONCE));
-      if (rows.length === 0) {
-        return; // the log is truncated; the export's trailer reports that
-      }
-      for (const row of rows) {
-        if (row.seq <= last) {
-          yield row;
-        }
-        seq = row.seq;
-      }
+  /** Reads only as fast as the client consumes the pages. The export's last line reveals rows that are missing. */
+  private async *pagesUpTo(tenantId: string, last: number): AsyncGenerator<readonly ChainedRow[]> {
+    for await (const rows of readChain(this.trail, this.work.reader(tenantId), 0, last)) {
+      yield rows.filter(({ seq }) => seq <= last);
     }
   }
 }

@@ -1,7 +1,6 @@
-import type { AuditRow } from '../../database/audit-chain';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { idsIn, namesGivenBy, unnamedObjects, type NamesById } from '../../domain/audit/audit-names';
-import type { AuditReader, AuditTrail } from './audit-trail';
+import type { AuditReader, AuditRow, AuditTrail } from './audit-trail';
 
 export interface NamedAuditRow extends AuditRow {
   readonly names: NamesById;

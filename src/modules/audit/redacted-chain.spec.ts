@@ -1,4 +1,4 @@
-import { chainHash, follows, NO_ROWS, type AuditHead, type AuditRow } from '../../database/audit-chain';
+import { chainHash, follows, NO_ROWS, type AuditHead, type ChainedRow } from '../../database/audit-chain';
 import { RedactedChain } from './redacted-chain';
 
 const entries = (reason: string) => [
@@ -10,14 +10,14 @@ const entries = (reason: string) => [
   { actor: 'quorate-admin', detail: { reason: 'ticket 9', found: 'manifest shop differs', steps: ['shop'] } },
 ];
 
-function storedLog(reason = 'Black Friday'): AuditRow[] {
+function storedLog(reason = 'Black Friday'): ChainedRow[] {
   let head = NO_ROWS;
   return entries(reason).map((entry) => {
     const facts = {
       ...entry,
       tenantId: 'acme',
-      seq: head.seq + 1n,
-      at: new Date(0),
+      seq: head.seq + 1,
+      at: new Date(0).toISOString(),
       action: 'cluster.update',
       object: 'cluster/demo',
       outcome: 'allowed',
@@ -29,12 +29,12 @@ function storedLog(reason = 'Black Friday'): AuditRow[] {
   });
 }
 
-function exported(log: readonly AuditRow[], head: AuditHead = log.at(-1) ?? NO_ROWS) {
+function exported(log: readonly ChainedRow[], head: AuditHead = log.at(-1) ?? NO_ROWS) {
   const chain = new RedactedChain();
   const rows = log.map((row) => chain.next(row));
-  const end = Buffer.from(chain.endAt(head).hash).toString('hex');
+  const end = chain.endAt(head).hash;
   const firstFault = rows.find((row, index) => !follows(rows[index - 1] ?? NO_ROWS, row))?.seq;
-  const endsAtLastRow = end === Buffer.from(rows.at(-1)?.hash ?? []).toString('hex');
+  const endsAtLastRow = end === rows.at(-1)?.hash;
   return { rows, end, firstFault, endsAtLastRow };
 }
 
@@ -55,7 +55,7 @@ test('a log that was rewritten with another hidden reason ends with another hash
   expect(exported(storedLog('Cyber Monday')).end).not.toBe(exported(storedLog()).end);
 });
 
-test.each([1n, 2n, 4n])('a change of stored row %s breaks the exported chain at that row', (seq) => {
+test.each([1, 2, 4])('a change of stored row %s breaks the exported chain at that row', (seq) => {
   const log = storedLog().map((row) => (row.seq === seq ? { ...row, detail: { reason: 'forged' } } : row));
   expect(exported(log).firstFault).toBe(seq);
 });

@@ -59,31 +59,35 @@ export class PageTokens {
 
   open(
     scope: readonly unknown[],
-    {
-      pageSize: size,
-      pageToken = '',
-    }: { readonly pageSize: number; readonly pageToken?: string | undefined },
+    { pageSize: size, pageToken }: { readonly pageSize: number; readonly pageToken?: string | undefined },
   ): Paging {
-    const signed = JSON.stringify(scope);
     return {
-      request: { size, after: pageToken === '' ? undefined : this.read(signed, pageToken) },
+      request: { size, after: this.read(scope, pageToken) },
       answer: ({ items, next }, present) => ({
         items: items.flatMap((row) => present(row)),
-        nextPageToken: next === undefined ? '' : this.write(signed, next),
+        nextPageToken: this.write(scope, next),
       }),
     };
   }
 
-  private read(scope: string, token: string): Cursor {
+  /** No token stands for the start. */
+  read(scope: readonly unknown[], token = ''): Cursor | undefined {
+    if (token === '') {
+      return undefined;
+    }
     const [payload = '', mac = ''] = token.split('.');
-    if (!this.keys.macFits('page-token', payload + scope, mac)) {
+    if (!this.keys.macFits('page-token', payload + JSON.stringify(scope), mac)) {
       throw new DomainError('invalid', 'PAGE_TOKEN_INVALID', '');
     }
     return JSON.parse(Buffer.from(payload, 'base64url').toString()) as string[];
   }
 
-  private write(scope: string, next: Cursor): string {
+  /** An empty token stands for the end. */
+  write(scope: readonly unknown[], next: Cursor | undefined): string {
+    if (next === undefined) {
+      return '';
+    }
     const payload = Buffer.from(JSON.stringify(next)).toString('base64url');
-    return `${payload}.${this.keys.mac('page-token', payload + scope)}`;
+    return `${payload}.${this.keys.mac('page-token', payload + JSON.stringify(scope))}`;
   }
 }

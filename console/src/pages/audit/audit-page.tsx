@@ -1,5 +1,6 @@
-import { Button } from '@mantine/core';
+import { Button, Text } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import { useParams } from 'react-router';
 import { unwrap, api, type Schemas } from '../../api/client';
 import { useWrite } from '../../api/mutation';
@@ -74,15 +75,27 @@ const describeVerdict = ({ fault, rows }: Verdict): string =>
     ? `Hash chain verified (${grouped(rows)} entries)`
     : `Verification failed at entry ${fault.seq}: ${FAULTS[fault.reason]}`;
 
+/** A request for this many rows takes about a second. */
+const VERIFIED_AT_ONCE = 100_000;
+
 function Verify({ tenant }: { tenant: string }) {
-  const verify = useWrite({
-    mutationFn: () =>
-      unwrap(api.GET('/api/v1/tenants/{tenant}/audit:verify', { params: { path: { tenant } } })),
-  });
+  const [reached, setReached] = useState<Verdict>();
+  const verifyFrom = async (pageToken?: string): Promise<Verdict> => {
+    const params = { path: { tenant }, query: { maxRows: VERIFIED_AT_ONCE, pageToken } };
+    const verdict = await unwrap(api.GET('/api/v1/tenants/{tenant}/audit:verify', { params }));
+    setReached(verdict);
+    return verdict.nextPageToken === '' ? verdict : verifyFrom(verdict.nextPageToken);
+  };
+  const verify = useWrite({ mutationFn: () => verifyFrom(), onSettled: () => setReached(undefined) });
   const { data } = verify;
   return (
     <>
       {data !== undefined && <Notice tone={data.intact ? 'ok' : 'bad'}>{describeVerdict(data)}</Notice>}
+      {data === undefined && reached !== undefined && (
+        <Text role="status" size="sm">
+          Checked {grouped(reached.rows)} of {grouped(reached.seq)} entries
+        </Text>
+      )}
       <Button variant="default" loading={verify.isPending} onClick={() => verify.mutate()}>
         Verify
       </Button>

@@ -1,7 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { chainHash, follows, NO_ROWS, type AuditHead } from '../../../database/audit-chain';
-import { endLineOf, lineOf } from '../../../modules/audit/audit.schemas';
 import { FakeApiServer } from '../../../../test/fakes/api-server';
 import { useCli } from '../../../../test/fakes/cli';
 import { FakeTerminal } from '../../../../test/fakes/terminal';
@@ -14,8 +13,8 @@ function exportLines(actor = 'token:ci'): { lines: string[]; head: AuditHead } {
   const lines = [1, 2, 3].map((n) => {
     const facts = {
       tenantId: TENANT,
-      seq: BigInt(n),
-      at: new Date(Date.UTC(2026, 5, n)),
+      seq: n,
+      at: new Date(Date.UTC(2026, 5, n)).toISOString(),
       actor,
       action: 'token.create',
       object: `token/t${n}`,
@@ -26,9 +25,9 @@ function exportLines(actor = 'token:ci'): { lines: string[]; head: AuditHead } {
     const row = { ...facts, prevHash: head.hash, hash: chainHash(head.hash, facts) };
     expect(follows(head, row)).toBe(true);
     head = { seq: row.seq, hash: row.hash };
-    return JSON.stringify(lineOf(row));
+    return JSON.stringify(row);
   });
-  return { lines: [...lines, JSON.stringify(endLineOf(TENANT, head))], head };
+  return { lines: [...lines, JSON.stringify({ end: { tenantId: TENANT, ...head } })], head };
 }
 
 describe('quorate audit', () => {
@@ -112,12 +111,34 @@ describe('quorate audit', () => {
     const file = path.join(terminal.cwd, 'trail.jsonl');
     writeFileSync(file, whole);
     const fault = { seq: 3, reason: 'AnchorNotFound' };
-    server.on('GET tenants/acme/audit:verify', { body: { intact: false, rows: 2, fault } });
+    server.on('GET tenants/acme/audit:verify', {
+      body: { intact: false, rows: 2, fault, nextPageToken: '' },
+    });
     expect(await terminal.run('audit', 'verify', '--file', file)).toBe(1);
     expect(terminal.stderr).toMatch(/verification failed at row 3.*another tenant, add --tenant NAME/s);
-    expect(server.asked.at(-1)?.path).toMatch(/audit:verify\?seq=3&hash=[0-9a-f]{64}$/);
-    server.on('GET tenants/acme/audit:verify', { body: { intact: true, rows: 9, fault: null } });
+    expect(server.asked.at(-1)?.path).toMatch(/audit:verify\?seq=3&hash=[0-9a-f]{64}&maxRows=\d+$/);
+    server.on('GET tenants/acme/audit:verify', {
+      body: { intact: true, rows: 9, fault: null, nextPageToken: '' },
+    });
     expect(await terminal.run('audit', 'verify')).toBe(0);
+  });
+
+  test('verify follows the ranges with progress, and prints only the last verdict', async () => {
+    server.on('GET tenants/acme/audit:verify', ({ path: asked }) => {
+      const isLast = asked.includes('pageToken=second');
+      return {
+        body: {
+          intact: isLast,
+          rows: isLast ? 9 : 5,
+          seq: 9,
+          fault: null,
+          nextPageToken: isLast ? '' : 'second',
+        },
+      };
+    });
+    expect(await terminal.run('audit', 'verify', '-o', 'json')).toBe(0);
+    expect(terminal.stderr).toBe('verified 5 of 9 rows\n');
+    expect(JSON.parse(terminal.stdout)).toMatchObject({ intact: true, rows: 9 });
   });
 
   test('follow prints earlier rows, then each new row once, until Ctrl-C', async () => {

@@ -1,9 +1,9 @@
-import type { AuditRow } from '../../api/api-types';
+import type { AuditRow, AuditVerdict } from '../../api/api-types';
 import { isTransient } from '../../api/read-problem';
 import { CliError, usageError } from '../../cli-error';
 import { documentOf, isTable, printList, printOne } from '../../output/print-result';
 import { auditShape, auditVerdictShape } from '../../output/shapes';
-import { type Session, countFlag } from '../session';
+import { type Session, limitFlag } from '../session';
 import { verifyExport, type ExportEnd } from './verify-export';
 
 export interface AuditListFlags {
@@ -20,10 +20,12 @@ export interface AuditListFlags {
 }
 
 const FOLLOW_MS = 2_000;
+/** A request for this many rows takes a few seconds. */
+const VERIFIED_AT_ONCE = 250_000;
 
 export async function list(session: Session, flags: AuditListFlags): Promise<void> {
   const { terminal, api, format, now } = session;
-  const limit = countFlag('--limit', flags.limit, 1);
+  const limit = limitFlag(session, flags);
   const { actor, action, object, outcome, only } = flags;
   const query = {
     from: timeFlag('--from', flags.from),
@@ -35,7 +37,7 @@ export async function list(session: Session, flags: AuditListFlags): Promise<voi
     only,
     session: flags.session,
   };
-  const rows = await api.list('audit', { query, limit });
+  const rows = await api.list('audit', { query, ...limit });
   if (flags.follow !== true) {
     return printList(session, rows, auditShape(now));
   }
@@ -94,8 +96,7 @@ export async function verify(
     }
     return;
   }
-  const query = end === undefined ? {} : { seq: String(end.seq), hash: end.hash };
-  const verdict = await session.api.get('audit:verify', { query, timeoutMs: 600_000 });
+  const verdict = await verifyOnServer(session, end);
   await printOne(session, verdict, auditVerdictShape);
   if (verdict.fault !== null) {
     const { seq, reason } = verdict.fault;
@@ -109,6 +110,16 @@ export async function verify(
           : keep,
     });
   }
+}
+
+async function verifyOnServer({ api, terminal }: Session, end: ExportEnd | undefined): Promise<AuditVerdict> {
+  const query = { ...(end && { seq: String(end.seq), hash: end.hash }), maxRows: String(VERIFIED_AT_ONCE) };
+  let verdict = await api.get('audit:verify', { query });
+  while (verdict.nextPageToken !== '') {
+    terminal.err(`verified ${String(verdict.rows)} of ${String(verdict.seq)} rows\n`);
+    verdict = await api.get('audit:verify', { query: { ...query, pageToken: verdict.nextPageToken } });
+  }
+  return verdict;
 }
 
 async function endOf(file: string): Promise<ExportEnd> {

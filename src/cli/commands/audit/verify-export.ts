@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { sortKeys } from '../../../domain/shared/sort-keys';
+import { chainHash, NO_ROWS } from '../../../database/audit-chain';
 import { parseJson } from '../../../platform/plumbing/parse-json';
 import type { AuditLine } from '../../api/api-types';
 
@@ -9,24 +8,6 @@ export type ExportEnd = Pick<AuditLine, 'tenantId' | 'seq' | 'hash'>;
 export type ExportVerdict =
   | { readonly intact: true; readonly end: ExportEnd }
   | { readonly intact: false; readonly line: number; readonly reason: string };
-
-const GENESIS = '0'.repeat(64);
-
-/** Recomputes an audit row's hash as the server does: SHA-256 of the previous hash and the row's fields in order. */
-function hashOf(previous: string, row: AuditLine): string {
-  const canonical = JSON.stringify([
-    row.tenantId,
-    String(row.seq),
-    row.at,
-    row.actor,
-    row.action,
-    row.object,
-    row.outcome,
-    row.requestId,
-    sortKeys(row.detail),
-  ]);
-  return createHash('sha256').update(Buffer.from(previous, 'hex')).update(canonical).digest('hex');
-}
 
 function parse(text: string): Partial<AuditLine & { readonly end: ExportEnd }> | undefined {
   const value = parseJson(text);
@@ -50,8 +31,7 @@ async function* linesOf(file: string): AsyncGenerator<string> {
 /** Verifies the hash chain of an audit export. A file that cannot be read throws, instead of failing the check. */
 export async function verifyExport(file: string): Promise<ExportVerdict> {
   let line = 0;
-  let seq = 0;
-  let hash = GENESIS;
+  let { seq, hash } = NO_ROWS;
   let tenantId: string | undefined;
   let end: ExportEnd | undefined;
   const wrong = (reason: string): ExportVerdict => ({ intact: false, line, reason });
@@ -77,7 +57,7 @@ export async function verifyExport(file: string): Promise<ExportVerdict> {
     if (row.tenantId !== (tenantId ?? row.tenantId)) {
       return wrong('the row belongs to another tenant');
     }
-    if (row.hash !== hashOf(hash, row as AuditLine)) {
+    if (row.hash !== chainHash(hash, row as AuditLine)) {
       return wrong(`row ${String(row.seq)} was changed`);
     }
     seq = row.seq;

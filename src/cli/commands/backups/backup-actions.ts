@@ -3,7 +3,7 @@ import type { Backup, Cluster } from '../../api/api-types';
 import { CliError, usageError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
 import { follow } from '../../operation/follow';
-import { printForPrograms, printOne } from '../../output/print-result';
+import { isTable, printForPrograms, printOne } from '../../output/print-result';
 import { duration } from '../../output/relative-age';
 import { backupShape } from '../../output/shapes';
 import { confirmName, type Confirmation } from '../../terminal/confirm';
@@ -12,13 +12,18 @@ import { showRisks } from '../clusters/check-request';
 import { printForeseen, type DryRunFlags } from '../templates/run-change';
 import { finishOperation, type WaitFlags } from '../operations/finish-operation';
 import { saveDownload } from './save-download';
-import { durationFlag, type Session } from '../session';
+import { durationFlag, limitFlag, type Session } from '../session';
+
+const TABLE_ROWS = '50';
 
 export async function list(
   session: Session,
-  { cluster, ...flags }: WatchFlags & { readonly cluster?: string },
+  { cluster, ...flags }: WatchFlags & { readonly cluster?: string; readonly limit?: string },
 ): Promise<void> {
-  const read = () => session.api.list('backups', { query: { cluster } });
+  // A program gets every backup, unless it asks for fewer.
+  const { limit = isTable(session.format) ? TABLE_ROWS : undefined } = flags;
+  const cut = limit === undefined ? {} : limitFlag(session, { ...flags, limit });
+  const read = () => session.api.list('backups', { query: { cluster }, ...cut });
   // The API has no watch for backups, so watch clusters: each new backup updates its cluster.
   await showList(session, { kinds: ['Cluster'], read, shape: backupShape, isHistory: true }, flags);
 }

@@ -1,6 +1,6 @@
 import { printList, printText, type ListShape } from '../../output/print-result';
 import { duration, relativeAge } from '../../output/relative-age';
-import { type Session, countFlag } from '../session';
+import { type Session, limitFlag } from '../session';
 import type { Fleet, FleetCluster, FleetOperation, FleetAgent, LoggedMachine } from '../../api/api-types';
 import { versionText } from '../../output/shapes';
 import { healthCell, incidentOf, workersCell } from '../../output/verdict-text';
@@ -142,7 +142,7 @@ export async function operations(
 ): Promise<void> {
   const found = await session.api.list('/fleet/operations', {
     query: { kind },
-    limit: countFlag('--limit', limit, 1),
+    ...limitFlag(session, { limit }),
   });
   await printList(session, found, operationShape(session.now));
 }

@@ -4,7 +4,7 @@ import { EXIT } from '../../exit-codes';
 import { printList, printOne, type ListShape } from '../../output/print-result';
 import { decodeText } from '../../template/decode-text';
 import type { Terminal } from '../../terminal/terminal';
-import { countFlag, namesFlag, type Session } from '../session';
+import { limitFlag, namesFlag, type Session } from '../session';
 import { relativeAge, duration } from '../../output/relative-age';
 
 interface SettingFlags {
@@ -108,8 +108,8 @@ export async function remove({ terminal, api }: Session, name: string): Promise<
 }
 
 export async function deliveries(session: Session, name: string, flags: DeliveriesFlags): Promise<void> {
-  const limit = countFlag('--limit', flags.limit, 1);
-  const items = await session.api.list('webhooks/{webhook}/deliveries', { webhook: name, limit });
+  const limit = limitFlag(session, flags);
+  const items = await session.api.list('webhooks/{webhook}/deliveries', { webhook: name, ...limit });
   await printList(session, items, deliveryShape(session.now));
 }
 

@@ -7,7 +7,7 @@ import { bytes } from '../../output/relative-age';
 import { eventShape, operationShape, stuckShape, timelineShape } from '../../output/shapes';
 import { showList, type WatchFlags } from '../../watch/show';
 import { printOperation } from './finish-operation';
-import { durationFlag, type Session, countFlag } from '../session';
+import { durationFlag, type Session, limitFlag } from '../session';
 
 interface ListFlags extends WatchFlags {
   readonly cluster?: string;
@@ -18,8 +18,8 @@ const read = ({ api }: Session, id: string): Promise<Operation> =>
   api.get('operations/{operation}', { operation: id });
 
 export async function list(session: Session, flags: ListFlags): Promise<void> {
-  const limit = countFlag('--limit', flags.limit, 1);
-  const read = () => session.api.list('operations', { query: { cluster: flags.cluster }, limit });
+  const limit = limitFlag(session, flags);
+  const read = () => session.api.list('operations', { query: { cluster: flags.cluster }, ...limit });
   const view = { kinds: ['Operation'], read, shape: operationShape, isHistory: true } as const;
   await showList(session, view, flags);
 }
@@ -66,14 +66,14 @@ export async function watch(
 }
 
 export async function events(session: Session, flags: ListFlags): Promise<void> {
-  const limit = countFlag('--limit', flags.limit, 1);
-  const read = () => session.api.list('events', { query: { cluster: flags.cluster }, limit });
+  const limit = limitFlag(session, flags);
+  const read = () => session.api.list('events', { query: { cluster: flags.cluster }, ...limit });
   await showList(session, { kinds: ['Event'], read, shape: eventShape, isHistory: true }, flags);
 }
 
 export async function timeline(session: Session, name: string, flags: ListFlags): Promise<void> {
-  const limit = countFlag('--limit', flags.limit, 1);
-  const read = () => session.api.list('clusters/{cluster}/timeline', { cluster: name, limit });
+  const limit = limitFlag(session, flags);
+  const read = () => session.api.list('clusters/{cluster}/timeline', { cluster: name, ...limit });
   const kinds = ['Cluster', 'Operation', 'Event'];
   await showList(session, { kinds, read, shape: timelineShape, isHistory: true }, flags);
 }
