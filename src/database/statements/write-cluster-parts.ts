@@ -108,19 +108,24 @@ export async function writeTenantPatches(
       OR: [{ machineSetId: null }, { machineSetId: { in: [...setIds.values()] } }],
     },
   });
-  await client.configPatch.createMany({
-    data: patches.map(({ setName, machineId, name, weight, content }) => ({
-      id: newId(),
-      tenantId: tx.tenantId,
-      clusterId,
-      machineSetId: setName === undefined ? null : (setIds.get(setName) ?? null),
-      machineId: machineId ?? null,
-      name,
-      weight,
-      origin: 'tenant',
-      content,
-    })),
-  });
+  // A patch for all workers has a row in each pool, but its text is sent once.
+  const texts = new Map(
+    [...new Set(patches.map(({ content }) => content))].map((text, index) => [text, index + 1]),
+  );
+  const rows = patches.map(({ setName, machineId, name, weight, content }) => ({
+    id: newId(),
+    set_id: setName === undefined ? undefined : setIds.get(setName),
+    machine_id: machineId,
+    name,
+    weight,
+    place: texts.get(content),
+  }));
+  // Prisma's createMany compiles every row on the event loop, which takes seconds for thousands of them.
+  await client.$executeRaw`
+    INSERT INTO config_patches (id, tenant_id, cluster_id, machine_set_id, machine_id, name, weight, origin, content)
+    SELECT id, ${tx.tenantId}::uuid, ${clusterId}::uuid, set_id, machine_id, name, weight, 'tenant', content
+    FROM json_to_recordset(${JSON.stringify(rows)}::json) r (id uuid, set_id uuid, machine_id uuid, name text, weight int, place int)
+    JOIN json_array_elements_text(${JSON.stringify([...texts.keys()])}::json) WITH ORDINALITY t (content, place) USING (place)`;
 }
 
 /** A leaving worker still gets configs, and may have its address from a patch. Returns the IDs of such patches. */
@@ -134,7 +139,8 @@ async function readUnlistedWorkersPatches(
     where: { clusterId, origin: 'tenant', machineId: { not: null } },
     select: { id: true, machineId: true },
   });
-  const dropped = stored.filter(({ machineId }) => !next.some((patch) => patch.machineId === machineId));
+  const patched = new Set<string | null | undefined>(next.map(({ machineId }) => machineId));
+  const dropped = stored.filter(({ machineId }) => !patched.has(machineId));
   if (dropped.length === 0) {
     return [];
   }

@@ -1,4 +1,4 @@
-import { parseAllDocuments, visit } from 'yaml';
+import { Composer, Parser, visit } from 'yaml';
 import type { ClusterSpec } from './cluster-spec';
 
 /** Whether two specs are the same apart from the layout, comments, quotes and key order of their patches and manifests. */
@@ -9,9 +9,7 @@ export function differsOnlyInFormat(before: ClusterSpec, after: ClusterSpec): bo
     left.rest === right.rest &&
     left.contents.every((text, index) => {
       const other = right.contents[index] ?? '';
-      return (
-        text === other || JSON.stringify(meaningOf(text), sorted) === JSON.stringify(meaningOf(other), sorted)
-      );
+      return text === other || meanTheSame(text, other);
     })
   );
 }
@@ -41,33 +39,43 @@ const sorted = (_key: string, value: unknown): unknown =>
  * Talos and Kubernetes read parts of both YAML versions, and a string field keeps the digits of a number as written. So
  * two texts mean the same only if they agree in each version and in the spelling of their numbers.
  */
-function meaningOf(text: string): unknown {
+function meanTheSame(left: string, right: string): boolean {
   try {
-    return (['1.1', '1.2'] as const).map((version) => readAs(text, version));
+    return (['1.1', '1.2'] as const).every((version) =>
+      areEqual(readAs(left, version), readAs(right, version)),
+    );
   } catch {
-    return text;
+    return false;
   }
 }
 
-function readAs(text: string, version: '1.1' | '1.2'): unknown[] {
-  return [...parseAllDocuments(text, { version, merge: true })]
-    .map((document): unknown => {
-      const [error] = document.errors;
-      if (error !== undefined) {
-        throw error;
-      }
-      visit(document, {
-        Scalar(_, node) {
-          if (
-            typeof node.value === 'number' ||
-            typeof node.value === 'boolean' ||
-            node.value instanceof Date
-          ) {
-            node.value = `\0${node.source ?? ''}`;
-          }
-        },
-      });
-      return document.toJS({ maxAliasCount: 100 });
-    })
-    .filter((value) => value !== null);
+/** Stops at the first difference, so the later documents are never parsed. */
+function areEqual(left: Iterable<string>, right: Iterator<string>): boolean {
+  for (const document of left) {
+    if (document !== right.next().value) {
+      return false;
+    }
+  }
+  return right.next().done === true;
+}
+
+/** Yields the JSON of each document that is not empty, and throws at one that is invalid. */
+function* readAs(text: string, version: '1.1' | '1.2'): Generator<string> {
+  for (const document of new Composer({ version, merge: true }).compose(new Parser().parse(text))) {
+    const [error] = document.errors;
+    if (error !== undefined) {
+      throw error;
+    }
+    visit(document, {
+      Scalar(_, node) {
+        if (typeof node.value === 'number' || typeof node.value === 'boolean' || node.value instanceof Date) {
+          node.value = `\0${node.source ?? ''}`;
+        }
+      },
+    });
+    const value: unknown = document.toJS({ maxAliasCount: 100 });
+    if (value !== null) {
+      yield JSON.stringify(value, sorted);
+    }
+  }
 }

@@ -1,10 +1,11 @@
-/** Checks a template's names, manifests, health checks and disk selectors. Already stored content is accepted. */
+/** Checks a template's names, size, manifests, health checks and disk selectors. Already stored content is accepted. */
 import type { ClusterSpec } from '../clusters/cluster-spec';
 import { setPath } from '../clusters/set-path';
 import { findSelectorFault } from '../storage/disk-selector';
 import { readHealthCheck } from '../manifest/read-health-check';
 import { readManifest } from '../manifest/read-manifest';
 import type { Violation } from '../shared/errors';
+import { checkPatchCopies } from './check-patch-copies';
 
 export async function checkContents(
   spec: ClusterSpec,
@@ -33,7 +34,13 @@ export async function checkContents(
           },
         ],
   );
-  return [...checkNewNames(spec, stored), ...ofManifests, ...ofChecks, ...(await checkSelectors(spec))];
+  return [
+    ...checkNewNames(spec, stored),
+    ...checkPatchCopies(spec, stored),
+    ...ofManifests,
+    ...ofChecks,
+    ...(await checkSelectors(spec)),
+  ];
 }
 
 /** A command line would read such a name as a flag. Stored names stay valid. */

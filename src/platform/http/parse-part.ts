@@ -7,6 +7,9 @@ import { plainReason } from './plain-reason';
 type PartName = 'params' | 'query' | 'body';
 type Issue = z.core.$ZodIssue;
 
+/** A body can have a fault in every few bytes, and each violation takes over a hundred. */
+const MAX_VIOLATIONS = 200;
+
 /** Builds a JSON pointer (RFC 6901). */
 const pointer = (path: readonly PropertyKey[]): string =>
   path.map((step) => `/${String(step).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
@@ -16,7 +19,7 @@ const prefixOf = (part: PartName): string => (part === 'body' ? '' : `/${part}`)
 function violations(issue: Issue, part: PartName): Violation[] {
   const prefix = prefixOf(part);
   if (issue.code === 'unrecognized_keys') {
-    return issue.keys.map((key) => ({
+    return issue.keys.slice(0, MAX_VIOLATIONS + 1).map((key) => ({
       path: prefix + pointer([...issue.path, key]),
       code: 'FIELD_UNKNOWN',
       reason: `${JSON.stringify(key)} is not a known field`,
@@ -53,10 +56,13 @@ export function parsePart(part: PartName, schema: z.ZodType, value: unknown): un
   const parsed = schema.safeParse(value, { error: plainReason });
   const found = parsed.success
     ? unstorable(value, prefixOf(part))
-    : parsed.error.issues.flatMap((issue) => violations(issue, part));
+    : parsed.error.issues.slice(0, MAX_VIOLATIONS + 1).flatMap((issue) => violations(issue, part));
   if (parsed.success && found.length === 0) {
     return parsed.data;
   }
-  const message = `the ${part === 'params' ? 'path' : part} is not valid`;
-  throw new DomainError('invalid', 'REQUEST_INVALID', message, { violations: found });
+  const cut = found.length > MAX_VIOLATIONS ? `; only its first ${MAX_VIOLATIONS} faults are listed` : '';
+  const message = `the ${part === 'params' ? 'path' : part} is not valid${cut}`;
+  throw new DomainError('invalid', 'REQUEST_INVALID', message, {
+    violations: found.slice(0, MAX_VIOLATIONS),
+  });
 }
