@@ -46,7 +46,7 @@ const providers = [
   ),
   {
     provide: PlatformBackupWorker,
-    inject: [Config, PlatformRecords, DatabaseCheck],
+    inject: [Config, PlatformRecords, DatabaseCheck, ReconcileLog],
     useFactory: makePlatformWorker,
   },
   provide(JournalWriter, [Config, PlatformRecords, PlatformBackupWorker, DatabaseCheck], makeJournalWriter),
@@ -162,9 +162,10 @@ function makePlatformWorker(
   { values }: Config,
   records: PlatformRecords,
   check: DatabaseCheck,
+  log: ReconcileLog,
 ): PlatformBackupWorker | undefined {
   const archive = makePlatformArchive(values);
-  return archive && new PlatformBackupWorker({ records, archive, check, now: () => new Date(), newId });
+  return archive && new PlatformBackupWorker({ records, archive, check, now: () => new Date(), newId, log });
 }
 
 function makeJournalWriter(

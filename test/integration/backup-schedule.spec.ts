@@ -1,8 +1,10 @@
 /** What the database records of backups: their interval, their failures, and the history that each belongs to. */
+import { buffer } from 'node:stream/consumers';
 import { DomainError } from '../../src/domain/shared/errors';
 import { abandonHistory } from '../../src/database/statements/backup-status';
 import { askForBackup, beginRestore, postponeRestore } from '../../src/database/statements/write-restore';
 import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
+import { BACKUP_REASONS } from '../../src/reconcile/backup/backup-schedule.repository';
 import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import { BackupFixture } from '../support/backup-fixture';
@@ -87,13 +89,13 @@ test.each([
   async (size, more, minutes) => {
     const id = await addCluster(size, more);
     const tools = world.tools();
-    const write: BackupArchive['write'] = async (...args) => ({
-      ...(await tools.archive.write(...args)),
+    const writeChunked: BackupArchive['writeChunked'] = async (...args) => ({
+      ...(await tools.archive.writeChunked(...args)),
       snapshotBytes: 250 * 2 ** 20,
     });
     const large = {
       ...tools,
-      archive: Object.assign(Object.create(tools.archive) as BackupArchive, { write }),
+      archive: Object.assign(Object.create(tools.archive) as BackupArchive, { writeChunked }),
     };
     await backUp(id, large);
     await backUp(id, large);
@@ -138,11 +140,14 @@ test('a backup that failed in an outage is due once the control plane is availab
 test('a large etcd that takes 150 s gets 15 minutes and an event, and 5 minutes again once it is fast', async () => {
   const id = await addCluster();
   const tools = world.tools();
-  const write: BackupArchive['write'] = async (...args) => {
+  const writeChunked: BackupArchive['writeChunked'] = async (...args) => {
     world.pass(150_000);
-    return { ...(await tools.archive.write(...args)), snapshotBytes: 2 ** 30 };
+    return { ...(await tools.archive.writeChunked(...args)), snapshotBytes: 2 ** 30 };
   };
-  const slow = { ...tools, archive: Object.assign(Object.create(tools.archive) as BackupArchive, { write }) };
+  const slow = {
+    ...tools,
+    archive: Object.assign(Object.create(tools.archive) as BackupArchive, { writeChunked }),
+  };
   await backUp(id, slow);
   await backUp(id, slow);
   expect(await intervalMinutes(id)).toEqual(about(15));
@@ -293,3 +298,23 @@ test.each([
     ]);
   },
 );
+
+test('only a scheduled backup is stored in chunks, and only once no server of another release runs', async () => {
+  const id = await addCluster();
+  const markOf = async (reason: string): Promise<string> => {
+    await world.prisma.backupSchedule.update({ where: { clusterId: id }, data: { reason } });
+    expect(await backUp(id)).toBe('taken');
+    const newest = await world.prisma.etcdBackup.findFirstOrThrow({
+      where: { clusterId: id },
+      orderBy: { id: 'desc' },
+    });
+    const name = { clusterId: id, id: newest.id };
+    expect(await world.tools().archive.verify(name, await world.keys.load(id))).toBe(newest.sha256);
+    return (await buffer(world.store.get(`${id}/${newest.id}`))).toString('latin1', 0, 4);
+  };
+  for (const reason of BACKUP_REASONS) {
+    expect([reason, await markOf(reason)]).toEqual([reason, reason === 'schedule' ? 'QBK2' : 'QBK1']);
+  }
+  await world.sql.query(`SET application_name = 'quorate-leader-8'`);
+  expect(await markOf('schedule').finally(() => world.sql.query('RESET application_name'))).toBe('QBK1');
+});

@@ -308,7 +308,7 @@ test.each(['former', 'current', 'current, former'])(
   async (order) => {
     const workers = order.split(', ');
     const { archive, records, backups, call, create } = await install();
-    const journal = archive.journal('journal');
+    const journal = archive.in('journal');
     const { signal } = new AbortController();
     const createAsFormer = async (name: string): Promise<void> => {
       await call('POST', 'templates:sync', { template: managedTemplate(name) });
@@ -366,7 +366,11 @@ test('missing and damaged records are named, and nothing is restored without --a
   ];
   const refused = await restore();
   const allowed = await restore('--allow-gaps');
-  gaps.forEach((gap) => [refused, allowed].forEach(({ output }) => expect(output).toMatch(gap)));
+  gaps.forEach((gap) => expect(allowed.output).toMatch(gap));
+  // The refusal comes before any row is loaded, so it names the files but not the conflict that follows from them.
+  expect(gaps.map((gap) => gap.test(refused.output))).toEqual(
+    gaps.map(({ source }) => !source.includes('conflicts')),
+  );
   expect([refused.clusters, allowed.clusters]).toEqual([[], ['a', 'c']]);
   files('journal-markers').forEach((marker) => rmSync(marker));
   expect((await restore()).output).toMatch(

@@ -10,7 +10,6 @@ import type { Client } from 'pg';
 import { declarePlatform } from '../../src/app/admin/platform-commands';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { importPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/import-platform-records';
-import type { JournalEntry } from '../../src/reconcile/backup/journal-archive';
 import { endLine, headLine, readLines, rowLine } from '../../src/reconcile/backup/platform-records-format';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import {
@@ -22,7 +21,7 @@ import { PrismaSecretRepository } from '../../src/infrastructure/prisma/secrets/
 import { Lifecycle } from '../../src/platform/lifecycle/lifecycle';
 import { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BackupKeys } from '../../src/reconcile/backup/backup-keys';
-import { PlatformArchive } from '../../src/reconcile/backup/platform-archive';
+import { PlatformArchive, type WholeFile } from '../../src/reconcile/backup/platform-archive';
 import { startApi } from '../support/api';
 import { createOwnedDatabase, type OwnedDatabase } from '../support/owned-database';
 import { temporaryDirectory } from '../support/simulated-cloud';
@@ -168,7 +167,7 @@ test('journal records from before and after a migration are replayed on their ow
   await deploy();
   const current = (await select('SELECT migration_name FROM _prisma_migrations')) as string[];
   await applyAsOwner(dir, { '9_future': '' });
-  const record = (migrations: string[], row: object): JournalEntry => {
+  const record = (migrations: string[], row: object): WholeFile => {
     const head = headLine({ at: new Date().toISOString(), migrations, published: '0' }, 'journal');
     const quota = JSON.stringify({ tenant_id: randomUUID(), ...row });
     return { name: 'record', content: Buffer.from(head + rowLine('tenant_quotas', quota) + endLine(1)) };

@@ -4,6 +4,7 @@ import { createServer as createWebServer } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import S3rver from 's3rver';
 import { PlacedBackupStore } from '../../src/infrastructure/backup/placed-backup-store';
 import { TenantBuckets } from '../../src/infrastructure/prisma/backups/tenant-buckets';
@@ -205,6 +206,14 @@ describe('in the backup worker', () => {
       [],
       [await newest(hosted)],
     ]);
+
+    const markOf = async (id: string): Promise<string> =>
+      (await buffer(new PlacedBackupStore(world.store, buckets).get(`${id}/${await newest(id)}`))).toString(
+        'latin1',
+        0,
+        4,
+      );
+    expect([await markOf(own), await markOf(hosted)]).toEqual(['QBK1', 'QBK2']);
 
     await world.sql.query('UPDATE backup_buckets SET left_at = now()');
     const { archive, keys } = tools();

@@ -41,7 +41,10 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
       'restore a backup and the journal of later changes into a new database, or over one that has lost changes; stop all Quorate processes first',
     )
     .argument('[backup]', 'backup ID (default: the newest)')
-    .option('--allow-gaps', 'restore even if journal records are missing or damaged')
+    .option(
+      '--allow-gaps',
+      'restore even if journal records or ranges of the audit log are missing or damaged',
+    )
     .option('--skip-journal', 'restore the backup alone, which loses all later changes')
     .option('--drill', 'make the new database a permanent recovery drill, which cannot affect the original')
     .option('--confirm <code>', 'after a database has lost changes, the code that the preview shows')

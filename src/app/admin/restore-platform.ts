@@ -1,8 +1,12 @@
 /** Restores the platform into an empty database, or over one that has lost changes. */
 import { DRILL_NOTICE } from '../../domain/backups/recovery-drill';
 import { counted } from '../../domain/shared/counted';
-import { importPlatformRecords } from '../../infrastructure/prisma/platform-backups/import-platform-records';
+import {
+  importPlatformRecords,
+  refuseGaps,
+} from '../../infrastructure/prisma/platform-backups/import-platform-records';
 import { drillMode } from '../../platform/drill-mode';
+import { AuditArchive } from '../../reconcile/backup/audit-archive';
 import { JournalArchive } from '../../reconcile/backup/journal-archive';
 import type { PlatformArchive } from '../../reconcile/backup/platform-archive';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
@@ -70,13 +74,16 @@ export async function restore(
   for (const { timeline } of outdated) {
     revocations.push(revocationsOf(await readChanges(archive, timeline, CREDENTIALS)));
   }
-  const journal = new JournalArchive(archive);
+  const journal = options.skipJournal ? undefined : new JournalArchive(archive);
+  const allowGaps = options.allowGaps === true;
+  if (!allowGaps && !isRefused) {
+    await refuseUnreadableFiles(archive, chosen, journal);
+  }
   const { backupAt, rows, records, until, gaps } = await importPlatformRecords(
     { ownerUrl, replaces: current !== undefined, revocations, isDrill },
     archive.read(chosen),
-    options.skipJournal
-      ? undefined
-      : { read: (from) => journal.read(from), allowGaps: options.allowGaps === true },
+    journal && { read: (from) => journal.read(from), allowGaps },
+    { archive: new AuditArchive(archive), allowGaps },
   );
   say(`Restored ${rows} rows from the backup taken at ${backupAt.toISOString()}.`);
   say(
@@ -85,6 +92,17 @@ export async function restore(
   gaps.forEach((gap) => say(`Warning: ${gap}.`));
   await findEtcdBackups(open.etcdBackups(), say);
   (isDrill ? AFTER_DRILL : AFTER_RESTORE).forEach((line) => say(line));
+}
+
+/** Loading a large backup takes minutes, and would find the same gaps only at its end. */
+async function refuseUnreadableFiles(
+  archive: PlatformArchive,
+  id: string,
+  journal: JournalArchive | undefined,
+): Promise<void> {
+  const position = (await headOf(archive.read(id)))?.journal;
+  refuseGaps('the journal', journal && position ? await journal.findGaps(position) : []);
+  refuseGaps('the audit log', await new AuditArchive(archive).findGaps(id));
 }
 
 interface OutdatedTimeline {

@@ -12,8 +12,16 @@ export class PlacedBackupStore extends BackupStore {
   }
 
   async put(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
+    await ((await this.chooseBucket(name)) ?? this.home).put(name, content);
+  }
+
+  override async goesToPlatform(name: string): Promise<boolean> {
+    return (await this.chooseBucket(name)) === undefined;
+  }
+
+  private chooseBucket(name: string): Promise<BackupStore | undefined> {
     const [clusterId = '', backupId = ''] = name.split('/');
-    await ((await this.buckets.choose(clusterId, backupId)) ?? this.home).put(name, content);
+    return this.buckets.choose(clusterId, backupId);
   }
 
   async *get(name: string): AsyncIterable<Uint8Array> {

@@ -1,9 +1,12 @@
 /** Streams a backup to and from its store in constant memory, with hash check, compression and encryption. */
+import { randomBytes } from 'node:crypto';
+import type { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { constants, createGzip } from 'node:zlib';
+import { constants, createBrotliCompress, createGzip } from 'node:zlib';
 import type { BackupStore } from '../ports/backup-store';
 import { checkSnapshot, type SeenSnapshot } from './check-snapshot';
 import { requireKubernetesData } from './require-kubernetes-data';
+import { SALT_BYTES, sealChunks, unsealChunks } from './seal-chunks';
 import { seal } from './seal-stream';
 import { unpackBackup } from './unpack-backup';
 
@@ -19,6 +22,12 @@ export interface StoredSnapshot {
 }
 
 type Bytes = AsyncIterable<Uint8Array>;
+
+interface Packing {
+  readonly check?: (snapshot: Bytes) => Bytes;
+  readonly compressor: Transform;
+  readonly seal: (compressed: Bytes) => Bytes;
+}
 
 const pathOf = ({ clusterId, id }: BackupName): string => `${clusterId}/${id}`;
 const contextOf = (name: BackupName): string => `quorate/backup/1/${pathOf(name)}`;
@@ -44,13 +53,51 @@ async function* gather(source: Bytes): Bytes {
 export class BackupArchive {
   constructor(private readonly store: BackupStore) {}
 
-  /** Stores a snapshot atomically: a corrupt or truncated one is not stored. */
-  async write(
+  /** Stores a snapshot atomically, with gzip: a corrupt or truncated one is not stored. */
+  write(name: BackupName, key: Uint8Array, snapshot: Bytes, signal: AbortSignal): Promise<StoredSnapshot> {
+    // The fastest gzip level gives two thirds of the best compression in a fifth of the time.
+    const compressor = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PART_BYTES });
+    return this.put(name, snapshot, signal, {
+      compressor,
+      seal: (source) => seal(source, key, contextOf(name)),
+    });
+  }
+
+  /**
+   * Stores a snapshot with Brotli in authenticated chunks, and authenticates the stored bytes without unpacking them. That
+   * takes a third of the CPU of `write` and `verify`, but only a later read would reveal a faulty compressor.
+   */
+  async writeChunked(
     name: BackupName,
     key: Uint8Array,
     snapshot: Bytes,
     signal: AbortSignal,
   ): Promise<StoredSnapshot> {
+    const salt = randomBytes(SALT_BYTES);
+    const params = { [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MIN_QUALITY };
+    const stored = await this.put(name, snapshot, signal, {
+      check: requireKubernetesData,
+      compressor: createBrotliCompress({ params, chunkSize: PART_BYTES }),
+      seal: (source) => sealChunks(source, key, contextOf(name), salt),
+    });
+    for await (const _ of unsealChunks(this.store.get(pathOf(name)), key, contextOf(name), salt)) {
+      signal.throwIfAborted();
+    }
+    return stored;
+  }
+
+  /** Whether the backup would go to the platform's store, and not to a tenant's bucket. */
+  goesToPlatform(name: BackupName): Promise<boolean> {
+    return this.store.goesToPlatform(pathOf(name));
+  }
+
+  private async put(
+    name: BackupName,
+    snapshot: Bytes,
+    signal: AbortSignal,
+    packing: Packing,
+  ): Promise<StoredSnapshot> {
+    const { check = (source): Bytes => source } = packing;
     const seen: SeenSnapshot = { bytes: 0, sha256: '' };
     let storedBytes = 0;
     const counted = async function* (source: Bytes): Bytes {
@@ -62,10 +109,9 @@ export class BackupArchive {
     let stored: Promise<void> = Promise.resolve();
     await pipeline(
       snapshot,
-      (source: Bytes) => gather(checkSnapshot(source, seen)),
-      // The fastest gzip level gives two thirds of the best compression in a fifth of the time.
-      createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PART_BYTES }),
-      (source: Bytes) => seal(source, key, contextOf(name)),
+      (source: Bytes) => check(checkSnapshot(gather(source), seen)),
+      packing.compressor,
+      packing.seal,
       counted,
       (source: Bytes) => (stored = this.store.put(pathOf(name), source)),
       { signal },

@@ -4,15 +4,10 @@
  * of one key. Markers have their own folder, which is quick to list.
  */
 import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
-import { damageOf } from '../../domain/backups/evaluate-damage';
 import { DomainError } from '../../domain/shared/errors';
 import type { ChangedRows } from '../ports/platform-records';
-import type { PlatformArchive } from './platform-archive';
+import type { PlatformArchive, WholeFile } from './platform-archive';
 import { endLine, headOf, type JournaledHead, type JournalPosition } from './platform-records-format';
-
-/** A record's authenticated content, or a sentence about a record that cannot be replayed. */
-export type JournalEntry = { readonly name: string; readonly content: Uint8Array } | { readonly gap: string };
 
 const RECORD_ID = /^(.+)-(\d{12})$/;
 const recordId = (timeline: string, number: number): string =>
@@ -39,8 +34,8 @@ export class JournalArchive {
   private readonly markers: PlatformArchive;
 
   constructor(backups: PlatformArchive) {
-    this.archive = backups.journal('journal');
-    this.markers = backups.journal('journal-markers');
+    this.archive = backups.in('journal');
+    this.markers = backups.in('journal-markers');
   }
 
   /**
@@ -75,9 +70,9 @@ export class JournalArchive {
   }
 
   /** Yields the records after a backup's position in order. A store outage is thrown, because it is no gap. */
-  async *read(from: JournalPosition): AsyncGenerator<JournalEntry> {
+  async *read(from: JournalPosition): AsyncGenerator<WholeFile> {
     const { timeline } = from;
-    const missing = (number: number): JournalEntry => ({
+    const missing = (number: number): WholeFile => ({
       gap: `journal/${recordId(timeline, number)} is missing, and possibly the records just before it`,
     });
     // A worker may still append. It writes a record before its marker, so the marker must be read first.
@@ -87,7 +82,7 @@ export class JournalArchive {
       (one) => one.timeline === timeline && one.number > from.number,
     );
     for (const { id, number } of later) {
-      const entry = await this.open(id);
+      const entry = await this.archive.readWhole(id);
       const head = 'content' in entry ? await headOf([entry.content]) : undefined;
       const previous = head?.journal.previous ?? 0;
       yield* previous > reached ? [missing(previous), entry] : [entry];
@@ -100,6 +95,15 @@ export class JournalArchive {
     } else if (newest !== undefined && newest.journal.number > reached) {
       yield missing(newest.journal.number);
     }
+  }
+
+  /** Reads the records after a backup's position. @returns a sentence about each gap. */
+  async findGaps(from: JournalPosition): Promise<string[]> {
+    const gaps: string[] = [];
+    for await (const entry of this.read(from)) {
+      gaps.push(...('gap' in entry ? [entry.gap] : []));
+    }
+    return gaps;
   }
 
   /** Deletes each timeline's records up to the given number. Infinity deletes the whole timeline. */
@@ -150,18 +154,6 @@ export class JournalArchive {
     }
     if (formerOf !== undefined) {
       await this.archive.delete(formerMarkerId(formerOf));
-    }
-  }
-
-  private async open(id: string): Promise<JournalEntry> {
-    const name = `journal/${id}`;
-    try {
-      return { name, content: await buffer(this.archive.read(id)) };
-    } catch (error) {
-      if (!(error instanceof DomainError)) {
-        throw error;
-      }
-      return { gap: `${name} cannot be read: ${damageOf(error) ?? error.message}` };
     }
   }
 }

@@ -1,13 +1,16 @@
 /**
- * Stores backups of the platform database, or its journal records. Each is compressed and encrypted with its own key,
+ * Stores backups of the platform database, its journal records or its audit ranges. Each is compressed and encrypted with its own key,
  * which SECRETS_KEY wraps. It names SECRETS_KEY by ID but never contains it.
  */
 import { randomBytes } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { damageOf } from '../../domain/backups/evaluate-damage';
+import { DomainError } from '../../domain/shared/errors';
 import type { BackupStore } from '../ports/backup-store';
 import { changed, seal } from './seal-stream';
-import { unpackBackup } from './unpack-backup';
+import { rejoin, takeHead, unpackBackup } from './unpack-backup';
 
 export interface WrapKey {
   readonly id: string;
@@ -21,7 +24,10 @@ export interface PlatformBackup {
   readonly takenAt: Date;
 }
 
-type JournalFolder = 'journal' | 'journal-markers';
+/** A file's authenticated content, or a sentence about why it cannot be read. */
+export type WholeFile = { readonly name: string; readonly content: Uint8Array } | { readonly gap: string };
+
+type Folder = 'platform' | 'journal' | 'journal-markers' | 'audit';
 type Bytes = AsyncIterable<Uint8Array>;
 
 /** The plaintext first line of a stored backup. The rest is encrypted. */
@@ -43,11 +49,16 @@ export class PlatformArchive {
     private readonly store: BackupStore,
     /** The first key encrypts; all keys can decrypt. */
     private readonly keys: readonly [WrapKey, ...WrapKey[]],
-    private readonly folder: 'platform' | JournalFolder = 'platform',
+    private readonly folder: Folder = 'platform',
   ) {}
 
-  /** The archive of the journal records that follow these backups, or of their markers. */
-  journal(folder: JournalFolder): PlatformArchive {
+  /** The IDs of the keys, starting with the one that encrypts. */
+  get keyIds(): readonly string[] {
+    return this.keys.map(({ id }) => id);
+  }
+
+  /** Another folder of the same store. */
+  in(folder: Folder): PlatformArchive {
     return new PlatformArchive(this.store, this.keys, folder);
   }
 
@@ -78,20 +89,35 @@ export class PlatformArchive {
    * @throws DomainError `refused` if it was modified or its key is unknown.
    */
   async *read(id: string): AsyncGenerator<Uint8Array> {
-    const source = this.store.get(`${this.folder}/${id}`)[Symbol.asyncIterator]();
+    const source = this.open(id);
     try {
       const { cover, rest } = await takeCover(source);
       const wrap = this.keys.find((key) => key.id === cover.keyId) ?? this.keys[0];
       const key = wrap.open(this.contextOf(id), cover.keyId, Buffer.from(cover.key, 'base64'));
-      const sealed = async function* (): AsyncGenerator<Uint8Array> {
-        yield rest;
-        yield* { [Symbol.asyncIterator]: () => source };
-      };
-      yield* unpackBackup(sealed(), key, this.contextOf(id));
+      yield* unpackBackup(rejoin(rest, source), key, this.contextOf(id));
     } finally {
       // Not awaited, because a stalled store closes only after its pending read.
       source.return?.().catch(() => undefined);
     }
+  }
+
+  /** An outage of the store is thrown, because it is no gap. */
+  async readWhole(id: string): Promise<WholeFile> {
+    const name = `${this.folder}/${id}`;
+    try {
+      return { name, content: await buffer(this.read(id)) };
+    } catch (error) {
+      if (!(error instanceof DomainError)) {
+        throw error;
+      }
+      return { gap: `${name} cannot be read: ${damageOf(error) ?? error.message}` };
+    }
+  }
+
+  /** The ID of the key that a file needs, which may be unknown here. */
+  async keyIdOf(id: string): Promise<string> {
+    const source = this.open(id);
+    return (await takeCover(source).finally(() => source.return?.())).cover.keyId;
   }
 
   /** Checks a backup by reading it to the end. */
@@ -116,6 +142,10 @@ export class PlatformArchive {
     return this.store.delete(`${this.folder}/${id}`);
   }
 
+  private open(id: string): AsyncIterator<Uint8Array> {
+    return this.store.get(`${this.folder}/${id}`)[Symbol.asyncIterator]();
+  }
+
   private contextOf(id: string): string {
     return `quorate/${this.folder}/1/${id}`;
   }
@@ -124,14 +154,7 @@ export class PlatformArchive {
 async function takeCover(
   source: AsyncIterator<Uint8Array>,
 ): Promise<{ readonly cover: Cover; readonly rest: Uint8Array }> {
-  let head = Buffer.alloc(0);
-  while (!head.includes(LINE_FEED) && head.length < COVER_LIMIT) {
-    const next = await source.next();
-    if (next.done === true) {
-      break;
-    }
-    head = Buffer.concat([head, next.value]);
-  }
+  const head = await takeHead(source, (read) => read.includes(LINE_FEED) || read.length >= COVER_LIMIT);
   const end = head.indexOf(LINE_FEED);
   const cover = parseCover(head.subarray(0, end).toString('utf8'));
   if (typeof cover.keyId !== 'string' || typeof cover.key !== 'string') {

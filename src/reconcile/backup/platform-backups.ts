@@ -3,6 +3,9 @@ import { DEFAULT_RETENTION, expiredBackups } from '../../domain/backups/retain-b
 import { PLATFORM_BACKUP_INTERVAL_MS } from '../../domain/backups/schedule-backup';
 import type { InstallationSummary, PlatformRecords } from '../ports/platform-records';
 import { DomainError } from '../../domain/shared/errors';
+import { reasonOf } from '../runtime/reason-of';
+import type { ReconcileLog } from '../runtime/reconcile-metrics';
+import { AuditArchive } from './audit-archive';
 import type { DatabaseCheck } from './database-check';
 import { JournalArchive } from './journal-archive';
 import type { PlatformArchive, PlatformBackup } from './platform-archive';
@@ -13,21 +16,35 @@ const LIST_EVERY_MS = 5 * 60_000;
 const JOURNAL_KEPT_MS = 86_400_000;
 
 export interface PlatformBackupParts {
-  readonly records: Pick<PlatformRecords, 'export' | 'summarize'>;
+  readonly records: Pick<PlatformRecords, 'export' | 'listAuditRanges' | 'exportAuditRange' | 'summarize'>;
   readonly archive: PlatformArchive;
   readonly check: Pick<DatabaseCheck, 'isCurrent'>;
   readonly now: () => Date;
   readonly newId: () => string;
+  readonly log?: Pick<ReconcileLog, 'warn'>;
+}
+
+interface BackupOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly audit?: AuditArchive;
+  /** Verifies only this hour's share of the audit ranges that were stored earlier. */
+  readonly sampledAt?: Date;
 }
 
 /** Takes and verifies a platform backup. @returns its ID. */
 export async function backUpPlatform(
-  { records, archive, newId }: PlatformBackupParts,
-  signal: AbortSignal = new AbortController().signal,
+  { records, archive, newId, log }: PlatformBackupParts,
+  { signal = new AbortController().signal, audit = new AuditArchive(archive), sampledAt }: BackupOptions = {},
 ): Promise<string> {
+  const onFailure = (error: unknown): void =>
+    log?.warn(
+      { error: reasonOf(error) },
+      'cannot store a range of the audit log; the backup holds its rows instead',
+    );
+  const ranges = await audit.store(records, { sampledAt, signal, onFailure });
   const id = newId();
   try {
-    await archive.write(id, records.export(), signal);
+    await archive.write(id, records.export(ranges), signal);
     await archive.verify(id, signal);
   } catch (error) {
     await archive.delete(id).catch(() => undefined);
@@ -55,7 +72,11 @@ export class PlatformBackupWorker {
   /** The previous listing, which saves reading each backup's header again. */
   private known: readonly KnownBackup[] = [];
 
-  constructor(private readonly parts: PlatformBackupParts) {}
+  private readonly audit: AuditArchive;
+
+  constructor(private readonly parts: PlatformBackupParts) {
+    this.audit = new AuditArchive(parts.archive);
+  }
 
   /** Takes a backup if the store has no recent one. The caller keeps other workers from doing the same. */
   async poll(signal?: AbortSignal): Promise<void> {
@@ -96,7 +117,8 @@ export class PlatformBackupWorker {
 
   /** At the first start, the hourly job and the journal both ask for a backup. */
   private take(signal: AbortSignal | undefined): Promise<unknown> {
-    return (this.taking ??= backUpPlatform(this.parts, signal).finally(() => (this.taking = undefined)));
+    const options = { signal, audit: this.audit, sampledAt: this.parts.now() };
+    return (this.taking ??= backUpPlatform(this.parts, options).finally(() => (this.taking = undefined)));
   }
 
   private async list(): Promise<Listing> {
@@ -143,5 +165,6 @@ export class PlatformBackupWorker {
     for (const id of expired) {
       await archive.delete(id);
     }
+    await this.audit.prune();
   }
 }

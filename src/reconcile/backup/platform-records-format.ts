@@ -1,6 +1,7 @@
 /**
  * The format of platform backups and journal records: a header line, one `table {row}` line per row, and a final count of
- * those lines. A journal record also has `-table {key}` lines, which delete a row or its earlier version.
+ * those lines. A journal record also has `-table {key}` lines, which delete a row or its earlier version. A backup
+ * has an `audit NAME` line after its header for each audit range that is stored apart from it.
  */
 import { DomainError } from '../../domain/shared/errors';
 
@@ -34,16 +35,19 @@ export type JournaledHead = RecordsHead & { readonly journal: JournalPosition };
 export type RecordLine =
   | { readonly is: 'head'; readonly head: RecordsHead }
   | { readonly is: 'row' | 'delete'; readonly table: string; readonly row: string }
+  | { readonly is: 'range'; readonly name: string }
   | { readonly is: 'end'; readonly rows: number };
 
 const HEADS = { backup: 'quorate-records-1 ', journal: 'quorate-journal-1 ' } as const;
 const END = 'end ';
+const RANGE = /^audit ([\w-]+)$/;
 const ROW = /^(-?)([a-z_]+) (\{.*\})$/s;
 
 export const headLine = (head: RecordsHead, of: keyof typeof HEADS = 'backup'): string =>
   `${HEADS[of]}${JSON.stringify(head)}\n`;
 export const rowLine = (table: string, row: string): string => `${table} ${row}\n`;
 export const deleteLine = (table: string, key: string): string => `-${rowLine(table, key)}`;
+export const rangeLine = (name: string): string => `audit ${name}\n`;
 export const endLine = (rows: number): string => `${END}${rows}\n`;
 
 const unreadable = (): DomainError =>
@@ -66,10 +70,14 @@ function parseLine(line: string): RecordLine {
     return { is: 'end', rows: Number(line.slice(END.length)) };
   }
   const [, minus, table, row] = ROW.exec(line) ?? [];
-  if (table === undefined || row === undefined) {
+  if (table !== undefined && row !== undefined) {
+    return { is: minus === '' ? 'row' : 'delete', table, row };
+  }
+  const [, name] = RANGE.exec(line) ?? [];
+  if (name === undefined) {
     throw unreadable();
   }
-  return { is: minus === '' ? 'row' : 'delete', table, row };
+  return { is: 'range', name };
 }
 
 /** Splits on line feeds only, because JSON does not escape Unicode line separators. */

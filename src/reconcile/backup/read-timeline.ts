@@ -1,6 +1,7 @@
 /** Reads the state of a timeline from the backup store, without a database to restore it into. */
 import { DomainError } from '../../domain/shared/errors';
 import { REVOCABLE, type Revocations } from '../ports/journal-checks';
+import { AuditArchive } from './audit-archive';
 import { JournalArchive } from './journal-archive';
 import type { PlatformArchive, PlatformBackup } from './platform-archive';
 import { headOf, readLines, type JournaledHead, type RecordLine } from './platform-records-format';
@@ -100,7 +101,11 @@ async function readBackup(
 ): Promise<SelectedRows | undefined> {
   const rows = new SelectedRows(selection);
   try {
-    await rows.add(readLines(archive.read(id)));
+    const lines = readLines(archive.read(id));
+    // A missing range is skipped, like a missing journal record.
+    await rows.add(
+      selection.tables.has('audit_events') ? new AuditArchive(archive).expand(lines, () => undefined) : lines,
+    );
     return rows;
   } catch (error) {
     if (error instanceof DomainError) {

@@ -83,17 +83,24 @@ const ASKED_AGAIN_MS = 3_600_000;
 /** Tries members in order until one delivers a full snapshot, then verifies the stored copy. */
 async function store(
   { archive, keys, secrets, snapshots }: BackupTools,
-  { clusterId, machines }: BackupTask,
+  { clusterId, machines, managed, reason, isBesideOtherRelease }: BackupTask,
   id: string,
   signal: AbortSignal,
 ): Promise<StoredSnapshot> {
   const bundle = await secrets.load(clusterId);
   const key = await keys.ensure(clusterId, bundle);
+  const name = { clusterId, id };
+  // Any other backup is about to be relied on, or goes to a store that the platform does not control.
+  const isRoutine = async (): Promise<boolean> =>
+    reason === 'schedule' && !isBesideOtherRelease && (managed || (await archive.goesToPlatform(name)));
   let failure: unknown = new DomainError('unavailable', 'NO_HEALTHY_MEMBER', 'no etcd member is healthy');
   for await (const target of backupSources(snapshots, machines, bundle)) {
     try {
-      const stored = await archive.write({ clusterId, id }, key, snapshots.take(target, signal), signal);
-      if ((await archive.verify({ clusterId, id }, key, signal)) !== stored.sha256) {
+      if (await isRoutine()) {
+        return await archive.writeChunked(name, key, snapshots.take(target, signal), signal);
+      }
+      const stored = await archive.write(name, key, snapshots.take(target, signal), signal);
+      if ((await archive.verify(name, key, signal)) !== stored.sha256) {
         throw new DomainError('refused', 'BACKUP_CHANGED', 'the stored backup does not match the upload');
       }
       return stored;

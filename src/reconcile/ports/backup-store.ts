@@ -8,4 +8,9 @@ export abstract class BackupStore {
   abstract list(folder: string): Promise<string[]>;
   /** Deletes an object and any leftovers of an interrupted `put`. Idempotent. */
   abstract delete(name: string): Promise<void>;
+
+  /** Whether `put` would keep this object in the platform's own store. */
+  goesToPlatform(_name: string): Promise<boolean> {
+    return Promise.resolve(true);
+  }
 }

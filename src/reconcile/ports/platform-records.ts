@@ -16,10 +16,27 @@ export interface ChangedRows {
   readonly lines: AsyncIterable<Uint8Array>;
 }
 
+/** A full range of one tenant's audit log, which never changes again. */
+export interface AuditRange {
+  readonly tenantId: string;
+  /** The number and the hash, in hexadecimal, of its last row. */
+  readonly last: string;
+  readonly hash: string;
+}
+
+export interface StoredRange extends AuditRange {
+  readonly name: string;
+}
+
 /** Exports the platform database as streams of lines. */
 export abstract class PlatformRecords {
-  /** Streams a consistent snapshot. @throws DomainError `refused` if the database user cannot read a table. */
-  abstract export(): AsyncIterable<Uint8Array>;
+  /**
+   * Streams a consistent snapshot, with the names of the `stored` ranges in place of their rows.
+   * @throws DomainError `refused` if the database user cannot read a table.
+   */
+  abstract export(stored?: readonly StoredRange[]): AsyncIterable<Uint8Array>;
+  abstract listAuditRanges(): Promise<AuditRange[]>;
+  abstract exportAuditRange(range: AuditRange): AsyncIterable<Uint8Array>;
   /** Passes the changed rows to `store`, one caller at a time. If it fails, the next call includes them again. */
   abstract takeChanges(store: (changes: ChangedRows) => Promise<void>): Promise<void>;
   /** The age in seconds of the oldest change that no record has; undefined if there is none. */

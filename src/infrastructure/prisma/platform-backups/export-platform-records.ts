@@ -4,16 +4,20 @@ import {
   deleteLine,
   endLine,
   headLine,
+  rangeLine,
   rowLine,
   type RecordsHead,
 } from '../../../reconcile/backup/platform-records-format';
 import {
   PlatformRecords,
+  type AuditRange,
   type ChangedRows,
   type InstallationSummary,
+  type StoredRange,
 } from '../../../reconcile/ports/platform-records';
 import { KEEP_ALIVE } from '../../../database/prisma/end-silent-connections';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { RANGES, rowsOf, type AnyRange } from './audit-ranges';
 
 /**
  * Tables left out of a platform backup. The outbox is not needed, because watchers list again after a restore, and the
@@ -35,6 +39,7 @@ export const NOT_KEPT: readonly string[] = [
   'cluster_monitors',
   'cluster_samples',
 ];
+const AUDIT_TABLE = 'audit_events';
 const ROWS_AT_ONCE = 200;
 /** A worker that hangs while it writes a record loses the journal's lock after this time. */
 const HUNG = '5min';
@@ -94,7 +99,7 @@ export class PgPlatformRecords extends PlatformRecords {
     super();
   }
 
-  async *export(): AsyncGenerator<Uint8Array> {
+  async *export(stored: readonly StoredRange[] = []): AsyncGenerator<Uint8Array> {
     const client = await this.connect();
     try {
       await client.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SAVEPOINT locked; ${LOCK}`);
@@ -103,15 +108,37 @@ export class PgPlatformRecords extends PlatformRecords {
       await client.query('ROLLBACK TO locked');
       // The list of tables comes from the database, so that a new table cannot be missed.
       const tables = await tablesOf(client, 'relname <> ALL($1)', [NOT_KEPT]);
+      const names = new Map(stored.map((range) => [identityOf(range), range.name]));
+      const { rows: ranges } = await client.query<AnyRange>(RANGES);
+      const unstored = rowsOf(
+        client.escapeLiteral(JSON.stringify(ranges.filter((range) => !names.has(identityOf(range))))),
+      );
       const parts = tables.map(({ name }) => ({
         table: name,
-        from: client.escapeIdentifier(name),
+        from: name === AUDIT_TABLE ? unstored : client.escapeIdentifier(name),
         line: rowLine,
       }));
-      yield* linesOf(client, headLine(head), parts);
+      const named = ranges.flatMap((range) => names.get(identityOf(range)) ?? []).map(rangeLine);
+      yield* linesOf(client, headLine(head) + named.join(''), parts, named.length);
     } finally {
       await client.end();
     }
+  }
+
+  async listAuditRanges(): Promise<AuditRange[]> {
+    const ranges = await this.prisma.$queryRawUnsafe<AnyRange[]>(RANGES);
+    return ranges.filter((range): range is AuditRange => range.hash !== null);
+  }
+
+  async *exportAuditRange(range: AuditRange): AsyncGenerator<Uint8Array> {
+    const rows = await this.prisma.$queryRawUnsafe<{ row: string }[]>(
+      `SELECT to_jsonb(t)::text AS row FROM ${rowsOf('$1')} t`,
+      JSON.stringify([range]),
+    );
+    if (rows.length === 0) {
+      throw new Error('the database no longer has this range of the audit log');
+    }
+    yield Buffer.from(rows.map(({ row }) => rowLine(AUDIT_TABLE, row)).join('') + endLine(rows.length));
   }
 
   async takeChanges(store: (changes: ChangedRows) => Promise<void>): Promise<void> {
@@ -158,6 +185,8 @@ export class PgPlatformRecords extends PlatformRecords {
   }
 }
 
+const identityOf = ({ tenantId, last, hash }: AnyRange): string => [tenantId, last, hash].join();
+
 async function readHead(client: Client, number: string): Promise<Required<RecordsHead>> {
   const { rows } = await client.query(headWith(number));
   return rows[0] as Required<RecordsHead>;
@@ -184,9 +213,15 @@ function changesOf(client: Client, { name: table, key }: Table): Part[] {
   ];
 }
 
-async function* linesOf(client: Client, head: string, parts: readonly Part[]): AsyncGenerator<Uint8Array> {
+/** @param counted the lines in `head` that follow the header. */
+async function* linesOf(
+  client: Client,
+  head: string,
+  parts: readonly Part[],
+  counted = 0,
+): AsyncGenerator<Uint8Array> {
   yield Buffer.from(head);
-  let count = 0;
+  let count = counted;
   for (const { table, from, line } of parts) {
     await client.query(
       `CLOSE ALL; DECLARE kept NO SCROLL CURSOR FOR SELECT to_jsonb(t)::text AS row FROM ${from} t`,

@@ -11,8 +11,10 @@ import {
   type JournalPosition,
   type RecordLine,
 } from '../../../reconcile/backup/platform-records-format';
-import type { JournalEntry } from '../../../reconcile/backup/journal-archive';
+import type { AuditArchive } from '../../../reconcile/backup/audit-archive';
+import type { WholeFile } from '../../../reconcile/backup/platform-archive';
 import type { Revocations } from '../../../reconcile/ports/journal-checks';
+import { buildAuditIndexes } from '../../../database/statements/audit-indexes';
 import { NOT_KEPT } from './export-platform-records';
 import { lockDrillMark, markAsDrill } from './mark-drill';
 import { repeatRevocations } from './repeat-revocations';
@@ -37,14 +39,29 @@ export interface ImportTarget {
 }
 
 export interface JournalSource {
-  readonly read: (from: JournalPosition) => AsyncIterable<JournalEntry>;
+  readonly read: (from: JournalPosition) => AsyncIterable<WholeFile>;
   /** Restores even if records are missing or damaged. */
   readonly allowGaps: boolean;
 }
 
+export interface AuditSource {
+  readonly archive: Pick<AuditArchive, 'expand'>;
+  /** Restores even if ranges are missing or damaged. */
+  readonly allowGaps: boolean;
+}
+
+/** @throws DomainError `refused` if there are any gaps. */
+export function refuseGaps(what: 'the journal' | 'the audit log', gaps: readonly string[]): void {
+  if (gaps.length > 0) {
+    const lost = what === 'the journal' ? 'changes' : 'entries';
+    const message = `${what} is incomplete, so nothing was restored:\n  ${gaps.join('\n  ')}\nRecover those files, or accept the loss of their ${lost} with --allow-gaps.`;
+    throw new DomainError('refused', 'RECORDS_CUT', message);
+  }
+}
+
 /**
  * Restores a platform backup and replays the journal over it. Throws `refused` if the database is older than the backup,
- * is not empty or is in use, or if the journal has gaps.
+ * is not empty or is in use, or if the journal or the audit log has gaps.
  */
 export async function importPlatformRecords(
   {
@@ -56,6 +73,7 @@ export async function importPlatformRecords(
   }: ImportTarget,
   source: AsyncIterable<Uint8Array>,
   journal?: JournalSource,
+  audit?: AuditSource,
 ): Promise<RestoredRecords> {
   const client = new Client({ connectionString: ownerUrl, application_name: 'quorate-restore' });
   await client.connect();
@@ -72,14 +90,12 @@ export async function importPlatformRecords(
     const head = await readHead(lines);
     const migrations = new MigrationReplay(client, migrationsDir);
     await migrations.rewindTo(head.migrations, replaces);
-    const rows = await unguarded(client, () => fill(new Batch(client), lines));
+    const { rows, auditGaps } = await load(client, lines, audit);
     const entries = head.journal && journal ? journal.read(head.journal) : [];
     const { records, until = head.at, gaps } = await replay(client, migrations, entries);
-    if (gaps.length > 0 && journal?.allowGaps !== true) {
-      const message = `the journal is incomplete, so nothing was restored:\n  ${gaps.join('\n  ')}\nRecover those files, or accept the loss of their changes with --allow-gaps.`;
-      throw new DomainError('refused', 'RECORDS_CUT', message);
-    }
+    refuseGaps('the journal', journal?.allowGaps === true ? [] : gaps);
     await migrations.advanceTo();
+    await buildAuditIndexes(client, { isConcurrent: false });
     const isWhole = head.journal !== undefined && journal !== undefined && gaps.length === 0;
     const execute: Execute = (statement, values) => client.query(statement, [...values]);
     await unguarded(client, async () => {
@@ -98,18 +114,37 @@ export async function importPlatformRecords(
       await client.query('DELETE FROM journal_outbox');
     });
     await client.query('COMMIT');
-    return { backupAt: new Date(head.at), rows, records, until: new Date(until), gaps };
+    return {
+      backupAt: new Date(head.at),
+      rows,
+      records,
+      until: new Date(until),
+      gaps: [...auditGaps, ...gaps],
+    };
   } finally {
     await client.end();
     await lines.return(undefined);
   }
 }
 
+/** Loads a backup's own rows and those of its audit ranges. */
+async function load(
+  client: Client,
+  lines: AsyncIterable<RecordLine>,
+  audit: AuditSource | undefined,
+): Promise<{ rows: number; auditGaps: string[] }> {
+  const auditGaps: string[] = [];
+  const expanded = audit?.archive.expand(lines, (gap) => auditGaps.push(gap)) ?? lines;
+  const rows = await unguarded(client, () => fill(new Batch(client), expanded));
+  refuseGaps('the audit log', audit?.allowGaps === true ? [] : auditGaps);
+  return { rows, auditGaps };
+}
+
 /** Applies journal records in order, each to the schema that it was written with. */
 async function replay(
   client: Client,
   migrations: MigrationReplay,
-  entries: AsyncIterable<JournalEntry> | Iterable<JournalEntry>,
+  entries: AsyncIterable<WholeFile> | Iterable<WholeFile>,
 ): Promise<{ records: number; until: string | undefined; gaps: string[] }> {
   const gaps: string[] = [];
   let records = 0;
