@@ -43,7 +43,11 @@ test('failed and accepted reset calls are stored until the machine gets a new co
   const { id, machineId, lease, prisma, store } = await aLeasedMachine();
   const machine = async () => {
     const records = (await readClusterRecords(prisma, id))!;
-    return machineOf(records.machines[0]!, records);
+    return machineOf(
+      records.machines[0]!,
+      records.requests.find(({ id }) => id === records.machines[0]!.requestId),
+      records,
+    );
   };
   const stored = async () => {
     const { resetSentAt, resetAttempts } = await machine();
@@ -78,7 +82,11 @@ test('a failed upgrade is still stored after a reboot for a config', async () =>
   const { id, machineId, lease, prisma, store } = await aLeasedMachine();
   const stored = async () => {
     const records = (await readClusterRecords(prisma, id))!;
-    return machineOf(records.machines[0]!, records).upgrade;
+    return machineOf(
+      records.machines[0]!,
+      records.requests.find(({ id }) => id === records.machines[0]!.requestId),
+      records,
+    ).upgrade;
   };
   const reboot = { kind: 'config', target: GOOD, bootId: 'third', sentAt: later(1000) } as const;
   await store.changeMachine(lease, machineId, { upgrade: { ...reboot, failedUpgrade: TIMED_OUT } });

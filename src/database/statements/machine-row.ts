@@ -17,9 +17,9 @@ type MachineRecord = ClusterRecords['machines'][number];
 
 export function machineOf(
   m: MachineRecord,
-  { cluster, requests, providers, breakers }: ClusterRecords,
+  request: ClusterRecords['requests'][number] | undefined,
+  { cluster, providers, breakers }: ClusterRecords,
 ): MachineRow {
-  const request = requests.find((r) => r.id === m.requestId);
   // After a platform restore, a cluster sends no requests to providers until an operator releases it.
   // The machines of a lost site are not powered on: an operator may have turned them off.
   const canAsk =
@@ -32,10 +32,10 @@ export function machineOf(
     power: request !== undefined && canAsk ? powerOf(request) : undefined,
   };
   return {
-    ...readColumns(m, MACHINE_COLUMNS),
-    ...presence,
     id: m.id,
     tenantId: m.tenantId,
+    ...readColumns(m, MACHINE_COLUMNS),
+    ...presence,
     setId: m.machineSetId ?? '',
     hostname: m.hostname ?? request?.name ?? m.id,
     gone: isGone(presence),

@@ -160,22 +160,30 @@ function revived(name: string, value: unknown): unknown {
 
 /** Converts a JSON row to Prisma's form: camelCase fields, dates and bigints. JSON columns stay unchanged. */
 function recordOf(row: Record<string, unknown>): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(row).map(([column, value]) => [field(column), typed(column, value)]),
-  );
-}
-
-const FIELDS = new Map<string, string>();
-
-function field(column: string): string {
-  const known = FIELDS.get(column) ?? column.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
-  FIELDS.set(column, known);
-  return known;
-}
-
-function typed(column: string, value: unknown): unknown {
-  if (typeof value === 'string' && /(?:^|_)(?:at|since)$/.test(column)) {
-    return new Date(value);
+  const record: Record<string, unknown> = {};
+  for (const [name, value] of Object.entries(row)) {
+    const { field, isTime } = columnOf(name);
+    record[field] = isTime && typeof value === 'string' ? new Date(value) : value;
   }
-  return column === 'fencing_token' ? BigInt(value as number) : value;
+  if ('fencingToken' in record) {
+    record['fencingToken'] = BigInt(record['fencingToken'] as number);
+  }
+  return record;
+}
+
+interface Column {
+  readonly field: string;
+  readonly isTime: boolean;
+}
+
+const COLUMNS = new Map<string, Column>();
+
+function columnOf(name: string): Column {
+  let column = COLUMNS.get(name);
+  if (column === undefined) {
+    const field = name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+    column = { field, isTime: /(?:^|_)(?:at|since)$/.test(name) };
+    COLUMNS.set(name, column);
+  }
+  return column;
 }

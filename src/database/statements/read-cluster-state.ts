@@ -60,6 +60,7 @@ function decode(records: ClusterRecords): ClusterRows {
   // After a resize has halted, the control plane keeps its size, also in a repair.
   const kept = haltedResize(cluster)?.halt;
   const supplies = suppliesOf(records, kept?.shape);
+  const requests = new Map(records.requests.map((request) => [request.id as string | null, request]));
   return {
     cluster,
     sets: sets.map((set) =>
@@ -72,7 +73,7 @@ function decode(records: ClusterRecords): ClusterRows {
       ),
     ),
     requests: requestsOf(records, supplies, marks, kept !== undefined),
-    machines: machines.map((m) => machineOf(m, records)),
+    machines: machines.map((m) => machineOf(m, requests.get(m.requestId), records)),
     sizes: sizesOf(records.sizes),
     withdrawnTalos: records.withdrawals.map(({ version }) => version),
     named: namedOf(records),

@@ -75,7 +75,11 @@ export interface NewDownload {
 /** How many days the backup history shows: as many as the default retention keeps daily backups for. */
 const DAYS_SHOWN = 14;
 
-type Schedule = ExpirySchedule & { readonly clusterId: string };
+interface Schedule extends ExpirySchedule {
+  readonly clusterId: string;
+  /** All of the cluster's backups. One JSON value is decoded many times faster than as many rows. */
+  readonly kept: readonly (readonly [id: string, takenAtMs: number, reason: string])[];
+}
 
 @Injectable()
 export class BackupRepository {
@@ -131,20 +135,16 @@ export class BackupRepository {
     const clusterIds = [...new Set(rows.map(({ clusterId }) => clusterId))];
     const schedules = await clientOf(tx).$queryRaw<Schedule[]>`
       SELECT s.cluster_id::text AS "clusterId", s.due_at AS "dueAt", s.orphaned_at AS "orphanedAt", w.wanted,
-             (c.backup ->> 'minIntervalSeconds')::int AS "minSeconds"
+             (c.backup ->> 'minIntervalSeconds')::int AS "minSeconds",
+             (SELECT coalesce(json_agg(json_build_array(b.id, floor(extract(epoch FROM b.taken_at) * 1000), b.reason)), '[]')
+              FROM etcd_backups b WHERE b.cluster_id = s.cluster_id AND b.retired_at IS NULL) AS kept
       FROM backup_schedules s LEFT JOIN clusters c ON c.id = s.cluster_id LEFT JOIN LATERAL (${WANTED_SECONDS}) w ON true
       WHERE s.cluster_id = ANY (${clusterIds}::uuid[])`;
-    const kept = await clientOf(tx).etcdBackup.findMany({
-      where: { clusterId: { in: clusterIds }, retiredAt: null },
-      select: { id: true, clusterId: true, takenAt: true, reason: true },
-    });
     const expiries = new Map(
-      schedules.flatMap((schedule) => [
-        ...expiriesUnder(
-          schedule,
-          kept.filter(({ clusterId }) => clusterId === schedule.clusterId),
-        ),
-      ]),
+      schedules.map(({ clusterId, kept, ...schedule }) => {
+        const backups = kept.map(([id, ms, reason]) => ({ id, takenAt: new Date(ms), reason }));
+        return [clusterId, expiriesUnder(schedule, backups)];
+      }),
     );
     const clusters = await clientOf(tx).$queryRaw<{ id: string; exists: boolean; size: string | null }[]>`
       SELECT wanted.id::text, c.id IS NOT NULL AS exists,
@@ -156,7 +156,7 @@ export class BackupRepository {
       ...row,
       clusterDeleted: byId.get(row.clusterId)?.exists !== true,
       controlPlaneSize: row.managed ? (byId.get(row.clusterId)?.size ?? null) : null,
-      expiresAt: expiries.get(row.id) ?? null,
+      expiresAt: expiries.get(row.clusterId)?.get(row.id) ?? null,
     }));
   }
 

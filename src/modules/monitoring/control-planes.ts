@@ -31,7 +31,7 @@ export const SCRAPED_COMPONENTS = [...SERVERS, 'kube-controller-manager', 'kube-
 export type ScrapedComponent = (typeof SCRAPED_COMPONENTS)[number];
 
 /** Only a managed control plane's scheduler and controller manager listen on the network. */
-export const componentsOf = ({ managed }: ControlPlane): readonly ScrapedComponent[] =>
+export const componentsOf = ({ managed }: Pick<ControlPlane, 'managed'>): readonly ScrapedComponent[] =>
   managed ? SCRAPED_COMPONENTS : SERVERS;
 
 export abstract class ControlPlaneScraper {

@@ -34,6 +34,8 @@ export interface ChartMarker {
 
 type ClusterLoad = Pick<MonitoredCluster, 'id' | 'size' | 'tier' | 'latest'> & { readonly tenantId: string };
 
+export type ScrapedCluster = Pick<MonitoredCluster, 'id' | 'name' | 'managed'>;
+
 export type FleetMonitor = MonitoredCluster & Uptime & { readonly tenant: string };
 
 /** Returns the latest sample, or undefined if it is stale. */
@@ -53,6 +55,7 @@ const COLUMNS = Prisma.sql`
   c.id, c.name, c.managed, ${currentVerdict('c')} AS verdict, ${LOAD},
   date_part('epoch', m.since) * 1000 AS since, (m.state #>> '{scrape,at}')::float8 AS "scrapedAt"`;
 const CLUSTERS = Prisma.sql`clusters c LEFT JOIN cluster_monitors m ON m.cluster_id = c.id`;
+const IN_FLEET = Prisma.sql`c.managed AND t.kind <> 'standby' AND c.state = ANY (${MONITORED_STATES})`;
 const UPTIME = Prisma.sql`coalesce(sum(up_seconds), 0)::int AS "upSeconds", coalesce(sum(down_seconds), 0)::int AS "downSeconds",
   coalesce(sum(planned_down_seconds), 0)::int AS "plannedDownSeconds"`;
 
@@ -66,9 +69,9 @@ export class MetricsRepository {
   }
 
   /** Clusters that have been Ready and are not being deleted. */
-  listClusters(tx: TenantTx): Promise<MonitoredCluster[]> {
+  listClusters(tx: TenantTx): Promise<ScrapedCluster[]> {
     return clientOf(tx).$queryRaw`
-      SELECT ${COLUMNS} FROM ${CLUSTERS} WHERE c.state = ANY (${MONITORED_STATES}) ORDER BY c.name`;
+      SELECT c.id, c.name, c.managed FROM clusters c WHERE c.state = ANY (${MONITORED_STATES}) ORDER BY c.name`;
   }
 
   /** Returns a cluster's samples, oldest first. */
@@ -126,6 +129,12 @@ export class FleetMetricsRepository {
     return this.prisma.$queryRaw`
       SELECT ${COLUMNS}, t.name AS tenant, u.* FROM ${CLUSTERS} JOIN tenants t ON t.id = c.tenant_id,
         LATERAL (SELECT ${UPTIME} FROM cluster_samples WHERE cluster_id = c.id AND hourly AND at >= ${new Date(from)}) u
-      WHERE c.managed AND t.kind <> 'standby' AND c.state = ANY (${MONITORED_STATES}) ORDER BY t.name, c.name`;
+      WHERE ${IN_FLEET} ORDER BY t.name, c.name`;
+  }
+
+  listNames(): Promise<(ScrapedCluster & { readonly tenant: string })[]> {
+    return this.prisma.$queryRaw`
+      SELECT c.id, c.name, c.managed, t.name AS tenant FROM clusters c JOIN tenants t ON t.id = c.tenant_id
+      WHERE ${IN_FLEET} ORDER BY t.name, c.name`;
   }
 }

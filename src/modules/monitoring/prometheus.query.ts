@@ -35,36 +35,36 @@ export class ListPrometheusTargetsHandler implements IQueryHandler<ListPrometheu
   async execute({ scope, detail }: ListPrometheusTargets): Promise<PrometheusTarget[]> {
     const clusters =
       scope === 'fleet'
-        ? await this.fleet.list(Date.now())
+        ? await this.fleet.listNames()
         : (await this.work.run(scope.id, (tx) => this.metrics.listClusters(tx))).map((one) => ({
             ...one,
             tenant: scope.name,
           }));
-    const planes = detail === 'summary' ? [] : await this.planes.find(clusters.map(({ id }) => id));
-    const byId = new Map(planes.map((plane) => [plane.clusterId, plane]));
+    const hostnames = await this.planes.hostnames(detail === 'summary' ? [] : clusters.map(({ id }) => id));
     const { host, protocol } = new URL(this.config.values.PUBLIC_URL);
-    return clusters.flatMap(({ id, tenant, name: cluster }) => {
-      const common = {
-        __scheme__: protocol.slice(0, -1),
-        __metrics_path__: `/${API_PREFIX}/tenants/${tenant}/clusters/${cluster}/prometheus`,
-        tenant,
-        cluster,
-      };
-      const plane = byId.get(id);
-      const scraped = plane !== undefined && detail === 'all' ? componentsOf(plane) : SERVERS;
+    const scheme = protocol.slice(0, -1);
+    return clusters.flatMap(({ id, tenant, name: cluster, managed }) => {
+      const path = `/${API_PREFIX}/tenants/${tenant}/clusters/${cluster}/prometheus`;
       // `component` would collide with a label of the API server's own metrics.
-      const components = (plane?.machines ?? []).flatMap(({ hostname }) =>
-        scraped.map((component) => ({
-          __param_component: component,
-          __param_machine: hostname,
-          instance: hostname,
-          quorate_component: component,
-        })),
-      );
-      return [{ instance: cluster, quorate_component: 'summary' }, ...components].map((labels) => ({
+      const targetOf = (instance: string, component: string, params?: object): PrometheusTarget => ({
         targets: [host],
-        labels: { ...common, ...labels },
-      }));
+        labels: {
+          __scheme__: scheme,
+          __metrics_path__: path,
+          tenant,
+          cluster,
+          instance,
+          quorate_component: component,
+          ...params,
+        },
+      });
+      const scraped = detail === 'all' ? componentsOf({ managed }) : SERVERS;
+      const components = (hostnames.get(id) ?? []).flatMap((hostname) =>
+        scraped.map((component) =>
+          targetOf(hostname, component, { __param_component: component, __param_machine: hostname }),
+        ),
+      );
+      return [targetOf(cluster, 'summary'), ...components];
     });
   }
 }

@@ -245,8 +245,8 @@ export class PreviewProviderActionHandler implements IQueryHandler<PreviewProvid
     of: (cluster: PlacedCluster) => Foreseen | Promise<Foreseen>,
   ): Promise<ForeseenCluster[]> {
     const foreseen: ForeseenCluster[] = [];
-    for (const cluster of await this.placed.read(await this.runs.placedAt(providerId))) {
-      foreseen.push({ ...cluster, ...(await of(cluster)) });
+    for await (const cluster of this.placed.read(await this.runs.placedAt(providerId))) {
+      foreseen.push(Object.assign(cluster, await of(cluster)));
     }
     return foreseen;
   }
