@@ -26,6 +26,7 @@ const BENCHMARKS = [
   { name: 'link', file: './link.mjs' },
   { name: 'fairness', file: './fairness.mjs' },
   { name: 'periodic', file: './periodic.mjs' },
+  { name: 'breadth', file: './breadth.mjs' },
   { name: 'cold-start', file: './cold-start.mjs' },
   { name: 'standby', file: './standby.mjs' },
   { name: 'detection', file: './detection.mjs' },
@@ -48,10 +49,14 @@ async function runBenchmark({ name, file }, isSmoke) {
   progress(`Running ${name}`);
   const { run, SMOKE } = await import(file);
   if (isSmoke && SMOKE === undefined) throw new Error(`${file} exports no SMOKE options.`);
-  for (const { what, figure, remark } of await run(isSmoke ? SMOKE : undefined)) {
-    console.log(`${name}  ${what}: ${figure}${remark && ` (${remark})`}`);
-    if (/NaN|undefined/.test(figure)) throw new Error(`No figure was measured for "${what}".`);
-  }
+  const print = (reports) => {
+    for (const { what, figure, remark } of reports) {
+      console.log(`${name}  ${what}: ${figure}${remark && ` (${remark})`}`);
+      if (/NaN|undefined/.test(figure)) throw new Error(`No figure was measured for "${what}".`);
+    }
+  };
+  // A long benchmark prints the figures of each part as it ends, so that a later failure does not lose them.
+  print(await run(isSmoke ? SMOKE : undefined, print));
 }
 
 const isSmoke = process.argv.includes('--smoke');

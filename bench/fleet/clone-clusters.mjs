@@ -5,9 +5,14 @@ const copy = (table, where, changes = `'{}'`) => `
   INSERT INTO ${table} SELECT copied.* FROM (SELECT to_jsonb(t)::text AS text FROM ${table} t WHERE ${where} OFFSET 0) original,
     generate_series($1::int, $2::int) n, jsonb_populate_record(NULL::${table}, renamed(text, n)::jsonb || ${changes}) copied`;
 
-/** @type {(stack: object, name: string, first: number, last: number) => Promise<void>} */
-export async function cloneCluster(stack, name, first, last) {
-  const [{ id }] = await stack.query('SELECT id FROM clusters WHERE name = $1', [name]);
+/**
+ * `tenant` is SQL for the ID of the tenant of copy `n`, by default the original's.
+ * @type {(stack: object, name: string, first: number, last: number, tenant?: string) => Promise<void>}
+ */
+export async function cloneCluster(stack, name, first, last, tenant) {
+  const [{ id, tenant_id: owner }] = await stack.query('SELECT id, tenant_id FROM clusters WHERE name = $1', [
+    name,
+  ]);
   const own = `cluster_id = '${id}'`;
   const ofSets = `machine_set_id IN (SELECT id FROM machine_sets WHERE ${own})`;
   const sources = {
@@ -26,7 +31,7 @@ export async function cloneCluster(stack, name, first, last) {
   );
   const renamed = ids.reduce(
     (text, one) => `replace(${text}, '${one}', md5('${one}' || n)::uuid::text)`,
-    `replace(text, '${name}', '${name}-' || n)`,
+    `replace(replace(text, '${name}', '${name}-' || n), '${owner}', (${tenant ?? `'${owner}'`})::text)`,
   );
   await stack.query(`CREATE OR REPLACE FUNCTION renamed(text text, n int) RETURNS text RETURN ${renamed}`);
   const statements = [

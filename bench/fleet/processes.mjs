@@ -64,6 +64,7 @@ export class Processes {
   async stop() {
     for (const one of this.#all.toReversed()) {
       if (!isRunning(one)) continue;
+      one.finalCpuMs = cpuMs(one.child.pid);
       const force = setTimeout(() => one.child.kill('SIGKILL'), STOP_MS);
       one.child.kill('SIGTERM');
       await once(one.child, 'exit');

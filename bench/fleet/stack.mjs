@@ -89,7 +89,9 @@ class Stack {
     await this.#startDatabase();
     await this.#startServers();
     for (const name of servers) await this.#untilReady(name);
-    for (const site of this.sites) await this.#startAgent(site);
+    for (const site of this.sites) {
+      await this.#startAgent(site, site === 'default' ? this.#joinToken : await this.#addProvider(site));
+    }
   }
 
   #node(name, group, args, env) {
@@ -201,6 +203,24 @@ class Stack {
     }
   }
 
+  /** Starts another server, with only the API, on a database of this PostgreSQL. @returns {Promise<string>} its URL */
+  async startApi(database) {
+    const name = `api-${database}`;
+    const inDatabase = (url) => Object.assign(new URL(url), { pathname: `/${database}` }).href;
+    this.ports[name] = await freePort();
+    const url = `http://${HOST}:${this.ports[name]}`;
+    this.#node(name, 'quorate', ['dist/main.js'], {
+      ...this.env,
+      ROLES: 'api',
+      HTTP_PORT: this.ports[name],
+      PUBLIC_URL: url,
+      DATABASE_URL: inDatabase(this.env.DATABASE_URL),
+      DATABASE_SYSTEM_URL: inDatabase(this.env.DATABASE_SYSTEM_URL),
+    });
+    await this.#untilReady(name);
+    return url;
+  }
+
   async #untilReady(name) {
     for (const end = Date.now() + READY_MS; Date.now() < end; await sleep(100)) {
       this.processes.assertRunning();
@@ -218,20 +238,30 @@ class Stack {
       body: 'customization: {}',
     });
     await call(this, this.operatorToken, 'POST', '/platform/providers', { name, alias: name });
+    return this.#issueJoinToken(name);
+  }
+
+  async #issueJoinToken(name) {
     return (await call(this, this.operatorToken, 'POST', `/platform/providers/${name}/join-tokens`, {}))
       .token;
   }
 
-  async #startAgent(site) {
+  /** Adds a platform provider without an alias, which may offer workers. Its machines run in the first simulator. */
+  async addWorkerProvider(name) {
+    await call(this, this.operatorToken, 'POST', '/platform/providers', { name });
+    await this.#startAgent(name, await this.#issueJoinToken(name), 'default');
+  }
+
+  async #startAgent(name, joinToken, site = name) {
     const caFile = path.join(this.dir, 'provider-ca.pem');
     writeFileSync(caFile, await (await fetch(`${this.url}/api/v1/provider-ca`)).text());
-    this.#node(`agent-${site}`, 'simulator', ['dist/agent/main.js'], {
+    this.#node(`agent-${name}`, 'simulator', ['dist/agent/main.js'], {
       AGENT_NAME: 'bench',
       AGENT_SITE: 'bench',
       AGENT_ENDPOINT: `localhost:${this.ports.grpc}`,
       AGENT_CA_FILE: caFile,
-      AGENT_JOIN_TOKEN: site === 'default' ? this.#joinToken : await this.#addProvider(site),
-      AGENT_STATE_DIR: path.join(this.dir, `agent-${site}`),
+      AGENT_JOIN_TOKEN: joinToken,
+      AGENT_STATE_DIR: path.join(this.dir, `agent-${name}`),
       AGENT_MAX_IN_FLIGHT: 32,
       SIMULATOR_URL: this.#simulatorUrl(site),
       SIMULATOR_TOKEN: this.#simulatorToken,

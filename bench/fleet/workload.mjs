@@ -73,7 +73,7 @@ async function request(stack, clusters, toRequest) {
 }
 
 /** @returns {Promise<number[]>} milliseconds from each request until its operation succeeded */
-async function complete(stack, verb, pending) {
+export async function complete(stack, verb, pending) {
   const total = pending.size;
   const took = [];
   let reportedAt = Date.now();
