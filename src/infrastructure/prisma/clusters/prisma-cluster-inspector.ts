@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { PatchedMachine } from '../../../domain/platform-config/read-only-patches';
 import { ClusterInspector, type InspectedCluster } from '../../../modules/clusters/ports/cluster-inspector';
 import type { ClusterRows } from '../../../reconcile/cluster/cluster-rows';
@@ -9,9 +10,21 @@ import { buildSnapshot } from '../../../reconcile/cluster/observe/build-snapshot
 import { withImages } from '../../../reconcile/cluster/provision/wanted-image';
 import type { PlatformConfigs } from '../../../reconcile/ports/platform-configs';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
-import { readClusterRecords } from '../../../database/statements/read-cluster-records';
+import { readClusterRecords, type ClusterRecords } from '../../../database/statements/read-cluster-records';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
 import { withWorkingRelease } from '../upgrades/read-working-release';
+
+const MACHINES_PER_PAUSED_MS = 25;
+
+/**
+ * Each pass over hundreds of machines keeps the event loop busy. Other tenants' requests need several of its turns, so
+ * they get a pause between two passes.
+ */
+async function letOthersRun({ length }: readonly unknown[]): Promise<void> {
+  if (length >= MACHINES_PER_PAUSED_MS) {
+    await sleep(length / MACHINES_PER_PAUSED_MS);
+  }
+}
 
 export class PrismaClusterInspector extends ClusterInspector {
   constructor(
@@ -33,7 +46,7 @@ export class PrismaClusterInspector extends ClusterInspector {
     });
     const names = new Map(providers.map(({ id, name }) => [id, name]));
     return {
-      snapshot: buildSnapshot(await this.complete(rowsOf(records)), this.settings, new Date()),
+      snapshot: buildSnapshot(await this.complete(records), this.settings, new Date()),
       providers: new Map(records.requests.map(({ id, providerId }) => [id, names.get(providerId) ?? ''])),
     };
   }
@@ -51,7 +64,7 @@ export class PrismaClusterInspector extends ClusterInspector {
     if (records === undefined) {
       return undefined;
     }
-    const rows = await this.complete(rowsOf(records));
+    const rows = await this.complete(records);
     return rows.sets.flatMap((set) =>
       rows.machines
         .filter(({ setId, gone }) => setId === set.id && !gone)
@@ -70,7 +83,10 @@ export class PrismaClusterInspector extends ClusterInspector {
   }
 
   /** Adds what the reconciler adds before it plans. Without it, the wanted configs would differ from the reconciler's. */
-  private async complete(rows: ClusterRows): Promise<ClusterRows> {
+  private async complete(records: ClusterRecords): Promise<ClusterRows> {
+    await letOthersRun(records.machines);
+    const rows = rowsOf(records);
+    await letOthersRun(records.machines);
     const { managed, platformConfigId } = rows.cluster;
     const cluster = managed
       ? { ...rows.cluster, platformConfig: await this.configs.read(platformConfigId) }
