@@ -1,6 +1,6 @@
 // Copies the rows of a small installation until it has three years of history. The copies have no secrets.
 import { randomUUID } from 'node:crypto';
-import { chainHash } from '../../dist/database/audit-chain.js';
+import { chainHash, NO_ROWS } from '../../dist/database/audit-chain.js';
 import { cloneCluster } from '../fleet/clone-clusters.mjs';
 import { progress } from '../measure.mjs';
 
@@ -122,14 +122,12 @@ async function addHistories(stack, { rows }) {
       FROM machines ON CONFLICT DO NOTHING`);
 }
 
-/** Continues the tenant's chain with valid hashes, and gives other tenants the remaining rows with invalid ones. */
-async function addAudit(stack, { tenant }, { own: { audit: count }, rows }) {
-  progress('Writing the audit log');
+/** Continues a tenant's hash chain. */
+async function extendChain(stack, tenantId, count) {
   const [head] = await stack.query(
-    'SELECT h.* FROM audit_heads h JOIN tenants t ON t.id = h.tenant_id WHERE t.name = $1',
-    [tenant.name],
+    `INSERT INTO audit_heads AS h VALUES ($1, 0, decode($2, 'hex')) ON CONFLICT (tenant_id) DO UPDATE SET seq = h.seq RETURNING *`,
+    [tenantId, NO_ROWS.hash],
   );
-  const tenantId = head.tenant_id;
   const bytea = (hex) => `\\x${hex}`;
   let hash = head.hash.toString('hex');
   let seq = Number(head.seq);
@@ -170,13 +168,15 @@ async function addAudit(stack, { tenant }, { own: { audit: count }, rows }) {
     seq,
     bytea(hash),
   ]);
-  await stack.query(
-    `INSERT INTO audit_events (id, tenant_id, seq, at, actor, action, object, outcome, request_id, detail, prev_hash, hash)
-     SELECT gen_random_uuid(), t.id, seq, at, actor, action, object, outcome, request_id, detail, prev_hash, hash
-     FROM tenants t, audit_events e
-     WHERE t.name LIKE 'other-%' AND e.tenant_id = $1 AND e.seq <= $2 / (SELECT count(*) FROM tenants WHERE name LIKE 'other-%')`,
-    [tenantId, Math.ceil((AUDIT_ROWS - count) * rows)],
-  );
+}
+
+async function addAudit(stack, { tenant }, { own, tenants, rows }) {
+  progress('Writing the audit log');
+  const ofOthers = Math.ceil(((AUDIT_ROWS - own.audit) * rows) / tenants);
+  const found = await stack.query(`SELECT id, name FROM tenants WHERE name = $1 OR name LIKE 'other-%'`, [
+    tenant.name,
+  ]);
+  for (const { id, name } of found) await extendChain(stack, id, name === tenant.name ? own.audit : ofOthers);
 }
 
 export async function age(stack, seeded, shape) {

@@ -1,6 +1,6 @@
 /** Platform backups store each full range of an audit log once, and a restore has every row or names what is missing. */
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Client } from 'pg';
@@ -109,10 +109,39 @@ test('a log with holes and impossible numbers is restored as it was', async () =
   await tamper(api.sql, 'DELETE FROM audit_events WHERE seq IN (1000, 1500)');
   await tamper(
     api.sql,
-    `UPDATE audit_events SET seq = 1 - seq WHERE seq IN (1, 1200) AND actor = 'token:ann'`,
+    `UPDATE audit_events SET seq = (ARRAY[0, -1200, 9223372036854775807, -9223372036854775808])[seq]
+     WHERE seq <= 4 AND actor = 'token:ann'`,
   );
+  expect(await ownRows(await backUp())).toBe(3_000);
+  expect((await restore()).log).toEqual(await logOf(api.sql));
+});
+
+test.each([
+  'DELETE FROM audit_events WHERE seq BETWEEN 400 AND 599',
+  'DELETE FROM audit_events WHERE seq = 1',
+  `UPDATE audit_events SET action = 'cluster.resume' WHERE seq = 500`,
+  `UPDATE audit_events SET at = 'infinity' WHERE seq = 500`,
+])('after %s, that range is not stored, so a log that was repaired is restored whole', async (statement) => {
+  await tamper(api.sql, `${statement} AND tenant_id = $1`, [api.tenantIds.acme]);
   await backUp();
-  expect(ranges().filter((name) => name.includes('-1000-'))).toEqual([]);
+  expect([ranges().length, firstOfAcme()]).toEqual([2, undefined]);
+  await writeAuditChain(api.sql, api.tenantIds.acme, 2_003);
+  await backUp();
+  const withoutIds = (log: { to_jsonb: string }[]) =>
+    log.map((row) => row.to_jsonb.replace(/"id": "[^"]+"/, ''));
+  expect(withoutIds((await restore()).log)).toEqual(withoutIds(await logOf(api.sql)));
+});
+
+test('a range that the store refuses to read is named, and is no obstacle with --allow-gaps', async () => {
+  await backUp();
+  const name = firstOfAcme();
+  rmSync(fileOf(name));
+  mkdirSync(fileOf(name));
+  expect((await restore()).output).toMatch(
+    new RegExp(`the audit log is incomplete.*audit/${name} cannot be read`, 's'),
+  );
+  expect((await restore('--allow-gaps')).log).toHaveLength(2_003);
+  expect(await backUp()).toMatch(/^Warning: cannot store a range/);
   expect((await restore()).log).toEqual(await logOf(api.sql));
 });
 
@@ -173,7 +202,8 @@ test('hourly backups repair every damaged range within a day, and their retentio
 
 test('if ranges cannot be stored, the backup holds their rows, with a warning', async () => {
   writeFileSync(path.join(dir, 'audit'), 'not a folder');
-  await hourlyWorker()().catch(() => undefined);
+  // The job fails after its backup, when it prunes the ranges.
+  await expect(hourlyWorker()()).rejects.toMatchObject({ code: 'ENOTDIR' });
   expect(warnings).toEqual([expect.stringContaining('cannot store a range')]);
   expect((await restore()).log).toEqual(await logOf(api.sql));
 });

@@ -85,7 +85,11 @@ export function declarePlatform(program: Command, env: NodeJS.ProcessEnv, say: S
 async function backUp(open: OpenPlatform, say: Say): Promise<void> {
   const parts = open.backups();
   await parts.check.compare();
-  say(await backUpPlatform(parts));
+  const log = {
+    warn: (fields: object, message: string): void =>
+      say(`Warning: ${message}: ${Object.values(fields).join()}`),
+  };
+  say(await backUpPlatform({ ...parts, log }));
 }
 
 async function listBackups(open: OpenPlatform, say: Say): Promise<void> {

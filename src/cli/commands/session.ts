@@ -36,16 +36,17 @@ export function countFlag(flag: string, text: string, least = 0): number {
   return Number(text);
 }
 
-/** Reads `--limit`. A list that it cuts says so, unless the command goes on to follow the list. */
-export function limitFlag(
-  { terminal }: Output,
-  flags: { readonly limit: string; readonly watch?: boolean; readonly follow?: boolean },
-): ListLimit {
+/** Reads `--limit`. A list that it cuts says so, and only once if it is read again. */
+export function limitFlag({ terminal }: Output, flags: { readonly limit: string }): ListLimit {
   const limit = countFlag('--limit', flags.limit, 1);
-  const notice = `The list is cut after row ${String(limit)}. Raise --limit to see more.\n`;
-  return flags.watch === true || flags.follow === true
-    ? { limit }
-    : { limit, onCut: () => terminal.err(notice) };
+  let isSaid = false;
+  const onCut = (): void => {
+    if (!isSaid) {
+      terminal.err(`The list is cut after row ${String(limit)}. Raise --limit to see more.\n`);
+    }
+    isSaid = true;
+  };
+  return { limit, onCut };
 }
 
 export const namesFlag = (text: string): string[] =>

@@ -8,15 +8,18 @@ export type IndexedColumn = 'actor' | 'action' | 'object';
 /** A B-tree refuses a long key, and stored rows have no limit. A query must repeat this condition to use the index. */
 export const isIndexed = (column: IndexedColumn): string => `octet_length(${column}) <= 2000`;
 
-/** An index is known by its name alone, so a changed definition needs a new one. */
+/**
+ * An index is known by its name alone, so a changed definition needs a new one. Each has a condition, because Prisma would
+ * report any other as drift from its schema.
+ */
 const INDEXES: Readonly<Record<string, string>> = {
   audit_events_by_actor: `(tenant_id, actor, seq) WHERE ${isIndexed('actor')}`,
   audit_events_by_action: `(tenant_id, action, seq) WHERE ${isIndexed('action')}`,
   audit_events_by_object: `(tenant_id, object, seq) WHERE ${isIndexed('object')}`,
   audit_events_by_outcome: `(tenant_id, outcome, seq) WHERE outcome <> 'allowed'`,
-  audit_events_by_time: `(tenant_id, at, seq)`,
+  audit_events_by_time: `(tenant_id, at, seq) WHERE at IS NOT NULL`,
   // Skips the entries after a period without reading their rows, and needs no sort however long the period is.
-  audit_events_in_order: `(tenant_id, seq, at)`,
+  audit_events_in_order: `(tenant_id, seq, at) WHERE at IS NOT NULL`,
   audit_events_of_sessions: `(tenant_id, seq) WHERE detail ? 'session'`,
 };
 

@@ -32,8 +32,9 @@ test('the limit counts the text of each copy', async () => {
   expect(await codesOf(specOf(32, 1, LONG))).toEqual(['CONTENT_TOO_LARGE']);
 });
 
-test('a stored cluster above one limit can still change, but not pass the other', async () => {
-  expect(await codesOf(specOf(101, 500), specOf(100, 500))).toEqual([]);
-  expect(await codesOf(specOf(101, 100), specOf(100, 100))).toEqual(['CONTENT_TOO_LARGE']);
+test('a stored cluster above a limit can still change, but not grow', async () => {
+  expect(await codesOf(specOf(100, 500, 'machine: {nodeLabels: {}}'), specOf(100, 500))).toEqual([]);
+  expect(await codesOf(specOf(100, 501), specOf(100, 500))).toEqual(['CONTENT_TOO_LARGE']);
+  expect(await codesOf(specOf(40, 1, LONG), specOf(40, 1, LONG))).toEqual([]);
   expect(await codesOf(specOf(100, 1, LONG), specOf(100, 500))).toEqual(['CONTENT_TOO_LARGE']);
 });

@@ -22,7 +22,7 @@ function sizeOf(spec: ClusterSpec): { readonly count: number; readonly character
   };
 }
 
-/** A limit that the stored spec already exceeds does not apply, so that the cluster can still be changed. */
+/** A stored spec that is above a limit may stay there, but not grow further. */
 export function checkPatchCopies(spec: ClusterSpec, before: ClusterSpec | undefined): Violation[] {
   const shared = spec.patches.findIndex(({ workersOnly }) => workersOnly === true);
   if (shared < 0) {
@@ -31,8 +31,8 @@ export function checkPatchCopies(spec: ClusterSpec, before: ClusterSpec | undefi
   const { count, characters } = sizeOf(spec);
   const stored = before === undefined ? { count: 0, characters: 0 } : sizeOf(before);
   const isTooLarge =
-    (count > MAX_CONTENTS && stored.count <= MAX_CONTENTS) ||
-    (characters > MAX_CONTENT_CHARACTERS && stored.characters <= MAX_CONTENT_CHARACTERS);
+    count > Math.max(MAX_CONTENTS, stored.count) ||
+    characters > Math.max(MAX_CONTENT_CHARACTERS, stored.characters);
   const violation = {
     path: `Cluster.patches[${shared}]`,
     code: 'CONTENT_TOO_LARGE',

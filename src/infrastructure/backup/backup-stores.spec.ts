@@ -1,6 +1,6 @@
 /** Tests the behavior common to all backup stores, on a directory and on an S3 server. */
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import type { IncomingMessage, Server } from 'node:http';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import os from 'node:os';
@@ -123,4 +123,19 @@ test('an S3 server that accepts the connection and never responds causes a timeo
     sockets.forEach((socket) => socket.destroy());
     mute.close();
   }
+});
+
+test('of two writers of one name in a directory, one wins whole, and neither leaves a file behind', async () => {
+  const store = new DirectoryBackupStore(path.join(dir, 'race'));
+  const slow = randomBytes(300_000);
+  const quick = randomBytes(500_000);
+  async function* interrupted(): AsyncGenerator<Uint8Array> {
+    yield slow.subarray(0, 100_000);
+    await store.put('audit/one', inParts(quick));
+    expect(quick.equals((await read(store, 'audit/one')) as Buffer)).toBe(true);
+    yield slow.subarray(100_000);
+  }
+  await store.put('audit/one', interrupted());
+  expect(slow.equals((await read(store, 'audit/one')) as Buffer)).toBe(true);
+  expect(readdirSync(path.join(dir, 'race', 'audit'))).toEqual(['one']);
 });

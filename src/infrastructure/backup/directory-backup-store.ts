@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
@@ -17,8 +18,10 @@ export class DirectoryBackupStore extends BackupStore {
   async put(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
     drillMode.refuse('write to a backup store');
     const file = this.fileOf(name);
-    const part = `${file}.part`;
-    await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
+    // Two writers can store the same name at once, so each has a file of its own.
+    const parts = `${file}.part`;
+    const part = path.join(parts, randomUUID());
+    await mkdir(parts, { recursive: true, mode: 0o700 });
     // Open the file first: a stream that ends early could create it after the cleanup.
     const handle = await open(part, 'w', 0o600);
     try {
@@ -28,6 +31,8 @@ export class DirectoryBackupStore extends BackupStore {
     } catch (error) {
       await rm(part, { force: true });
       throw error;
+    } finally {
+      await rmdir(parts).catch(() => undefined);
     }
   }
 
@@ -56,7 +61,7 @@ export class DirectoryBackupStore extends BackupStore {
     drillMode.refuse('delete from a backup store');
     const file = this.fileOf(name);
     await rm(file, { force: true });
-    await rm(`${file}.part`, { force: true });
+    await rm(`${file}.part`, { force: true, recursive: true });
     // Removes the cluster's directory if it is now empty.
     await rmdir(path.dirname(file)).catch(() => undefined);
   }

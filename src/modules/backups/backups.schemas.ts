@@ -29,7 +29,7 @@ export const BackupView = z
     sha256: z.string().describe('SHA-256 of the snapshot.'),
     talosVersion: z.string(),
     kubernetesVersion: z.string(),
-    verifiedAt: Time.nullable().describe('When the backup was read back and its hash verified.'),
+    verifiedAt: Time.nullable().describe('When the stored backup was last read back and found intact.'),
     drilledAt: Time.nullable().describe(
       'When the backup was test-restored into etcd. Only a sample is tested.',
     ),

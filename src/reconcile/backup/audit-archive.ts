@@ -3,9 +3,11 @@
  * rows. Audit entries never expire, so neither do ranges. A name begins with the ID of its key: each backup then needs
  * only the key that it was taken with, and a new key gets copies of its own.
  */
+import { Readable } from 'node:stream';
 import { HOUR_MS } from '../../domain/shared/units';
 import type { AuditRange, PlatformRecords, StoredRange } from '../ports/platform-records';
-import type { PlatformArchive } from './platform-archive';
+import { reasonOf } from '../runtime/reason-of';
+import type { PlatformArchive, WholeFile } from './platform-archive';
 import { readHead, readLines, type RecordLine } from './platform-records-format';
 
 /** An hourly backup reads back this fraction of the stored ranges. */
@@ -36,7 +38,7 @@ export class AuditArchive {
 
   /**
    * Stores the ranges that are new, missing or damaged. It stops at a failure, because the backup matters more, and can
-   * hold the other rows itself.
+   * hold the other rows itself. It also holds those of a range whose chain is broken in the database.
    * @returns the ranges that the store has.
    */
   async store(
@@ -48,10 +50,15 @@ export class AuditArchive {
       const listed = new Set(await this.ranges.ids());
       for (const range of await records.listAuditRanges()) {
         const name = [this.ranges.keyIds[0], range.tenantId, range.last, range.hash].join('-');
+        signal.throwIfAborted();
         const isRead = this.suspects.has(name) || isDue(range, sampledAt);
-        if (!listed.has(name) || (isRead && !(await this.isWhole(name, signal)))) {
+        if (!listed.has(name) || (isRead && 'gap' in (await this.read(name)))) {
           this.suspects.add(name);
-          await this.ranges.write(name, records.exportAuditRange(range), signal);
+          const content = await records.exportAuditRange(range);
+          if (content === undefined) {
+            continue;
+          }
+          await this.ranges.write(name, Readable.from([content]), signal);
           await this.ranges.verify(name, signal);
         }
         this.suspects.delete(name);
@@ -98,7 +105,7 @@ export class AuditArchive {
     }
     const gaps: string[] = [];
     for (const name of names) {
-      const file = await this.ranges.readWhole(name);
+      const file = await this.read(name);
       gaps.push(...('gap' in file ? [file.gap] : []));
     }
     return gaps;
@@ -129,7 +136,7 @@ export class AuditArchive {
   ): AsyncGenerator<RecordLine, number> {
     let rows = 0;
     for (const name of names) {
-      const file = await this.ranges.readWhole(name);
+      const file = await this.read(name);
       if ('gap' in file) {
         onGap(file.gap);
         continue;
@@ -145,8 +152,11 @@ export class AuditArchive {
     return rows;
   }
 
-  private async isWhole(name: string, signal: AbortSignal): Promise<boolean> {
-    signal.throwIfAborted();
-    return 'content' in (await this.ranges.readWhole(name));
+  /** A store can refuse one file for good, as when it has archived it. That must not stop a restore of the rest. */
+  private read(name: string): Promise<WholeFile> {
+    return this.ranges
+      .readWhole(name)
+      .catch(() => this.ranges.readWhole(name))
+      .catch((error: unknown) => ({ gap: `audit/${name} cannot be read: ${reasonOf(error)}` }));
   }
 }

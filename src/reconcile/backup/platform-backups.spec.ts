@@ -25,7 +25,7 @@ const journal = { timeline: 'first', number: 0, previous: 0 };
 const records = {
   export: () => Readable.from([Buffer.from(headLine({ at: '', migrations: [], published: '0', journal }))]),
   listAuditRanges: async () => [],
-  exportAuditRange: () => Readable.from([]),
+  exportAuditRange: async () => undefined,
   summarize: async () => ({ installedAt: new Date(0), isEmpty: false, timeline: journal.timeline }),
 };
 const check = { isCurrent: async () => true };

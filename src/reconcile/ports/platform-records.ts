@@ -19,6 +19,8 @@ export interface ChangedRows {
 /** A full range of one tenant's audit log, which never changes again. */
 export interface AuditRange {
   readonly tenantId: string;
+  /** The number of its first row. */
+  readonly first: string;
   /** The number and the hash, in hexadecimal, of its last row. */
   readonly last: string;
   readonly hash: string;
@@ -36,7 +38,8 @@ export abstract class PlatformRecords {
    */
   abstract export(stored?: readonly StoredRange[]): AsyncIterable<Uint8Array>;
   abstract listAuditRanges(): Promise<AuditRange[]>;
-  abstract exportAuditRange(range: AuditRange): AsyncIterable<Uint8Array>;
+  /** Undefined if some of the range's rows are missing or were changed. */
+  abstract exportAuditRange(range: AuditRange): Promise<Uint8Array | undefined>;
   /** Passes the changed rows to `store`, one caller at a time. If it fails, the next call includes them again. */
   abstract takeChanges(store: (changes: ChangedRows) => Promise<void>): Promise<void>;
   /** The age in seconds of the oldest change that no record has; undefined if there is none. */

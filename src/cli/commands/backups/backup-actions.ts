@@ -22,7 +22,7 @@ export async function list(
 ): Promise<void> {
   // A program gets every backup, unless it asks for fewer.
   const { limit = isTable(session.format) ? TABLE_ROWS : undefined } = flags;
-  const cut = limit === undefined ? {} : limitFlag(session, { ...flags, limit });
+  const cut = limit === undefined ? {} : limitFlag(session, { limit });
   const read = () => session.api.list('backups', { query: { cluster }, ...cut });
   // The API has no watch for backups, so watch clusters: each new backup updates its cluster.
   await showList(session, { kinds: ['Cluster'], read, shape: backupShape, isHistory: true }, flags);

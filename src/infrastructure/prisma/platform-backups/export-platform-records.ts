@@ -17,7 +17,7 @@ import {
 } from '../../../reconcile/ports/platform-records';
 import { KEEP_ALIVE } from '../../../database/prisma/end-silent-connections';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
-import { RANGES, rowsOf, type AnyRange } from './audit-ranges';
+import { isIntact, RANGES, rowsOf, type AnyRange } from './audit-ranges';
 
 /**
  * Tables left out of a platform backup. The outbox is not needed, because watchers list again after a restore, and the
@@ -130,15 +130,15 @@ export class PgPlatformRecords extends PlatformRecords {
     return ranges.filter((range): range is AuditRange => range.hash !== null);
   }
 
-  async *exportAuditRange(range: AuditRange): AsyncGenerator<Uint8Array> {
-    const rows = await this.prisma.$queryRawUnsafe<{ row: string }[]>(
-      `SELECT to_jsonb(t)::text AS row FROM ${rowsOf('$1')} t`,
+  async exportAuditRange(range: AuditRange): Promise<Uint8Array | undefined> {
+    const found = await this.prisma.$queryRawUnsafe<{ row: string }[]>(
+      `SELECT to_jsonb(t)::text AS row FROM ${rowsOf('$1')} t ORDER BY seq`,
       JSON.stringify([range]),
     );
-    if (rows.length === 0) {
-      throw new Error('the database no longer has this range of the audit log');
-    }
-    yield Buffer.from(rows.map(({ row }) => rowLine(AUDIT_TABLE, row)).join('') + endLine(rows.length));
+    const rows = found.map(({ row }) => row);
+    return isIntact(range, rows)
+      ? Buffer.from(rows.map((row) => rowLine(AUDIT_TABLE, row)).join('') + endLine(rows.length))
+      : undefined;
   }
 
   async takeChanges(store: (changes: ChangedRows) => Promise<void>): Promise<void> {
