@@ -154,7 +154,7 @@ describe('the jobs of the worker', () => {
   testKind(
     'backups',
     {
-      midway: [BackupArchive.prototype, 'verify'],
+      midway: [BackupArchive.prototype, 'writeChunked'],
       async makeDue() {
         const clusterId = await addCluster();
         return () => count('etcd_backups WHERE cluster_id = $1 AND retired_at IS NULL', clusterId);
