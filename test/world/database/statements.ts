@@ -63,6 +63,7 @@ const STATEMENTS: readonly (readonly [string, Statement])[] = [
   // No step depends on usage periods.
   ['SELECT clock_timestamp() AS now, json_build_object(', () => []],
   ['INSERT INTO deleted_cluster_labels', NOTHING],
+  ['INSERT INTO config_patches', insertPatches],
   // Only exports read a deleted cluster's spec.
   ['UPDATE backup_schedules s SET deleted_cluster', NOTHING],
   [
@@ -357,4 +358,22 @@ function appear(
     }
   }
   return items.length;
+}
+
+function insertPatches(
+  session: Session,
+  tenantId: string,
+  clusterId: string,
+  rows: string,
+  texts: string,
+): number {
+  const contents = JSON.parse(texts) as string[];
+  const patches = JSON.parse(rows) as Row[];
+  for (const { set_id: machineSetId = null, machine_id: machineId = null, place, ...patch } of patches) {
+    const content = contents[(place as number) - 1];
+    session
+      .table('configPatch')
+      .insert({ ...patch, tenantId, clusterId, machineSetId, machineId, origin: 'tenant', content });
+  }
+  return patches.length;
 }
