@@ -239,7 +239,9 @@ export class ClusterFixture {
   /** Replaces the tenant's patch of the cluster, or of one of its sets. */
   async patch(clusterId: string, content: string, setId?: string): Promise<void> {
     await this.sql.query(
-      `WITH removed AS (DELETE FROM config_patches WHERE cluster_id = $2 AND origin = 'tenant')
+      `WITH removed AS (DELETE FROM config_patches WHERE cluster_id = $2 AND origin = 'tenant'),
+         -- As in a sync. Otherwise a reconcile that is just ending could save the patch as one that has worked.
+         synced AS (UPDATE clusters SET generation = generation + 1 WHERE id = $2)
        INSERT INTO config_patches (id, tenant_id, cluster_id, machine_set_id, name, weight, origin, content)
        SELECT $1::uuid, tenant_id, id, $3, $1::text, 100, 'tenant', $4 FROM clusters WHERE id = $2`,
       [newId(), clusterId, setId, content],
