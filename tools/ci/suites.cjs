@@ -189,11 +189,20 @@ const SUITES = [
     load: 'light',
   },
   {
-    // The fault simulation's regression scenarios, and the seeds 1 to 20.
+    // The fault simulation's seeds 1 to 20, and its own tests.
     name: 'simulation',
     stage: 'scenarios',
     tier: 'default',
     files: ['test/world/'],
+    projects: ['scenarios'],
+    covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
+  },
+  {
+    // Each history in which the simulation once found a fault.
+    name: 'regressions',
+    stage: 'scenarios',
+    tier: 'push',
+    files: ['test/world/regressions'],
     projects: ['scenarios'],
     covers: ['src/domain/', 'src/reconcile/', 'src/database/', 'src/infrastructure/prisma/', 'test/world/'],
   },
