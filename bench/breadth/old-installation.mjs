@@ -19,12 +19,15 @@ const NEW_ID = `'id', gen_random_uuid()`;
 const derived = (name) => `md5(${name} || n)::uuid`;
 
 /** Copies each matching row `count` times. `changes` are arguments of jsonb_build_object, for copy `n` of the row `t`. */
-const copy = (stack, table, where, count, changes) =>
-  stack.query(
+async function copy(stack, table, where, count, changes) {
+  const [{ rows }] = await stack.query(`SELECT count(*)::int AS rows FROM ${table} WHERE ${where}`);
+  if (rows === 0) throw new Error(`There is no row of ${table} to copy.`);
+  await stack.query(
     `INSERT INTO ${table} SELECT copied.* FROM (SELECT * FROM ${table} WHERE ${where}) t, generate_series(1, $1::int) n,
        jsonb_populate_record(ROW(t.*)::${table}, jsonb_build_object(${changes})) copied`,
     [Math.ceil(count)],
   );
+}
 
 /** Selects one row of each cluster. */
 const oneEach = (table) =>
@@ -66,7 +69,7 @@ async function addWorkers(stack, { values: { clusterId } }, count) {
     count,
     `'id', ${machineId}, 'request_id', ${requestId}, 'hostname', ${name}, ${ref}`,
   );
-  await copy(stack, 'cluster_machines', `id = '${id}'`, count, `'id', ${machineId}, 'name', ${name}`);
+  await copy(stack, 'cluster_machines', `id = '${request}'`, count, `'id', ${requestId}, 'name', ${name}`);
   await stack.query(
     `UPDATE machine_sets SET replicas = replicas + $2 WHERE cluster_id = $1 AND role = 'worker'`,
     [clusterId, count],

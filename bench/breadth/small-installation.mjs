@@ -73,7 +73,10 @@ export async function seed(stack) {
       cluster: 'shop',
       clusterId,
       operation,
-      machine: await first('cluster_machines', `cluster_id = '${clusterId}' AND managed`),
+      machine: await first(
+        'machines',
+        `request_id IN (SELECT id FROM cluster_machines WHERE cluster_id = '${clusterId}' AND managed)`,
+      ),
       upgrade: await first('fleet_upgrades'),
       binding: await first('role_bindings'),
       webhook: 'chat',

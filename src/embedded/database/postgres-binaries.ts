@@ -46,6 +46,10 @@ function linkLibraries(native: string): void {
       fs.rmSync(link, { force: true });
       fs.symlinkSync(path.basename(source), link);
     } catch (error) {
+      if (errorCode(error) === 'EEXIST') {
+        // Another process has just made the same link.
+        continue;
+      }
       throw new StartError(
         `cannot create ${link} (${errorCode(error)}); install Quorate in a directory that you can write to`,
       );

@@ -54,7 +54,6 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
     const stored = await this.work.run(tenantId, async (tx) => {
       const row = existing(await this.clusters.find(tx, name), name);
       admitToCluster(caller, { resource: 'control-plane', verb: 'get' }, row);
-      const machines = await this.machines.list(tx, row.id, first(10_000));
       const operations = await this.operations.list(
         tx,
         { clusterId: row.id, kinds: [...MAINTENANCE_KINDS, 'restore'] },
@@ -64,7 +63,7 @@ export class GetControlPlaneHandler implements IQueryHandler<GetControlPlane> {
       return {
         row: await this.clusters.withCurrentVerdict(tx, row),
         replacements: await this.machines.lastReplacements(tx, row.id),
-        machines: machines.items.filter(({ managed }) => managed),
+        machines: await this.machines.listManaged(tx, row.id),
         operations: operations.items,
         requestedReplacements: await this.machines.readReplacements(
           tx,

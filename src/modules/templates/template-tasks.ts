@@ -103,7 +103,8 @@ async function reviewChange(
     ...(await checkContents(spec, before)),
     ...refuseTurningOff(spec, defaults, stored),
   ]);
-  if (!canRenderConfigs(errors)) {
+  // Rendering a template that is too large would take seconds, only to refuse it.
+  if (!canRenderConfigs(errors) || contents.some(({ code }) => code === 'CONTENT_TOO_LARGE')) {
     const nothing = {
       images: [],
       configs: [],

@@ -53,6 +53,31 @@ describe('control planes in the console', () => {
     await page.getByRole('dialog').waitFor({ state: 'detached' });
   }
 
+  test('a large pool shows its first machines and those that are not ready, and the others on request', async () => {
+    await threeMachines();
+    const page = await enter();
+    await page.route('**/clusters/older/machines?*', async (route) => {
+      const { items } = await (await route.fetch()).json();
+      const workers = Array.from({ length: 60 }, (_, n) => ({
+        ...items[0],
+        id: `id-${n}`,
+        name: `worker-${n}`,
+        set: 'many',
+        role: 'worker',
+        managed: false,
+        ready: n !== 57,
+      }));
+      await route.fulfill({ json: { items: [...items, ...workers], nextPageToken: '' } });
+    });
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/older/machines`);
+    const workers = page.getByRole('link', { name: /^worker-/ });
+    await page.getByText('59 of 60 ready').waitFor();
+    expect((await workers.allTextContents()).slice(49)).toEqual(['worker-49', 'worker-57']);
+    await page.getByRole('button', { name: 'Show all 60 machines' }).click();
+    await workers.nth(59).waitFor();
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  });
+
   test('an operator reboots a managed machine, defragments etcd and takes a backup, and the tenant sees why', async () => {
     const [name = ''] = await threeMachines();
     const page = await enter(installation.quickstart.operatorToken);

@@ -34,6 +34,12 @@ export class ClusterMachineRepository {
     return { ...page, items: await withMarks(tx, page.items) };
   }
 
+  /** The machines of a managed control plane, by name. */
+  async listManaged(tx: TenantTx, clusterId: string): Promise<readonly ClusterMachineRow[]> {
+    const where = { clusterId, managed: true };
+    return withMarks(tx, await clientOf(tx).clusterMachine.findMany({ where, orderBy: { name: 'asc' } }));
+  }
+
   /** Returns the last 20 machine replacements, newest first. */
   async lastReplacements(tx: TenantTx, clusterId: string): Promise<readonly ReplacementRow[]> {
     const rows = await clientOf(tx).remediation.findMany({

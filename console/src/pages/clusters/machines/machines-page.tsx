@@ -1,5 +1,6 @@
+import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { Link } from 'react-router';
 import { machinesQuery, type ClusterMachine } from '../../../api/cluster';
 import { useOptimisticRefusals } from '../../../api/permissions';
@@ -81,8 +82,13 @@ interface MachineSetProps {
   readonly children: ReactNode;
 }
 
+/** Hundreds of rows take a second to draw, so a larger set shows these and its machines that are not ready. */
+const FIRST_ROWS = 50;
+
 function MachineSet({ name, machines, note, children }: MachineSetProps) {
   const ready = machines.filter((machine) => machine.ready).length;
+  const [showsAll, setShowsAll] = useState(false);
+  const shown = machines.filter((machine, index) => showsAll || index < FIRST_ROWS || !machine.ready);
   const isManaged = machines[0]?.managed === true;
   return (
     <Section
@@ -97,7 +103,7 @@ function MachineSet({ name, machines, note, children }: MachineSetProps) {
         <Empty title="No machines" />
       ) : (
         <PlainTable
-          rows={machines}
+          rows={shown}
           idOf={({ id }) => id}
           cells={{
             Machine: (machine) => <Name machine={machine} />,
@@ -111,6 +117,11 @@ function MachineSet({ name, machines, note, children }: MachineSetProps) {
           }}
           actions={(machine) => <MachineMenu machine={machine} />}
         />
+      )}
+      {shown.length < machines.length && (
+        <Button variant="subtle" fullWidth onClick={() => setShowsAll(true)}>
+          Show all {machines.length} machines
+        </Button>
       )}
     </Section>
   );
