@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { supportSession } from '../api/support-context';
 import { Command } from './copy';
+import { withLocalTimes } from './time';
 import classes from './page.module.css';
 
 interface PageProps {
@@ -20,7 +21,7 @@ export function Page({ title, tab = title, back, lead, actions, children }: Page
         <div className={classes.heading}>
           {back !== undefined && <div className={classes.back}>{back}</div>}
           <h1>{title}</h1>
-          {lead !== undefined && <div className={classes.lead}>{lead}</div>}
+          {lead !== undefined && <div className={classes.lead}>{withLocalTimes(lead)}</div>}
         </div>
         <div className={classes.actions}>{actions}</div>
       </header>

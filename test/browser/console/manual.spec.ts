@@ -51,9 +51,9 @@ describe('the served manual', () => {
     const requested: string[] = [];
     page.on('request', (request) => requested.push(request.url().replace(installation.quickstart.url, '')));
     await page.getByRole('main').getByRole('link', { name: 'API reference' }).click();
-    await page.getByRole('link', { name: /^Creates a tenant, and/ }).click();
+    await page.getByRole('link', { name: /^Creates a tenant, with/ }).click();
     await scrolledTo(page, 'create-tenant');
-    await page.getByRole('cell', { name: 'quota.clusters', exact: true }).waitFor();
+    await page.getByRole('cell', { name: 'FirstQuota', exact: true }).first().waitFor();
     expect(requested.filter((path) => !path.startsWith('/assets/'))).toEqual(['/api/v1/openapi.json']);
     expect(await faultsOf(page, '/manual/api/usage')).toEqual([]);
   });

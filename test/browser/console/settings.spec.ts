@@ -121,7 +121,10 @@ describe('cluster settings in the console', () => {
     expect(box?.y).toBeGreaterThan(0);
     expect(box?.y).toBeLessThan(700);
     await page.getByRole('button', { name: 'Apply changes', exact: true }).click();
-    await page.getByRole('region', { name: 'Summary' }).getByText('The window').waitFor();
+    await page
+      .getByRole('region', { name: 'Summary' })
+      .getByText(/window/)
+      .waitFor();
     expect(syncs).toEqual([expect.stringContaining('previewToken=')]);
     expect(await exported()).toContain('owner: me');
   });

@@ -230,7 +230,7 @@ describe('the console', () => {
     await rowOf('promoted').getByText('operator', { exact: true }).waitFor();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
     await change('admin', 'viewer');
-    await page.getByRole('dialog').getByText('The last admin cannot be demoted').waitFor();
+    await page.getByRole('dialog').getByText('No other admin would be left').waitFor();
   });
 
   test("an entry with an end leaves the actions in view in all tenants' access", async () => {
