@@ -2,7 +2,7 @@
 // three years old, and then large writes. Each figure has the longest stall of another tenant's request.
 //   BENCH_SHAPE  `wide` spreads the same amount of data evenly over many small tenants and clusters
 import { timeCommands, timePages } from './breadth/clients.mjs';
-import { age } from './breadth/old-installation.mjs';
+import { age, settle } from './breadth/old-installation.mjs';
 import { timePlatformBackup } from './breadth/platform-backup.mjs';
 import { timeLongJobs, timeReads } from './breadth/reads.mjs';
 import { seed } from './breadth/small-installation.mjs';
@@ -35,6 +35,7 @@ export function run(
     async (stack) => {
       const seeded = await seed(stack);
       await stack.processes.stop();
+      await settle(stack);
       await stack.query('CREATE DATABASE small TEMPLATE postgres');
       await age(stack, seeded, shape);
       const servers = { small: await stack.startApi('small'), large: await stack.startApi('postgres') };

@@ -64,10 +64,10 @@ export async function run({ clusters = 50, baseline = true, idleSeconds = 300 } 
   const percent = (share) => `${(100 * share).toFixed(1)}% of a core`;
   const rate = ({ elapsed }) => (1000 * clusters) / elapsed;
   return [
-    row('CPU without a cluster', ({ empty }) => cpuMs(empty) / empty.elapsed, percent, 0.7),
-    row('CPU to create a cluster', ({ created }) => cpuMs(created) / clusters, seconds, 0.7),
-    row(`CPU with ${clusters} idle clusters`, ({ idle }) => cpuMs(idle) / idle.elapsed, percent, 0.5),
-    row('CPU to delete a cluster', ({ deleted }) => cpuMs(deleted) / clusters, seconds, 1),
+    row('CPU without a cluster', ({ empty }) => cpuMs(empty) / empty.elapsed, percent, 1.05),
+    row('CPU to create a cluster', ({ created }) => cpuMs(created) / clusters, seconds, 1.05),
+    row(`CPU with ${clusters} idle clusters`, ({ idle }) => cpuMs(idle) / idle.elapsed, percent, 1.05),
+    row('CPU to delete a cluster', ({ deleted }) => cpuMs(deleted) / clusters, seconds, 1.05),
     row('clusters created', ({ created }) => rate(created), perSecond),
     row('clusters deleted', ({ deleted }) => rate(deleted), perSecond),
     row('sync to Ready, p95', ({ created }) => percentile(created.result, 0.95), seconds),

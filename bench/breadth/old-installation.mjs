@@ -182,14 +182,19 @@ async function addAudit(stack, { tenant }, { own, tenants, rows }) {
   for (const { id, name } of found) await extendChain(stack, id, name === tenant.name ? own.audit : ofOthers);
 }
 
+/** Prepares a database for its measurements. */
+export async function settle(stack) {
+  progress('Analyzing');
+  await stack.query(KEEP_FRESH);
+  await stack.query('VACUUM ANALYZE');
+}
+
 export async function age(stack, seeded, shape) {
   await addClusters(stack, seeded, shape);
   await stack.query('SET session_replication_role = replica');
   await addWorkers(stack, seeded, shape.own.workers - 3);
   await addHistories(stack, shape);
   await addAudit(stack, seeded, shape);
-  await stack.query(KEEP_FRESH);
   await stack.query('RESET session_replication_role');
-  progress('Analyzing');
-  await stack.query('VACUUM ANALYZE');
+  await settle(stack);
 }

@@ -1,14 +1,14 @@
 // Times each GET of the OpenAPI document on both installations.
 import { ratio } from '../fleet/figures.mjs';
 import { median, progress, report } from '../measure.mjs';
-import { ms, send, withStall } from './requests.mjs';
+import { expectStatus, ms, send, withStall } from './requests.mjs';
 
 const FACTOR = 5;
 const QUICK_MS = 200;
 
 /** These ask a live machine, never end, need a browser's state or a secret that is used once, or are long jobs. */
 const LEFT_OUT =
-  /\/(logs|prometheus|support-bundle|watch|callback|login|session|\{code\}|audit:export|audit:verify)$/;
+  /\/(logs|prometheus|\{cluster\}\/support-bundle|watch|callback|login|session|\{code\}|audit:export|audit:verify)$/;
 
 const daysAgo = (days) => new Date(Date.now() - days * 86_400_000).toISOString();
 
@@ -52,10 +52,9 @@ async function listReads(url, { tenant, operatorToken, values }) {
     .flatMap(([whole, { get }]) => {
       const template = whole.replace('/api/v1', '');
       const needsQuery = get.parameters?.some((one) => one.in === 'query' && one.required);
-      const queries = [
-        ...(needsQuery ? [] : ['']),
-        ...(QUERIES[get.operationId] ?? []).map((query) => `?${query}`),
-      ];
+      const given = (QUERIES[get.operationId] ?? []).map((query) => `?${query}`);
+      // Without its query, a route is refused, and so is listed as not measured.
+      const queries = needsQuery && given.length > 0 ? given : ['', ...given];
       const token = get['x-roles']?.split(', ').includes('admin') ? tenant.token : operatorToken;
       const path = fill(template, values);
       return queries.map((query) => ({
@@ -69,11 +68,11 @@ async function listReads(url, { tenant, operatorToken, values }) {
 async function timeRead({ small, large }, neighbor, { token, path }, rounds) {
   const { status } = await send(small, token, path);
   if (status !== 200) return { status };
-  const first = await withStall(large, neighbor, () => send(large, token, path));
+  const first = await withStall(large, neighbor, () => expectStatus(200, large, token, path));
   const times = { small: [], large: [] };
   for (let round = 0; round < rounds; round += 1) {
-    times.small.push((await send(small, token, path)).ms);
-    times.large.push((await send(large, token, path)).ms);
+    times.small.push((await expectStatus(200, small, token, path)).ms);
+    times.large.push((await expectStatus(200, large, token, path)).ms);
   }
   return { ...first, small: median(times.small), large: median(times.large) };
 }
@@ -117,11 +116,7 @@ export async function timeLongJobs(url, { tenant, neighbor, operatorToken }) {
   });
   const { intact, rows } = verified;
   if (!intact) throw new Error(`The audit log's chain ends after ${rows} rows.`);
-  const exportAs = async (token) => {
-    const result = await withStall(url, neighbor, () => send(url, token, `${path}:export`));
-    if (result.status !== 200) throw new Error(`The export answered ${result.status}.`);
-    return result;
-  };
+  const exportAs = (token) => withStall(url, neighbor, () => expectStatus(200, url, token, `${path}:export`));
   return [
     ['Verifying', verified],
     ['Exporting', await exportAs(tenant.token)],

@@ -13,13 +13,20 @@ export async function send(url, token, path, body) {
   return { ms: performance.now() - start, status: answer.status, bytes };
 }
 
+/** Like `send`, but throws unless the answer has `status`, because a quick error is no quick answer. */
+export async function expectStatus(status, url, token, path, body) {
+  const answer = await send(url, token, path, body);
+  if (answer.status !== status) throw new Error(`${path} answered ${answer.status} instead of ${status}.`);
+  return answer;
+}
+
 /** @returns what `work` returns, with `stall`: the longest that the neighbor waited for `GET /whoami` meanwhile */
 export async function withStall(url, neighbor, work) {
   const done = new AbortController();
   const probe = async () => {
     let longest = 0;
     do {
-      longest = Math.max(longest, (await send(url, neighbor.token, '/whoami')).ms);
+      longest = Math.max(longest, (await expectStatus(200, url, neighbor.token, '/whoami')).ms);
       await sleep(PROBE_PAUSE_MS);
     } while (!done.signal.aborted);
     return longest;

@@ -1,6 +1,6 @@
 // Times requests with large bodies at their usual size, at ten times that, and at their limits.
 import { progress, report } from '../measure.mjs';
-import { ms, send, withStall } from './requests.mjs';
+import { expectStatus, ms, withStall } from './requests.mjs';
 
 const SIZES = {
   usual: { pools: 3, patches: 15, objects: 170, keys: 10 },
@@ -49,20 +49,27 @@ function writesOf(label) {
   const size = SIZES[label];
   const patches = `${size.pools} pools with ${size.patches} patches for all workers`;
   const manifest = `a manifest of ${size.objects} objects`;
-  const ofPatches = [`Syncing ${patches}`, 'templates:sync', withPatches(`patches-${label}`, size)];
+  const ofPatches = [
+    `Syncing ${patches}`,
+    'templates:sync',
+    withPatches(`patches-${label}`, size),
+    label === 'beyond' ? 422 : 202,
+  ];
   if (size.objects === undefined) return [ofPatches];
   return [
     ofPatches,
-    [`Syncing ${manifest}`, 'templates:sync', withManifest(`manifest-${label}`, size, 'old')],
+    [`Syncing ${manifest}`, 'templates:sync', withManifest(`manifest-${label}`, size, 'old'), 202],
     [
       `Previewing a change of ${manifest}`,
       'templates:sync?dryRun=true',
       withManifest(`manifest-${label}`, size, 'new'),
+      200,
     ],
     [
       `Refusing ${size.keys} unknown keys`,
       'tokens',
       Object.fromEntries(times(size.keys, (n) => [`k${n}`, 0])),
+      422,
     ],
   ];
 }
@@ -71,10 +78,10 @@ function writesOf(label) {
 export async function timeWrites(url, { tenant, neighbor: writer }, labels) {
   progress('Timing writes');
   const figures = [];
-  for (const [name, path, body] of labels.flatMap(writesOf)) {
+  for (const [name, path, body, status] of labels.flatMap(writesOf)) {
     const text = JSON.stringify(body);
     const result = await withStall(url, tenant, () =>
-      send(url, writer.token, `/tenants/${writer.name}/${path}`, text),
+      expectStatus(status, url, writer.token, `/tenants/${writer.name}/${path}`, text),
     );
     const answer = `status ${result.status} with ${Math.ceil(result.bytes / 1000)} KB`;
     figures.push(report(name, ms(result.ms), `${answer}; stall ${ms(result.stall)}, target <= 250 ms`));
