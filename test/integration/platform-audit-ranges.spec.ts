@@ -7,6 +7,7 @@ import type { Client } from 'pg';
 import { v7 } from 'uuid';
 import { makePlatformArchive } from '../../src/app/backup-parts';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { PgPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/export-platform-records';
 import { loadConfig } from '../../src/platform/config/config';
 import { AuditArchive } from '../../src/reconcile/backup/audit-archive';
@@ -112,7 +113,7 @@ test('a log with holes and impossible numbers is restored as it was', async () =
     `UPDATE audit_events SET seq = (ARRAY[0, -1200, 9223372036854775807, -9223372036854775808])[seq]
      WHERE seq <= 4 AND actor = 'token:ann'`,
   );
-  expect(await ownRows(await backUp())).toBe(3_000);
+  expect(await ownRows((await backUp()).slice(-36))).toBe(3_000);
   expect((await restore()).log).toEqual(await logOf(api.sql));
 });
 
@@ -123,7 +124,7 @@ test.each([
   `UPDATE audit_events SET at = 'infinity' WHERE seq = 500`,
 ])('after %s, that range is not stored, so a log that was repaired is restored whole', async (statement) => {
   await tamper(api.sql, `${statement} AND tenant_id = $1`, [api.tenantIds.acme]);
-  await backUp();
+  expect(await backUp()).toMatch(/^Warning: cannot store a range.*is broken in the database/);
   expect([ranges().length, firstOfAcme()]).toEqual([2, undefined]);
   await writeAuditChain(api.sql, api.tenantIds.acme, 2_003);
   await backUp();
@@ -143,6 +144,26 @@ test('a range that the store refuses to read is named, and is no obstacle with -
   expect((await restore('--allow-gaps')).log).toHaveLength(2_003);
   expect(await backUp()).toMatch(/^Warning: cannot store a range/);
   expect((await restore()).log).toEqual(await logOf(api.sql));
+});
+
+test('an outage of the store fails a restore, also with --allow-gaps, and costs no range', async () => {
+  await backUp();
+  const { get } = DirectoryBackupStore.prototype;
+  const outage = jest.spyOn(DirectoryBackupStore.prototype, 'get').mockImplementation(async function* (
+    this: DirectoryBackupStore,
+    name,
+  ) {
+    if (name.endsWith(firstOfAcme())) {
+      throw Object.assign(new Error('the store is down'), { code: 'ECONNREFUSED' });
+    }
+    yield* get.call(this, name);
+  });
+  const { output, tenants } = await restore('--allow-gaps').finally(() => outage.mockRestore());
+  expect([output, tenants]).toEqual([
+    expect.stringContaining(`failed: audit/${firstOfAcme()} cannot be read`),
+    0,
+  ]);
+  expect((await restore('--allow-gaps')).log).toEqual(await logOf(api.sql));
 });
 
 test('a log that went another way gets ranges of its own, and each backup restores its own', async () => {

@@ -27,6 +27,14 @@ const withoutKey = (name: string): string => name.slice(name.indexOf('-'));
 const isDue = ({ hash }: AuditRange, at: Date | undefined): boolean =>
   at === undefined || parseInt(hash.slice(0, 6), 16) % TURNS === Math.floor(at.getTime() / HOUR_MS) % TURNS;
 
+/** The errors with which a directory or a bucket refuses a file, such as one that it has archived. */
+const REFUSALS: readonly unknown[] = ['EACCES', 'EISDIR', 'AccessDenied', 'InvalidObjectState'];
+
+function isRefusal(error: unknown): boolean {
+  const { code, name } = error as NodeJS.ErrnoException;
+  return REFUSALS.includes(code) || REFUSALS.includes(name);
+}
+
 export class AuditArchive {
   private readonly ranges: PlatformArchive;
   /** These may be damaged, and have not been read back whole since. */
@@ -52,10 +60,11 @@ export class AuditArchive {
         const name = [this.ranges.keyIds[0], range.tenantId, range.last, range.hash].join('-');
         signal.throwIfAborted();
         const isRead = this.suspects.has(name) || isDue(range, sampledAt);
+        this.suspects.add(name);
         if (!listed.has(name) || (isRead && 'gap' in (await this.read(name)))) {
-          this.suspects.add(name);
           const content = await records.exportAuditRange(range);
           if (content === undefined) {
+            onFailure(new Error(`the hash chain of audit/${name} is broken in the database`));
             continue;
           }
           await this.ranges.write(name, Readable.from([content]), signal);
@@ -152,11 +161,14 @@ export class AuditArchive {
     return rows;
   }
 
-  /** A store can refuse one file for good, as when it has archived it. That must not stop a restore of the rest. */
+  /** A store can refuse one file for good, which must not stop a restore of the rest. An outage is no gap, and is thrown. */
   private read(name: string): Promise<WholeFile> {
-    return this.ranges
-      .readWhole(name)
-      .catch(() => this.ranges.readWhole(name))
-      .catch((error: unknown) => ({ gap: `audit/${name} cannot be read: ${reasonOf(error)}` }));
+    return this.ranges.readWhole(name).catch((cause: unknown) => {
+      const gap = `audit/${name} cannot be read: ${reasonOf(cause)}`;
+      if (!isRefusal(cause)) {
+        throw new Error(gap, { cause });
+      }
+      return { gap };
+    });
   }
 }
