@@ -318,6 +318,25 @@ test('a halted config is in the list of clusters, and has its remedies on the Ov
   await retried;
 });
 
+test('the Upgrades tab does not call a halted config an upgrade', async () => {
+  const page = await enter();
+  const halted = { state: 'Halted', changes: ['config'] };
+  await pretend(page, '/tenants/demo/clusters/shop/upgrade', (body) => ({ ...body, ...halted }));
+  await open(page, `${SHOP}/upgrades`);
+  const run = page.getByRole('region').filter({ has: page.getByText('Halted', { exact: true }) });
+  expect(await run.getByRole('heading').first().innerText()).toBe('Config rollout');
+});
+
+test("a pool that is being removed does not offer the control plane's Resize", async () => {
+  const page = await enter();
+  await page.route('**/watch?*', () => undefined);
+  await pretend(page, '/tenants/demo/clusters/shop', (body) => ({ ...body, pools: [] }));
+  await page.goto(`${installation.quickstart.url}${SHOP}/machines`);
+  const text = await page.getByRole('region', { name: 'workers' }).innerText();
+  expect(text).not.toContain('Resize');
+  expect(text).toContain('being removed');
+});
+
 test('each remedy sends its request, and one that breaks clients of a removed API asks first', async () => {
   const page = await enter();
   const machine = 'worker-1';

@@ -21,6 +21,25 @@ test.each(['/t/demo', '/t/demo/clusters/sampled'])('%s claims nothing that it ha
   );
 });
 
+test.each(['is slow', 'fails'])(
+  "a cluster's overview counts no workers while the read of its machines %s",
+  async (how) => {
+    await order('sampled', '---\nkind: Workers\nmachineClass: { name: small, size: 1 }\n');
+    const page = await enter(undefined, /status of 503/);
+    await page.route('**/clusters/sampled/machines?*', (route) =>
+      how === 'fails' ? route.fulfill({ status: 503 }) : undefined,
+    );
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/sampled`);
+    await page.getByRole('region', { name: 'Summary' }).getByText('Capacity').waitFor(LONG);
+    await page.getByRole('row', { name: /^workers/ }).waitFor();
+    if (how === 'fails') {
+      await page.getByRole('alert').first().waitFor();
+    }
+    const text = await page.getByRole('main').innerText();
+    expect(text.match(/\b0 ready workers|\b0\/1\b/g)).toBeNull();
+  },
+);
+
 describe('navigation in the console', () => {
   test('saves list filters as a named view, and restores them', async () => {
     await order('listed');

@@ -163,17 +163,24 @@ describe('the console', () => {
     expect((await order('in-time')).status).toBe(202);
   });
 
-  test('lets an operator choose the size, provider and versions of a standby pool from lists', async () => {
-    const page = await enter(installation.quickstart.operatorToken);
+  test('lets an operator choose the size, provider and versions of a standby pool from lists, and add it only once', async () => {
+    const page = await enter(installation.quickstart.operatorToken, /status of 412/);
     await page.getByRole('link', { name: 'Standbys' }).click();
-    await page.getByRole('button', { name: 'New pool', exact: true }).click();
     const dialog = page.getByRole('dialog');
-    await dialog.getByLabel('Size').selectOption('s');
-    await dialog.getByLabel('Provider').selectOption('embedded (default)');
-    await dialog.getByLabel('Talos version').selectOption('1.13.9');
-    await dialog.getByLabel('Kubernetes version').selectOption('1.36');
-    await dialog.getByLabel('Standbys').fill('1');
-    await dialog.getByRole('button', { name: 'Save' }).click();
+    const add = async (count: string): Promise<void> => {
+      await page.getByRole('button', { name: 'New pool', exact: true }).click();
+      await dialog.getByLabel('Size').selectOption('s');
+      await dialog.getByLabel('Provider').selectOption('embedded (default)');
+      await dialog.getByLabel('Talos version').selectOption('1.13.9');
+      await dialog.getByLabel('Kubernetes version').selectOption('1.36');
+      await dialog.getByLabel('Standbys').fill(count);
+      await dialog.getByRole('button', { name: 'Save' }).click();
+    };
+    await add('1');
+    await dialog.waitFor({ state: 'detached' });
+    await add('2');
+    await dialog.getByText('already exists').first().waitFor();
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
     await page
       .getByRole('row')
       .filter({ hasText: 'follows 1.36' })

@@ -90,6 +90,19 @@ describe('the console', () => {
     expect(await page.getByLabel('Resource').inputValue()).toBe('');
   });
 
+  test('shows a long action in the audit log up to its verb', async () => {
+    const action = 'support.cluster-machine.power-cycle';
+    const page = await enter();
+    await page.route('**/audit?*', async (route) => {
+      const body = (await (await route.fetch()).json()) as { items: object[] };
+      await route.fulfill({ json: { ...body, items: [{ ...body.items[0], action }] } });
+    });
+    await page.getByRole('link', { name: 'Audit', exact: true }).click();
+    const text = (await page.getByText(action).boundingBox())!;
+    const cell = (await page.locator('td, th', { hasText: action }).boundingBox())!;
+    expect(text.x + text.width).toBeLessThanOrEqual(cell.x + cell.width);
+  });
+
   test("a tenant's pause delays a deletion, and is not offered to an operator", async () => {
     await order('resting');
     await installation.api('/tenants/demo/clusters/resting:pause', {
