@@ -4,7 +4,9 @@ import { useOffered } from '../api/permissions';
 import { PLATFORM } from '../api/platform';
 import { manualUrlFor } from '../manual/topics';
 import { FailedReads } from '../ui/failed-reads';
+import { isFocusLost } from '../ui/keep-focus';
 import { Loading } from '../ui/page';
+import { stepThroughLinks } from '../ui/step-through-links';
 import { AccountMenu } from './account-menu';
 import { FreezeNotice } from './freeze-notice';
 import { GetTheCli } from './get-the-cli';
@@ -33,8 +35,9 @@ export function Frame({ account, destinations: all, banner, onlyPage }: FramePro
   const { pathname } = useLocation();
   const shown = useRef(pathname);
   useEffect(() => {
-    // If navigation removed the focused element, focus the new page.
-    if (shown.current !== pathname && document.activeElement === document.body) {
+    // The new page gets the focus, unless one of its tabs or fields or a dialog has it.
+    const isElsewhere = isFocusLost() || !document.activeElement?.closest('main, [role="dialog"]');
+    if (shown.current !== pathname && isElsewhere) {
       main.current?.focus({ preventScroll: true });
     }
     shown.current = pathname;
@@ -48,7 +51,12 @@ export function Frame({ account, destinations: all, banner, onlyPage }: FramePro
           <strong>{account}</strong>
         </div>
         <SearchButton label="Go to…" onSearch={() => setSearching(true)} />
-        <nav aria-label="Pages" aria-busy={!isKnown} className={classes.nav}>
+        <nav
+          aria-label="Pages"
+          aria-busy={!isKnown}
+          className={classes.nav}
+          onKeyDown={(event) => stepThroughLinks(event, 'column')}
+        >
           {destinations.map(({ title, entries }) => (
             <div key={title ?? ''}>
               {title !== undefined && <p className={classes.group}>{title}</p>}

@@ -1,11 +1,12 @@
 /** The commands that download this installation's CLI and log in to it. */
-import { Anchor, Modal, Stack } from '@mantine/core';
+import { Anchor, Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { api, unwrap, type Schemas } from '../api/client';
 import { PRIVATE_CA } from '../manual/topics';
 import { Known } from '../ui/known';
 import { Command } from '../ui/copy';
+import { Dialog } from '../ui/forms/dialog';
 
 export function GetTheCli({ children }: { children: ReactNode }) {
   const [isOpen, setOpen] = useState(false);
@@ -19,9 +20,11 @@ export function GetTheCli({ children }: { children: ReactNode }) {
       <Anchor component="button" type="button" inherit aria-haspopup="dialog" onClick={() => setOpen(true)}>
         {children}
       </Anchor>
-      <Modal opened={isOpen} onClose={() => setOpen(false)} title="Get the CLI" size="xl">
-        <Known of={query}>{(setup) => <Steps setup={setup} />}</Known>
-      </Modal>
+      {isOpen && (
+        <Dialog onClose={() => setOpen(false)} title="Get the CLI" size="xl">
+          <Known of={query}>{(setup) => <Steps setup={setup} />}</Known>
+        </Dialog>
+      )}
     </>
   );
 }

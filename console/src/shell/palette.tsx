@@ -4,6 +4,8 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useEffect, useId, useRef, useState, type KeyboardEvent } from 'react';
 import { useNavigate, useParams } from 'react-router';
 import { rowsSoFar } from '../api/paging';
+import { FROM_SEARCH } from '../ui/forms/use-loss';
+import { useCloseIfTopmost } from '../ui/forms/use-topmost';
 import { healthLabel } from '../ui/verdict';
 import { findClusters } from '../api/clusters';
 import type { Reader } from '../manual/contents';
@@ -34,6 +36,7 @@ export function Palette({ destinations, reader, isInManual = false, close }: Pal
   const [text, setText] = useState('');
   const [chosen, setChosen] = useState(0);
   const id = useId();
+  const closeIfTopmost = useCloseIfTopmost(close);
   const list = useRef<HTMLUListElement>(null);
   const navigate = useNavigate();
   const manual = useManualSearch(text, reader);
@@ -54,7 +57,7 @@ export function Palette({ destinations, reader, isInManual = false, close }: Pal
       // Like the help links, this leaves the console's page as it is.
       open(entry.to, '_blank');
     } else {
-      void navigate(entry.to);
+      void navigate(entry.to, { state: FROM_SEARCH });
     }
   };
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -68,7 +71,7 @@ export function Palette({ destinations, reader, isInManual = false, close }: Pal
     }
   };
   return (
-    <Modal.Root opened onClose={close} centered={false} yOffset="14vh" size={640} padding={0}>
+    <Modal.Root opened onClose={closeIfTopmost} centered={false} yOffset="14vh" size={640} padding={0}>
       <Modal.Overlay backgroundOpacity={0.45} />
       <Modal.Content aria-label="Search">
         <TextInput
@@ -137,9 +140,11 @@ const manualEntry = ({ url, title, page, excerpt }: Match): Entry => ({
 
 function pagesFor(destinations: Destinations, text: string): readonly Entry[] {
   const wanted = text.trim().toLowerCase();
+  const rank = ({ label }: { label: string }): number => (label.toLowerCase().startsWith(wanted) ? 0 : 1);
   return destinations
     .flatMap(({ entries }) => entries)
     .filter(({ label, also = '' }) => `${label} ${also}`.toLowerCase().includes(wanted))
+    .toSorted((one, other) => rank(one) - rank(other))
     .map(({ label, to, icon }) => ({ label, to, icon, hint: 'page' }));
 }
 

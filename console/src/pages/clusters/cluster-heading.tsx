@@ -2,6 +2,7 @@
 import { NavLink } from 'react-router';
 import type { Cluster } from '../../api/clusters';
 import { ClusterHealth } from '../../ui/verdict';
+import { stepThroughLinks } from '../../ui/step-through-links';
 import { Age } from '../../ui/time';
 import { runningVersion } from './running-version';
 import classes from './cluster.module.css';
@@ -14,7 +15,12 @@ function showCurrent(tabs: HTMLElement | null): void {
 /** `tabs` holds the labels by relative path. */
 export function Tabs({ cluster, tabs }: { cluster: string; tabs: Readonly<Record<string, string>> }) {
   return (
-    <nav aria-label={`Cluster ${cluster}`} className={classes.tabs} ref={showCurrent}>
+    <nav
+      aria-label={`Cluster ${cluster}`}
+      className={classes.tabs}
+      ref={showCurrent}
+      onKeyDown={(event) => stepThroughLinks(event, 'row')}
+    >
       {Object.entries(tabs).map(([path, label]) => (
         <NavLink key={path} to={path} end={path === ''} relative="route">
           {label}

@@ -1,4 +1,4 @@
-import { Button, Modal, SegmentedControl } from '@mantine/core';
+import { Button, SegmentedControl } from '@mantine/core';
 import { useState } from 'react';
 import { unwrap, api } from '../../api/client';
 import { SHOWS_ERROR, useWrite } from '../../api/mutation';
@@ -6,6 +6,7 @@ import { giveUp } from '../../api/write-attempts';
 import { GetTheCli } from '../../shell/get-the-cli';
 import { Command } from '../../ui/copy';
 import { ActionButton, refusalOf } from '../../ui/forms/action-button';
+import { Dialog } from '../../ui/forms/dialog';
 import { Notice } from '../../ui/notice';
 import { ProblemNotice } from '../../ui/problem-notice';
 import { saveFile } from '../../ui/save-file';
@@ -39,47 +40,48 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
       >
         Kubeconfig
       </ActionButton>
-      <Modal
-        opened={isOpen}
-        onClose={() => {
-          setOpen(false);
-          giveUp(issue.error);
-          issue.reset();
-        }}
-        title={`Kubeconfig for ${cluster}`}
-        size="lg"
-      >
-        <div className={classes.form}>
-          <p>
-            On your workstation, use a kubeconfig that contains no secrets and renews its certificate
-            automatically. It needs <GetTheCli>the CLI</GetTheCli>.
-          </p>
-          <Command>{`quorate cluster kubeconfig ${cluster} --merge`}</Command>
-          <p>
-            Or download a temporary, standalone kubeconfig. Anyone who has it acts as you, with your role. It
-            ends when you sign out.
-          </p>
-          <div className={classes.buttons}>
-            <SegmentedControl
-              aria-label="Valid for"
-              value={hours}
-              onChange={setHours}
-              data={Object.entries(HOURS).map(([value, label]) => ({ value, label }))}
-            />
-            <Button loading={issue.isPending} onClick={() => issue.mutate()}>
-              Download
-            </Button>
+      {isOpen && (
+        <Dialog
+          onClose={() => {
+            setOpen(false);
+            giveUp(issue.error);
+            issue.reset();
+          }}
+          title={`Kubeconfig for ${cluster}`}
+          size="lg"
+        >
+          <div className={classes.form}>
+            <p>
+              On your workstation, use a kubeconfig that contains no secrets and renews its certificate
+              automatically. It needs <GetTheCli>the CLI</GetTheCli>.
+            </p>
+            <Command>{`quorate cluster kubeconfig ${cluster} --merge`}</Command>
+            <p>
+              Or download a temporary, standalone kubeconfig. Anyone who has it acts as you, with your role.
+              It ends when you sign out.
+            </p>
+            <div className={classes.buttons}>
+              <SegmentedControl
+                aria-label="Valid for"
+                value={hours}
+                onChange={setHours}
+                data={Object.entries(HOURS).map(([value, label]) => ({ value, label }))}
+              />
+              <Button loading={issue.isPending} onClick={() => issue.mutate()}>
+                Download
+              </Button>
+            </div>
+            {issue.error !== null && <ProblemNotice error={issue.error} />}
+            {issue.data !== undefined && (
+              <Notice tone="ok">
+                <span>
+                  Saved as {cluster}.kubeconfig, valid until <Moment at={issue.data.expiresAt} />
+                </span>
+              </Notice>
+            )}
           </div>
-          {issue.error !== null && <ProblemNotice error={issue.error} />}
-          {issue.data !== undefined && (
-            <Notice tone="ok">
-              <span>
-                Saved as {cluster}.kubeconfig, valid until <Moment at={issue.data.expiresAt} />
-              </span>
-            </Notice>
-          )}
-        </div>
-      </Modal>
+        </Dialog>
+      )}
     </>
   );
 }

@@ -204,11 +204,13 @@ function Sizes({
   choose: (value: string) => void;
   error: string | undefined;
 }) {
+  // The arrow keys reach the other sizes.
+  const tabStop = (sizes.find(({ name }) => name === value) ?? sizes[0])?.name;
   return (
     <Radio.Group label="Managed control plane size" value={value} onChange={choose} error={error}>
       <div className={classes.sizes}>
         {sizes.map(({ name, machines, cpus, memoryBytes, description, quota }) => (
-          <Radio.Card key={name} value={name} className={classes.size}>
+          <Radio.Card key={name} value={name} className={classes.size} tabIndex={name === tabStop ? 0 : -1}>
             <strong>{name}</strong>
             <span>
               {description !== '' && `${description}: `}

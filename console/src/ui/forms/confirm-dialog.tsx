@@ -1,5 +1,5 @@
 /** The dialog that confirms an action. It can have fields, and can require a reason or the resource's name. */
-import { type ReactNode, type RefObject, useEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Button, TextInput } from '@mantine/core';
 import { Notice } from '../notice';
 import { ProblemNotice } from '../problem-notice';
@@ -73,10 +73,9 @@ function Question<V extends object>(props: DialogProps<V>) {
     close();
   });
   useUnsavedInput(props.hasInput === true);
-  const element = useKeptFocus(form.isPending);
   const isBlocked = typeof props.isBlocked === 'function' ? props.isBlocked(form.values) : props.isBlocked;
   return (
-    <form ref={element} className={classes.form} autoComplete="off" onSubmit={form.submit}>
+    <form className={classes.form} autoComplete="off" onSubmit={form.submit}>
       <SetBlocked value={setContentBlocked}>
         {typeof children === 'function' ? children(form) : children}
       </SetBlocked>
@@ -117,20 +116,6 @@ function Question<V extends object>(props: DialogProps<V>) {
       </div>
     </form>
   );
-}
-
-/** The focus is lost when the form replaces a loading state, and when its pressed button is disabled for a request. */
-function useKeptFocus(isPending: boolean): RefObject<HTMLFormElement | null> {
-  const element = useRef<HTMLFormElement>(null);
-  useEffect(() => {
-    if (!isPending && document.activeElement === document.body) {
-      const [first] = [':is(input, select):invalid', ':is(input, select, textarea, button):enabled'].flatMap(
-        (selector) => element.current?.querySelector<HTMLElement>(selector) ?? [],
-      );
-      first?.focus({ preventScroll: true });
-    }
-  }, [isPending]);
-  return element;
 }
 
 /** In a long dialog, the refusal would otherwise appear below what is in view, and the button would seem to do nothing. */

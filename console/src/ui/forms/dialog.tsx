@@ -1,7 +1,8 @@
 /** A modal that is open while mounted. */
 import { Button, Group, Modal, type ModalProps } from '@mantine/core';
-import { type KeyboardEvent, type ReactNode, useLayoutEffect, useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { FailedReads } from '../failed-reads';
+import { useCloseIfTopmost } from './use-topmost';
 import { UNSAVED, UnsavedInputs } from './use-unsaved-input';
 
 export interface DialogMark {
@@ -11,17 +12,12 @@ export interface DialogMark {
 
 /** It covers the page, so it names failed reads again. It asks before its input is lost, unless its own button closes it. */
 export function Dialog({ children, onClose, ...props }: Omit<ModalProps, 'opened'>) {
-  useReturnedFocus();
   const [unsaved] = useState(() => new Set<string>());
   const [isAsking, setAsking] = useState(false);
+  const close = useCloseIfTopmost(() => (unsaved.size > 0 ? setAsking(true) : onClose()));
   return (
     <>
-      <Modal
-        opened
-        closeOnEscape={!isAsking}
-        onClose={() => (unsaved.size > 0 ? setAsking(true) : onClose())}
-        {...props}
-      >
+      <Modal opened onClose={close} {...props}>
         <FailedReads />
         <UnsavedInputs value={unsaved}>{children}</UnsavedInputs>
       </Modal>
@@ -43,34 +39,17 @@ interface DiscardDialogProps extends DialogMark {
 }
 
 export function DiscardDialog({ label, keep, discard, children, ...mark }: DiscardDialogProps) {
-  // Mantine gives Escape to every open modal, so the one below would close or ask too.
-  const ownEscape = {
-    'data-mantine-stop-propagation': true,
-    onKeyDown: ({ key }: KeyboardEvent) => key === 'Escape' && keep(),
-  };
   return (
     <Dialog {...mark} title="Discard your changes?" onClose={keep} withCloseButton={false}>
       <p>{children}</p>
       <Group justify="end" gap="xs" mt="md">
-        <Button {...ownEscape} data-autofocus variant="default" onClick={keep}>
+        <Button data-autofocus variant="default" onClick={keep}>
           Keep editing
         </Button>
-        <Button {...ownEscape} color="red" onClick={discard}>
+        <Button color="red" onClick={discard}>
           {label}
         </Button>
       </Group>
     </Dialog>
   );
-}
-
-/** Restores focus on unmount. Mantine's Modal does so only when `opened` becomes false. */
-function useReturnedFocus(): void {
-  useLayoutEffect(() => {
-    const before = document.activeElement;
-    return () => {
-      if (before instanceof HTMLElement) {
-        before.focus({ preventScroll: true });
-      }
-    };
-  }, []);
 }

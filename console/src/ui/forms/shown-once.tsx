@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { Command } from '../copy';
 import { Dialog, type DialogMark } from './dialog';
 import { Notice } from '../notice';
-import { isBackOrForward, type Loss, useLoss } from './use-loss';
+import { bypassesDialog, type Loss, useLoss } from './use-loss';
 import classes from './confirm-dialog.module.css';
 
 interface ShownOnceProps extends DialogMark {
@@ -14,7 +14,7 @@ interface ShownOnceProps extends DialogMark {
   readonly close: () => void;
 }
 
-const SECRET: Loss = { text: 'The secret or link will not be shown again.', isLostBy: isBackOrForward };
+const SECRET: Loss = { text: 'The secret or link will not be shown again.', isLostBy: bypassesDialog };
 
 /** Shows a new secret. Only the Done button closes the dialog. */
 export function ShownOnce({ title, secret, children, close, ...mark }: ShownOnceProps) {

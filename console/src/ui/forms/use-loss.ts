@@ -7,8 +7,12 @@ export interface Loss {
   readonly isLostBy: BlockerFunction;
 }
 
+/** The state of a navigation that the search starts. It opens above dialogs too. */
+export const FROM_SEARCH = 'search';
+
 /** For a dialog, which covers the page's links, and whose own action may navigate. */
-export const isBackOrForward: BlockerFunction = ({ historyAction }) => historyAction === NavigationType.Pop;
+export const bypassesDialog: BlockerFunction = ({ historyAction, nextLocation }) =>
+  historyAction === NavigationType.Pop || nextLocation.state === FROM_SEARCH;
 
 const losses = new Map<string, Loss>();
 const listeners = new Set<() => void>();

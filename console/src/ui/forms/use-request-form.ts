@@ -1,5 +1,5 @@
 import { useForm, type GetInputPropsReturnType } from '@mantine/form';
-import { type SyntheticEvent, useEffect, useRef, useState } from 'react';
+import { type SyntheticEvent, useState } from 'react';
 import { useAction, SHOWS_ERROR } from '../../api/mutation';
 import { asProblem, type Violation, fieldOf } from '../../api/problem';
 import { fieldSentence } from '../problem-notice';
@@ -30,17 +30,6 @@ export function useRequestForm<V extends object, T>(
   const values = form.values as V;
   const [first] = useState(initial);
   useUnsavedInput(JSON.stringify(values) !== JSON.stringify(first));
-  // The submit button is disabled while it waits, which takes the focus from it.
-  const focused = useRef<Element>(null);
-  useEffect(() => {
-    if (
-      !request.isPending &&
-      document.activeElement === document.body &&
-      focused.current instanceof HTMLElement
-    ) {
-      focused.current.focus({ preventScroll: true });
-    }
-  }, [request.isPending]);
   const show = (failure: Error, element: HTMLFormElement): void => {
     const errors = asProblem(failure).violations.map((violation) => errorOfInput(violation, element));
     form.setErrors(Object.fromEntries(errors.filter((one) => one !== undefined)));
@@ -55,7 +44,6 @@ export function useRequestForm<V extends object, T>(
     submit: (event) => {
       const element = event.currentTarget;
       event.preventDefault();
-      focused.current = document.activeElement;
       form.clearErrors();
       setError(null);
       request.mutate(values, { onError: (failure) => show(failure, element) });

@@ -1,6 +1,7 @@
 import { CloseButton, TextInput } from '@mantine/core';
 import { useHotkeys } from '@mantine/hooks';
 import { useRef } from 'react';
+import { isDialogOpen } from '../forms/use-topmost';
 import { IconSearch } from '../icons';
 import { useTypedFilter } from './use-typed-filter';
 
@@ -15,7 +16,7 @@ interface SearchProps {
 export function Search({ label, placeholder, text, set, className }: SearchProps) {
   const input = useRef<HTMLInputElement>(null);
   const [typed, change] = useTypedFilter(text, set);
-  useHotkeys([['/', () => input.current?.focus()]]);
+  useHotkeys([['/', () => !isDialogOpen() && input.current?.focus()]]);
   return (
     <TextInput
       ref={input}
