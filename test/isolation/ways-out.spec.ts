@@ -235,6 +235,9 @@ test('each role reads advice for itself in the list of stuck objects', async () 
     'quorate cluster platform restore demo --tenant acme',
     `The tenant must act, and has this advice: ${action}`,
   ]);
+  await api.sql.query(`UPDATE tenants SET suspension = ${stored} WHERE name = 'acme'`);
+  const ofSuspended = `The tenant cannot act until its suspension is lifted. It has this advice: ${action}`;
+  expect(await read('stuck', staff)).toContain(ofSuspended);
 });
 
 describe('the cancellation of a restore', () => {

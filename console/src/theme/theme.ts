@@ -1,5 +1,6 @@
 /** Color only indicates state. Everything else is neutral, so problems stand out. */
 import { createTheme, defaultVariantColorsResolver, type MantineColorsTuple } from '@mantine/core';
+import type { KeyboardEvent } from 'react';
 
 const gray: MantineColorsTuple = [
   '#f8f9fa',
@@ -40,6 +41,14 @@ const ink: MantineColorsTuple = [
 ];
 
 const DANGER_HOVER = 'color-mix(in srgb, var(--q-bad) 88%, var(--mantine-color-bright))';
+
+/** A multiple choice would otherwise drop the typed name, and an empty one often means "all". */
+function chooseTypedOnTab({ key, currentTarget: input }: KeyboardEvent<HTMLInputElement>): void {
+  if (key === 'Tab' && input.value !== '') {
+    const list = document.getElementById(input.getAttribute('aria-controls') ?? '');
+    list?.querySelector<HTMLElement>('[data-combobox-selected]:not([data-checked])')?.click();
+  }
+}
 
 export const theme = createTheme({
   colors: { gray, dark, ink },
@@ -84,6 +93,7 @@ export const theme = createTheme({
     // The default white mark is invisible in dark mode.
     Checkbox: { defaultProps: { iconColor: 'var(--mantine-primary-color-contrast)' } },
     Radio: { defaultProps: { iconColor: 'var(--mantine-primary-color-contrast)' } },
+    MultiSelect: { defaultProps: { selectFirstOptionOnChange: true, onKeyDown: chooseTypedOnTab } },
     Tooltip: { defaultProps: { withArrow: true, multiline: true, maw: 360, openDelay: 150 } },
     Modal: {
       defaultProps: {

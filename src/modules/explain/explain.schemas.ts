@@ -118,7 +118,9 @@ function presentAdvice(row: ClusterRow, viewer: Viewer): z.output<typeof AdviceV
     cause: one.cause,
     waitsFor: one.waitsFor,
     message: one.message,
-    ...(isPlatformRole(role) ? readAsOperator(one, viewer.tenant.name) : readAsTenant(one, mayChange)),
+    ...(isPlatformRole(role)
+      ? readAsOperator(one, viewer.tenant.name, Boolean(viewer.tenant.suspension))
+      : readAsTenant(one, mayChange)),
     retryable: isRetryable(one.waitsFor),
     remedies: (isPlatformRole(role) ? [] : remedyRequests(one)).map((request) => ({
       ...request,

@@ -11,6 +11,7 @@ export interface StuckCluster {
   readonly clusterName: string;
   readonly managed: boolean;
   readonly isStandby: boolean;
+  readonly isSuspended: boolean;
   /** The names of the cluster's machines that belong to the tenant. */
   readonly tenantMachines: readonly string[];
   readonly stuck: readonly StoredStuck[];
@@ -35,6 +36,7 @@ export class StuckRepository {
   async list({ size, after }: PageRequest): Promise<Page<StuckCluster>> {
     const rows = await this.prisma.$queryRaw<Listed[]>`
       SELECT c.id, t.name AS "tenantName", c.name AS "clusterName", c.managed, c.stuck, t.kind = 'standby' AS "isStandby",
+             t.suspension IS NOT NULL AS "isSuspended",
              ARRAY(SELECT name FROM cluster_machines m WHERE m.tenant_id = c.tenant_id AND m.cluster_id = c.id AND NOT m.managed) AS "tenantMachines"
       FROM clusters c JOIN tenants t ON t.id = c.tenant_id
       WHERE c.stuck <> '[]'::jsonb AND (t.kind <> 'standby' OR c.stuck @> '[{"forceable": true}]') AND

@@ -43,20 +43,21 @@ export const presentStuck = (
 ): z.output<typeof StuckView> => ({ cluster, ...present(row), ...readAsTenant(row, mayAct) });
 
 export const presentStuckAnywhere = (
-  { tenantName: tenant, clusterName: cluster, managed, tenantMachines }: StuckCluster,
+  { tenantName: tenant, clusterName: cluster, managed, tenantMachines, isSuspended }: StuckCluster,
   row: StoredStuck,
 ): z.output<typeof StuckAnywhereView> => ({
   tenant,
   cluster,
   managed: row.ofPlatform ?? (managed && !tenantMachines.includes(row.name)),
   ...present(row),
-  ...readAsOperator(row, tenant),
+  ...readAsOperator(row, tenant, isSuspended),
 });
 
 /** A standby is replaced and never repaired, so only a machine that cannot be deleted needs an operator. */
 export const presentStuckStandby = ({
   tenantName,
   clusterName,
+  isSuspended,
   stuck,
 }: StuckCluster): z.output<typeof StuckAnywhereView>[] =>
   stuck
@@ -72,6 +73,7 @@ export const presentStuckStandby = ({
           OPERATOR_COMMANDS.forceDeleteStandby(clusterName, row.name),
         ),
         tenantName,
+        isSuspended,
       ),
     }));
 

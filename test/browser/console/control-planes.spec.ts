@@ -184,6 +184,10 @@ describe('control planes in the console', () => {
     await operator.getByRole('row').filter({ hasText: 'Restore' }).getByText('Succeeded').waitFor(LONG);
     await operator.getByText('3 of 3 healthy, quorum is 2').waitFor(LONG);
 
+    await tenant
+      .getByRole('region', { name: 'Latest restore' })
+      .getByText(/^Writes from .* are lost/)
+      .waitFor();
     await goTo(tenant, 'Timeline');
     await tenant.getByText(/a platform operator requested a restore .*: ticket 8/).waitFor();
     await tenant.getByText('etcd was restored to the backup from').waitFor();

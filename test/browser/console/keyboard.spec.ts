@@ -103,3 +103,21 @@ test('a field shows a focus ring, and the sizes are one tab stop', async () => {
   await hasFocus(page.getByRole('textbox'));
   expect(await page.evaluate('getComputedStyle(document.activeElement).outlineStyle')).toBe('solid');
 });
+
+test('Tab keeps a name that was typed into a multiple choice, and chooses nothing by itself', async () => {
+  await order('shop');
+  const page = await enter(installation.quickstart.operatorToken);
+  await page.goto(`${installation.quickstart.url}/platform/tenants/demo`);
+  const form = page.locator('form').filter({ has: button(page, 'Open for 1 hour') });
+  const clusters = form.getByLabel('Clusters').first();
+  const chosen = form.locator('input[type=hidden]');
+  await clusters.press('ArrowDown');
+  await page.getByRole('option', { name: 'shop' }).waitFor();
+  await clusters.press('Tab');
+  await hasFocus(button(page, 'Open for 1 hour'));
+  expect(await chosen.inputValue()).toBe('');
+  await clusters.pressSequentially('shop');
+  await clusters.press('Tab');
+  await hasFocus(button(page, 'Open for 1 hour'));
+  expect(await chosen.inputValue()).toBe('shop');
+});

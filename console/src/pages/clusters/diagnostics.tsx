@@ -5,10 +5,12 @@ import { useState } from 'react';
 import { explainQuery, machinesQuery } from '../../api/cluster';
 import { rowsSoFar } from '../../api/paging';
 import { isIncident } from '../../api/verdict';
+import { Section } from '../../ui/page';
 import { isFirstBackupDue } from '../backups/last-backup';
 import { useCluster } from './cluster-context';
 import { Conditions, isFailing, repeatsStep } from './conditions';
-import { Explanation } from './explanation';
+import { Explanation, LostWrites } from './explanation';
+import classes from './cluster.module.css';
 
 /** The verdict sums these up, and ignores a failure of theirs that lasts only seconds. */
 const JUDGED: readonly string[] = [
@@ -43,7 +45,7 @@ export function Diagnostics({ isChanging }: { isChanging: boolean }) {
           isChanging={isChanging}
         />
       )}
-      {isShown && <Status />}
+      {isShown ? <Status /> : <LatestRestore />}
       {found.managed && (
         <div>
           <Button variant="subtle" size="xs" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
@@ -60,4 +62,19 @@ function Status() {
   const { data } = useQuery(explainQuery({ tenant, cluster }));
   const machines = rowsSoFar(useQuery(machinesQuery({ tenant, cluster })).data);
   return data && <Explanation explain={data} notYours={machines.filter(({ managed }) => managed)} />;
+}
+
+/** Lost writes concern the tenant, so they are not folded away with the diagnostics. */
+function LatestRestore() {
+  const { tenant, cluster } = useCluster();
+  const lostWrites = useQuery(explainQuery({ tenant, cluster })).data?.lostWrites;
+  return (
+    lostWrites && (
+      <Section title="Latest restore">
+        <ul className={classes.list}>
+          <LostWrites {...lostWrites} />
+        </ul>
+      </Section>
+    )
+  );
 }

@@ -78,7 +78,7 @@ export function Explanation({
   );
 }
 
-function LostWrites({ from, until, endedAt }: NonNullable<Schemas['Explain']['lostWrites']>) {
+export function LostWrites({ from, until, endedAt }: NonNullable<Schemas['Explain']['lostWrites']>) {
   return (
     <li>
       <Glyph tone="warn" />

@@ -48,9 +48,12 @@ export function readAsTenant({ actor, action, command }: Remedy, mayChange: bool
   };
 }
 
-export function readAsOperator(remedy: Remedy, tenant: string): ReadRemedy {
+export function readAsOperator(remedy: Remedy, tenant: string, isSuspended: boolean): ReadRemedy {
   const { actor, action, operatorAction, operatorCommand } = remedy;
-  const ofTenant = actor === 'tenant' ? `The tenant must act, and has this advice: ${action}` : action;
+  const who = isSuspended
+    ? 'The tenant cannot act until its suspension is lifted. It has this advice:'
+    : 'The tenant must act, and has this advice:';
+  const ofTenant = actor === 'tenant' ? `${who} ${action}` : action;
   return {
     actor,
     action: operatorAction === undefined ? ofTenant : withTenant(operatorAction, tenant),
