@@ -24,8 +24,34 @@ permissions:
   contents: read
 
 jobs:
+  # A missing image would otherwise fail every job, and only after half an hour.
+  images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    env:
+      TALOS_VERSION: ${{ inputs.talos-version }}
+      UPGRADE_TALOS: ${{ inputs.upgrade-talos }}
+      KUBERNETES_VERSION: ${{ inputs.kubernetes-version }}
+      UPGRADE_KUBERNETES: ${{ inputs.upgrade-kubernetes }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - name: Check that every pinned image exists
+        run: |
+          tools/check-images.sh curlimages/curl:8.11.1 \
+            {registry.k8s.io/kube-apiserver,ghcr.io/siderolabs/kubelet}:v{"$KUBERNETES_VERSION","$UPGRADE_KUBERNETES"}
+      - name: Check that the Image Factory has the Talos releases
+        run: |
+          next() { echo "${1%.*}.$((${1##*.} + 1))"; }
+          versions=$(curl --fail --silent --show-error --retry 3 https://factory.talos.dev/versions)
+          for version in "$TALOS_VERSION" "$(next "$TALOS_VERSION")" "$UPGRADE_TALOS" "$(next "$UPGRADE_TALOS")"; do
+            grep -qF "\"v$version\"" <<< "$versions" || { echo "Talos $version is not published. Choose other inputs."; exit 1; }
+          done
+
   life-cycle:
     name: ${{ matrix.cluster }}
+    needs: images
     # It needs /dev/kvm, 12 GiB of memory and 60 GiB of disk for the VMs, and 8 GiB of disk for swap.
     runs-on: ubuntu-24.04
     timeout-minutes: 240
@@ -47,6 +73,9 @@ jobs:
             stages: add-workers,add-ons,start-writers,bad-upgrade
           - cluster: bad-upgrade-three
             stages: add-workers,add-ons,start-writers,grow,bad-upgrade
+          # Only a machine with a disk has a previous boot slot to return to.
+          - cluster: boot-slot
+            stages: add-workers,add-ons,start-writers,grow,bad-release
           - cluster: keys-one
             stages: add-workers,add-ons,start-writers,rotate-keys
           - cluster: keys-three

@@ -7,6 +7,7 @@ import semver from 'semver';
 import {
   DEFAULT_STAGES,
   DESTROYING_STAGES,
+  ON_REQUEST,
   selectStages,
   STAGE_NAMES,
   type StageName,
@@ -89,10 +90,7 @@ export function parseOptions(args: readonly string[]): SuiteOptions {
     .addOption(
       new Option('--stages <list>', `with --agent: some of ${STAGE_NAMES.join(', ')}`)
         .argParser(stageList)
-        .default(
-          DEFAULT_STAGES,
-          'all but application, waiting-extension, outage, patch-talos, bad-upgrade and resize',
-        ),
+        .default(DEFAULT_STAGES, `all but ${ON_REQUEST.join(', ')}`),
     )
     .option(
       '--outage-minutes <minutes>',

@@ -1,5 +1,7 @@
 /** Each image that Quorate builds on or runs has an exact version, which Dependabot watches. See .github/images/README.md. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parse } from 'yaml';
 import { AUTOSCALER_IMAGES } from '../../src/domain/autoscaling/autoscaler-pod';
@@ -78,4 +80,31 @@ test('Dependabot watches docker-compose.yml and each folder in .github/images', 
       expect.objectContaining({ 'package-ecosystem': 'docker', directories: ['/.github/images/*'] }),
     ]),
   );
+});
+
+describe('tools/check-images.sh', () => {
+  const dir = mkdtempSync(path.join(tmpdir(), 'check-images-'));
+  const docker = '#!/bin/sh\ncase $3 in *"$MISSING"*) echo "no such manifest" >&2; exit 1 ;; esac';
+  writeFileSync(path.join(dir, 'docker'), docker, { mode: 0o755 });
+  afterAll(() => rmSync(dir, { recursive: true }));
+
+  const GIVEN = 'example.com/given:1';
+  const check = (missing: string) =>
+    spawnSync(path.join(ROOT, 'tools/check-images.sh'), [GIVEN], {
+      encoding: 'utf8',
+      env: { PATH: `${dir}:${process.env['PATH']}`, MISSING: missing },
+    });
+
+  test('asks for every pinned image and the given ones', () => {
+    const { status, stdout } = check('nothing');
+    const expected = [...listed, ...composeServices].map(({ image }) => image).concat(GIVEN);
+    expect([status, stdout.match(/(?<=^ok +)\S+/gm)?.sort()]).toEqual([0, expected.sort()]);
+  });
+
+  test('fails with the name of each image that is missing, and still asks for the others', () => {
+    const { status, stdout } = check('kas-network-proxy');
+    expect(status).toBe(1);
+    expect(stdout.match(/^FAILED .*: no such manifest$/gm)).toHaveLength(2);
+    expect(stdout).toContain(`ok      ${GIVEN}`);
+  });
 });

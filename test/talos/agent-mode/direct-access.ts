@@ -15,12 +15,14 @@ import { StoredClusterSecrets } from '../../../src/infrastructure/secrets/stored
 import { ClientIdentities } from '../../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../../src/infrastructure/talos/grpc-talos-machines';
 import { collect, TalosConnection } from '../../../src/infrastructure/talos/connection/talos-connection';
+import { KUBERNETES, listContainers, RUNNING } from '../../../src/infrastructure/talos/probe/list-containers';
+import { unary } from '../../../src/platform/plumbing/grpc-unary';
 import { splitEndpoint } from '../../../src/platform/network/machine-dialer';
 import type { ConfiguredTarget, TalosTarget } from '../../../src/reconcile/ports/talos-machines';
 import type { Installation } from '../../e2e/support/installation';
 import { CLUSTER } from '../template';
 
-const READ_MS = 20_000;
+const CALL_MS = 20_000;
 const now = (): Date => new Date();
 
 export const identities = new ClientIdentities(now);
@@ -99,18 +101,31 @@ export async function assertEtcdHealthy(machines: readonly ReachableMachine[]): 
   return all;
 }
 
-export async function readFile(machine: ReachableMachine, path: string): Promise<string> {
+async function connect<T>(
+  machine: ReachableMachine,
+  call: (connection: TalosConnection, deadline: number) => Promise<T>,
+): Promise<T> {
   const identity = await identities.talosAdmin(machine.secrets);
   const connection = TalosConnection.authenticated(machine.talosEndpoint, identity);
   try {
-    const parts = await collect(
-      connection.machine,
-      MachineServiceService.read,
-      { path },
-      { deadline: Date.now() + READ_MS },
-    );
-    return Buffer.concat(parts.map(({ bytes }) => bytes)).toString('utf8');
+    return await call(connection, Date.now() + CALL_MS);
   } finally {
     connection.close();
   }
 }
+
+export const readFile = (machine: ReachableMachine, path: string): Promise<string> =>
+  connect(machine, async (connection, deadline) => {
+    const parts = await collect(connection.machine, MachineServiceService.read, { path }, { deadline });
+    return Buffer.concat(parts.map(({ bytes }) => bytes)).toString('utf8');
+  });
+
+/** The kubelet counts this as a crash, and starts another container after its back-off. */
+export const stopContainers = (machine: ReachableMachine, component: string): Promise<void> =>
+  connect(machine, async (connection, deadline) => {
+    for (const { id, status } of await listContainers(connection, deadline)) {
+      if (id.includes(`:${component}:`) && status === RUNNING) {
+        await unary(connection.machine, MachineServiceService.restart, { ...KUBERNETES, id }, deadline);
+      }
+    }
+  });

@@ -4,6 +4,7 @@ import { assertSecret, waitUntilReady } from '../assertions';
 import { waitForWorkloadNetwork } from '../managed-stages';
 import { backup, restore, takeBackup } from '../stages';
 import { CLUSTER } from '../template';
+import type { TestCluster } from '../test-cluster';
 import { waitForControlPlane, type AgentRun } from './agent-run';
 import { assertEtcdHealthy, probe, talos, type ReachableMachine } from './direct-access';
 
@@ -43,21 +44,28 @@ export async function loseLeader(run: AgentRun): Promise<void> {
   await assertSecret(cluster, 'after-create');
 }
 
+/** Returns when the machine answers with another boot ID. */
+export async function reboot(cluster: TestCluster, machine: ReachableMachine): Promise<void> {
+  const { bootId } = await cluster.eventually(`${machine.ref} to answer`, () => probe(machine));
+  assert.ok(bootId, `${machine.ref} reports no boot ID.`);
+  await talos.reboot(machine);
+  await cluster.eventually(`${machine.ref} to reboot`, async () => {
+    const now = (await probe(machine)).bootId;
+    assert.ok(now !== undefined && now !== bootId, `${machine.ref} has not rebooted.`);
+  });
+}
+
 /** The installation includes the discovery service, the gateway and the database. */
 export async function rebootMember({ cluster }: AgentRun): Promise<void> {
   const machines = await waitForControlPlane(cluster);
   const [member] = machines;
   assert.ok(member);
-  const { bootId } = await cluster.eventually(`${member.ref} to answer`, () => probe(member));
-  assert.ok(bootId, `${member.ref} reports no boot ID.`);
   await cluster.installation.stop();
   try {
-    await talos.reboot(member);
-    await cluster.eventually(`${member.ref} to return to etcd while Quorate is stopped`, async () => {
-      const now = (await probe(member)).bootId;
-      assert.ok(now !== undefined && now !== bootId, `${member.ref} has not rebooted.`);
-      await assertEtcdHealthy(machines);
-    });
+    await reboot(cluster, member);
+    await cluster.eventually(`${member.ref} to return to etcd while Quorate is stopped`, () =>
+      assertEtcdHealthy(machines),
+    );
   } finally {
     await cluster.installation.boot();
   }

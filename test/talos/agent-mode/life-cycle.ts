@@ -4,6 +4,7 @@ import { MissedTarget, type Stage } from '../run-stages';
 import { installAddOns, waitForAddOns } from './add-ons';
 import { MACHINES_OF_SIZE, type AgentRun } from './agent-run';
 import { application, removeApplication } from './application';
+import { badRelease } from './bad-release';
 import { badUpgrade } from './bad-upgrade';
 import * as changes from './change-stages';
 import { loseLeader, loseOnlyMachine, rebootMember, restoreBackup } from './failure-stages';
@@ -52,6 +53,7 @@ const ACTIONS: Readonly<Record<Exclude<StageName, 'application'>, Action>> = {
   'rotate-identity': rotateIdentity,
   'patch-talos': changes.patchTalos,
   'bad-upgrade': badUpgrade,
+  'bad-release': badRelease,
   resize: changes.resize,
   restore: restoreBackup,
   'check-again': check,

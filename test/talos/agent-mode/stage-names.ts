@@ -24,6 +24,7 @@ export const STAGE_NAMES = [
   'rotate-identity',
   'patch-talos',
   'bad-upgrade',
+  'bad-release',
   'resize',
   'restore',
   'check-again',
@@ -33,15 +34,17 @@ export type StageName = (typeof STAGE_NAMES)[number];
 
 /**
  * `outage` takes 40 minutes, `waiting-extension` 25 and `rotate-keys` up to an hour. `application` needs an agent with
- * service addresses, `patch-talos` and `bad-upgrade` each need another release, and `resize` a control plane that has not grown.
+ * service addresses, `patch-talos`, `bad-upgrade` and `bad-release` each need another release, and `resize` a
+ * control plane that has not grown.
  */
-const ON_REQUEST: readonly StageName[] = [
+export const ON_REQUEST: readonly StageName[] = [
   'application',
   'waiting-extension',
   'outage',
   'rotate-keys',
   'patch-talos',
   'bad-upgrade',
+  'bad-release',
   'resize',
 ];
 export const DEFAULT_STAGES: readonly StageName[] = STAGE_NAMES.filter((name) => !ON_REQUEST.includes(name));
@@ -60,6 +63,7 @@ const NEEDS: Readonly<Partial<Record<StageName, readonly StageName[]>>> = {
   move: ['grow'],
   'rotate-keys': ['add-ons', 'start-writers'],
   'rotate-identity': ['add-workers'],
+  'bad-release': ['grow'],
   'check-again': ['add-workers'],
 };
 

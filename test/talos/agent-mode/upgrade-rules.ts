@@ -32,6 +32,7 @@ export function writeGapLimitMs(
     'rotate-keys': withRestart,
     'patch-talos': MAX_GAP_MS,
     'bad-upgrade': MAX_GAP_MS,
+    'bad-release': MAX_GAP_MS,
     resize: MAX_GAP_MS,
   };
   return limits[name];
