@@ -121,10 +121,15 @@ ${listen('talos-proxy', this.env['TALOS_PROXY_PORT'])}`;
     return stdout + stderr;
   }
 
+  /** Calls the simulator's control API. */
+  simulator(method: string, route: string, body?: object): Promise<Response> {
+    const headers = { authorization: `Bearer ${this.env['SIMULATOR_TOKEN']}` };
+    return fetch(`${this.env['SIMULATOR_URL']}${route}`, { method, headers, body: JSON.stringify(body) });
+  }
+
   /** The IDs of the machines that exist in the simulator. */
   async machines(): Promise<string[]> {
-    const headers = { authorization: `Bearer ${this.env['SIMULATOR_TOKEN']}` };
-    const response = await fetch(`${this.env['SIMULATOR_URL']}/machines`, { headers });
+    const response = await this.simulator('GET', '/machines');
     const { machines } = (await response.json()) as { machines: { machineId: string }[] };
     return machines.map(({ machineId }) => machineId).sort();
   }
