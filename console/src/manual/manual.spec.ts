@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Marked, type MarkedToken } from 'marked';
 import { contentsOf, readersOf, type Reader } from './contents';
+import { KEYWORDS } from './keywords';
 import { INDEX, resolveLink, urlOf } from './paths';
 import { indexManual } from './search-index';
 import { sectionsOf } from './sections';
@@ -155,6 +156,21 @@ const TENANT_QUESTIONS: readonly Question[] = [
   ['etcd is full', 'etcd-maintenance.md', 'control-plane-alerts.md#controlplaneetcdnearquota'],
   ['prevent accidental deletion', 'operate.md#protect-a-cluster-from-deletion'],
   ['protect a machine', 'operate.md#lock-protect-or-replace-a-machine'],
+  ['quota exceeded when creating a cluster', 'usage.md#see-your-quota'],
+  [
+    'kubectl logs and exec fail but the pods are running fine',
+    '/docs/troubleshooting.md#workloads-do-not-run',
+  ],
+  [
+    'How do I safely take a worker out to replace its disk?',
+    'drains.md',
+    'operate.md#lock-protect-or-replace',
+  ],
+  ['do backups include persistent volume data?', 'backups.md'],
+  [
+    'new node booted but never shows up in kubectl get nodes',
+    '/docs/troubleshooting.md#a-worker-is-notready',
+  ],
   ['download the cli', 'install.md#download-the-cli'],
 ];
 
@@ -185,6 +201,12 @@ const OPERATOR_QUESTIONS: readonly Question[] = [
   ['is it production ready', '/docs/tested.md', '/docs/known-gaps.md'],
   ['godmode', 'support.md'],
   ['what is god mode', '/docs/glossary.md', '/README.md#how-it-works'],
+  ['which ports and DNS records does the platform need?', '/docs/networking.md#ports'],
+  [
+    'VMs get created but sit in provisioning forever',
+    '/docs/troubleshooting.md#a-cluster-does-not-become-ready',
+  ],
+  ['locked out of the admin account', 'operator-tokens.md#recover-access'],
   ['uninstall', 'deploy.md#uninstall-quorate'],
 ];
 
@@ -248,6 +270,10 @@ describe('the search', () => {
     expect(match).toMatchObject({ title: 'Redis', page: 'Deploy to production' });
     const [deep] = (await indexed)('sentinelPassword');
     expect(deep?.excerpt).toMatch(/^….*sentinelPassword/);
+  });
+
+  test('has keywords only for sections that exist', () => {
+    expect(Object.keys(KEYWORDS).filter((topic) => !exists(resolveLink(topic, 'docs/how-to/')))).toEqual([]);
   });
 
   test.each(['xqzjvk', '((', 'the'])('for "%s" has no match', async (query) => {

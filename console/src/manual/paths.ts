@@ -21,3 +21,9 @@ export function resolveLink(href: string, from: string): { path: string; hash: s
 /** Keys the result of `import.meta.glob` by path in the repository. */
 export const byPath = <T>(files: Record<string, T>): ReadonlyMap<string, T> =>
   new Map(Object.entries(files).map(([file, value]) => [file.replace('../../../', ''), value]));
+
+/** The URL of a page or a section, given by its path from docs/how-to. */
+export function guideUrl(topic: string): string {
+  const { path, hash } = resolveLink(topic, 'docs/how-to/');
+  return `${urlOf(path)}${hash}`;
+}

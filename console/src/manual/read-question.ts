@@ -32,9 +32,11 @@ export function readQuestion(question: string): Subject[] {
       (phrase) => ({ start, end: start + phrase.stems.length, wordings: phrase.wordings }),
     ),
   );
+  // A word of the question would otherwise count again as the synonym of another.
+  const isNotAsked = (wording: Wording): boolean => !wording.every((term) => stems.includes(term));
   const subjects = words.flatMap((word, at) => {
     const synonyms = found.filter(({ start, end }) => start <= at && at < end).flatMap((p) => p.wordings);
-    return isFiller(word) ? [] : [{ term: stemOf(word), synonyms }];
+    return isFiller(word) ? [] : [{ term: stemOf(word), synonyms: synonyms.filter(isNotAsked) }];
   });
   return [...new Map(subjects.map((subject) => [subject.term, subject])).values()];
 }

@@ -1,6 +1,7 @@
 import MiniSearch, { type SearchResult } from 'minisearch';
 import { readersOf, type Guide, type Reader } from './contents';
-import { urlOf } from './paths';
+import { KEYWORDS } from './keywords';
+import { guideUrl, urlOf } from './paths';
 import { readQuestion, type Subject } from './read-question';
 import { termsOf, wordsOf } from './search-terms';
 import type { Section } from './sections';
@@ -16,7 +17,9 @@ export type Search = (question: string, reader?: Reader) => Match[];
 
 interface Entry extends Omit<Match, 'excerpt'> {
   readonly id: number;
+  readonly path: string;
   readonly text: string;
+  readonly keywords: string;
   readonly weight: number;
   readonly readers: readonly Reader[];
 }
@@ -25,6 +28,8 @@ interface Entry extends Omit<Match, 'excerpt'> {
 type Hit = Pick<SearchResult, 'score' | 'terms'>;
 
 const MOST_MATCHES = 12;
+/** Each further section of a page counts less, so that one page does not fill the first places. */
+const SAME_PAGE = 0.8;
 const EXCERPT_LENGTH = 160;
 const EXCERPT_LEAD = 40;
 /** What a match counts for if it is not the reader's own word. */
@@ -32,12 +37,14 @@ const SYNONYM = 0.8;
 const MISSPELLING = 0.6;
 const SHORTEST_MISSPELLING = 5;
 
-/** The guides rank above the runbooks of single alerts and the reference, and all above the project's history. */
+/** The guides rank above runbooks, tutorials, experimental providers and measurements, and those above the reference. */
 const WEIGHTS: readonly (readonly [path: RegExp, weight: number])[] = [
-  [/alerts\.md$/, 0.7],
+  [/(alerts|kubevirt|libvirt|write-a-provider|performance|tested)\.md$|^docs\/(tutorial|tour)/, 0.7],
   [/^docs\/(reference\/|architecture)/, 0.45],
   [/^(CHANGELOG|CONTRIBUTING|docs\/adr\/)/, 0.3],
 ];
+
+const KEYWORDS_BY_URL = new Map(Object.entries(KEYWORDS).map(([topic, words]) => [guideUrl(topic), words]));
 
 const weightOf = (path: string): number => WEIGHTS.find(([pattern]) => pattern.test(path))?.[1] ?? 1;
 
@@ -59,16 +66,21 @@ export async function indexManual(
       sections.map(({ id, depth, title, text }) => {
         const url = depth === 1 ? urlOf(path) : `${urlOf(path)}#${id}`;
         const page = sections[0]?.title ?? path;
-        return { url, title, page, text, weight: weightOf(path), readers: readersOf(guides, url) };
+        const ranking = { weight: weightOf(path), readers: readersOf(guides, url) };
+        return { path, url, title, page, text, keywords: KEYWORDS_BY_URL.get(url) ?? '', ...ranking };
       }),
     )
     .map((entry, id) => ({ ...entry, id }));
   const index = new MiniSearch<Entry>({
-    fields: ['title', 'page', 'text'],
+    fields: ['title', 'keywords', 'page', 'text'],
     tokenize: wordsOf,
     processTerm: termsOf,
     // A subject has terms already.
-    searchOptions: { boost: { title: 2.5, page: 1 }, combineWith: 'AND', processTerm: (term) => term },
+    searchOptions: {
+      boost: { title: 2.5, keywords: 2.5, page: 1 },
+      combineWith: 'AND',
+      processTerm: (term) => term,
+    },
   });
   await index.addAllAsync(entries, { chunkSize: 50 });
 
@@ -83,7 +95,9 @@ export async function indexManual(
         return { entry, score, terms: hits.flatMap(({ terms }) => terms) };
       })
       .filter(({ score }) => score > 0)
-      .sort((a, b) => b.score - a.score)
+      .sort(byScore)
+      .map(spreadOverPages())
+      .sort(byScore)
       .slice(0, MOST_MATCHES)
       .map(({ entry: { url, title, page, text }, terms }) => ({
         url,
@@ -91,6 +105,24 @@ export async function indexManual(
         page,
         excerpt: excerptOf(text, terms),
       }));
+  };
+}
+
+interface Ranked {
+  readonly entry: Entry;
+  readonly score: number;
+  readonly terms: readonly string[];
+}
+
+const byScore = (a: Ranked, b: Ranked): number => b.score - a.score;
+
+/** Takes the matches of one question, best first. */
+function spreadOverPages(): (match: Ranked) => Ranked {
+  const factors = new Map<string, number>();
+  return (match) => {
+    const factor = factors.get(match.entry.path) ?? 1;
+    factors.set(match.entry.path, factor * SAME_PAGE);
+    return { ...match, score: match.score * factor };
   };
 }
 

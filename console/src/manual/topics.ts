@@ -1,4 +1,4 @@
-import { urlOf } from './paths';
+import { guideUrl } from './paths';
 
 /** The topic in docs/how-to for each page of the console. The first pattern that matches the path decides. */
 export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
@@ -45,10 +45,8 @@ export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
   [/./, 'console.md'],
 ];
 
-const topicUrl = (topic: string): string => urlOf(`docs/how-to/${topic}`);
-
-export const PRIVATE_CA = topicUrl('https.md#a-private-ca');
-export const SIGN_IN_HELP = topicUrl('console.md#sign-in');
+export const PRIVATE_CA = guideUrl('https.md#a-private-ca');
+export const SIGN_IN_HELP = guideUrl('console.md#sign-in');
 
 export const manualUrlFor = (path: string): string =>
-  topicUrl(TOPICS.find(([pattern]) => pattern.test(path))?.[1] ?? '');
+  guideUrl(TOPICS.find(([pattern]) => pattern.test(path))?.[1] ?? '');
