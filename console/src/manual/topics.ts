@@ -24,7 +24,7 @@ export const TOPICS: readonly (readonly [pattern: RegExp, topic: string])[] = [
   [/^\/platform\/installation/, 'fleet.md#show-platform-settings'],
   [/^\/platform\/sizes/, 'choose-a-size.md#manage-sizes-as-a-platform-operator'],
   [/^\/platform\/standbys/, 'standbys.md'],
-  [/^\/platform\/staff/, 'tenants.md#platform-staff'],
+  [/^\/platform\/staff/, 'tenants.md#add-an-operator'],
   [/^\/platform\/versions/, 'fleet-upgrades.md#set-a-version-policy'],
 
   [/^\/t\/[^/]+\/machines\/add$/, 'machines.md#join-a-machine'],
