@@ -171,6 +171,15 @@ const TENANT_QUESTIONS: readonly Question[] = [
     'new node booted but never shows up in kubectl get nodes',
     '/docs/troubleshooting.md#a-worker-is-notready',
   ],
+  ['restrict API server to our office IPs', '/docs/networking.md#authorized-networks'],
+  [
+    'upgrade stuck halfway, one node still on the old version',
+    '/docs/troubleshooting.md#a-change-does-not-finish',
+  ],
+  [
+    'someone deleted a namespace by mistake, how do I roll the cluster back to yesterday',
+    'backups.md#restore',
+  ],
   ['download the cli', 'install.md#download-the-cli'],
 ];
 
@@ -207,6 +216,7 @@ const OPERATOR_QUESTIONS: readonly Question[] = [
     '/docs/troubleshooting.md#a-cluster-does-not-become-ready',
   ],
   ['locked out of the admin account', 'operator-tokens.md#recover-access'],
+  ['we lost the database, how to recover the whole platform', 'restore-the-platform.md'],
   ['uninstall', 'deploy.md#uninstall-quorate'],
 ];
 

@@ -27,7 +27,7 @@ export function declareMonitoringCommands(cluster: Command): void {
     options: [
       option(
         '--component <name>',
-        'kube-apiserver, kube-controller-manager, kube-scheduler or audit',
+        'kube-apiserver, kube-controller-manager, kube-scheduler, cluster-autoscaler or audit',
         'kube-apiserver',
       ),
       option('--machine <name>', 'read one machine only'),

@@ -45,7 +45,7 @@ export function declareReleaseCommands(program: Command): void {
   });
   leaf(release, {
     usage: 'withdraw-kubernetes <version>',
-    about: 'Stop upgrading clusters to a Kubernetes patch release automatically',
+    about: 'Refuse a Kubernetes patch release for new clusters and upgrades',
     examples: ['quorate release withdraw-kubernetes 1.36.9 --reason "the kubelet leaks memory"'],
     options: [required('--reason <text>', 'reason, visible to tenants')],
     asOperator: true,

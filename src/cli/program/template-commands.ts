@@ -17,7 +17,7 @@ export const WAIT = (): Option[] => [
   option('--timeout <duration>', 'how long to wait', '15m'),
 ];
 const TERMS = (): Option[] => [
-  option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
+  option('--allow-unprotected', 'make a minor upgrade, or reboot an only machine, without a verified backup'),
 ];
 const CONVERSION = (): Option[] => [
   option('--size <size>', 'control-plane size; by default one with as many machines'),

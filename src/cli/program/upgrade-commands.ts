@@ -17,7 +17,7 @@ const loadControls = (): typeof controls =>
 const VERSIONS = (): Option[] => [
   option('--talos <version>', 'target Talos version'),
   option('--kubernetes <version>', 'target Kubernetes version'),
-  option('--allow-unprotected', 'upgrade a single-machine control plane without a verified backup'),
+  option('--allow-unprotected', 'make a minor upgrade, or reboot an only machine, without a verified backup'),
 ];
 
 export function declareUpgradeCommands(cluster: Command): void {

@@ -8,7 +8,7 @@ import { listMachineSets } from '../clusters/list-machine-sets';
 export interface WantedChange {
   readonly before: ClusterSpec;
   readonly after: ClusterSpec;
-  /** Upgrade a single-machine control plane without a verified backup. */
+  /** Make a minor upgrade, or reboot a one-machine control plane, without a verified backup. */
   readonly allowUnprotected: boolean;
 }
 

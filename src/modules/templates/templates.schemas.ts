@@ -246,7 +246,7 @@ const Terms = {
   allowUnprotected: z
     .enum(['true', 'false'])
     .default('false')
-    .describe('Upgrade a single-machine control plane without a verified backup.'),
+    .describe('Make a minor upgrade, or reboot a one-machine control plane, without a verified backup.'),
 };
 
 const WRITER_HEADER = {

@@ -16,7 +16,7 @@ const UpgradeBody = z.strictObject({
   allowUnprotected: z
     .boolean()
     .default(false)
-    .describe('Upgrade a single-machine control plane without a verified backup.'),
+    .describe('Make a minor upgrade, or reboot a one-machine control plane, without a verified backup.'),
 });
 
 export const UpgradePlanView = z

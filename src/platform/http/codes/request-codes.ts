@@ -90,7 +90,7 @@ export const REQUEST_CODES: Readonly<Record<string, ProblemCode>> = {
     status: 503,
     title: 'The database is read-only',
     retryable: true,
-    help: 'Retry later. If the error persists, ask the platform operator to promote the standby or make the database writable. Running clusters are not affected.',
+    help: 'Retry later. If the error persists, ask the platform operator to promote a replica or make the database writable. Running clusters are not affected.',
   },
   QUOTA_EXCEEDED: {
     status: 429,
