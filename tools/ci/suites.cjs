@@ -34,6 +34,9 @@ const path = require('node:path');
 /** The folders that Jest searches for spec files and for what they import. */
 const SPEC_ROOTS = ['src', 'test', 'console/src'];
 
+/** @type {(folder: string, ...names: string[]) => string[]} */
+const specsIn = (folder, ...names) => names.map((name) => `${folder}/${name}.spec.ts`);
+
 const SERVERS = ['redis-server', 'etcd', 'etcdctl', 'openssl', 'ps'];
 const CLIENTS = ['kubectl', 'talosctl', 'helm'];
 const TUNNELS = ['ip', 'nft', 'wg', 'wireguard-go', 'go'];
@@ -54,9 +57,7 @@ const RECONCILING = [
   'src/database/statements/',
   'src/infrastructure/prisma/',
 ];
-const ON_REDIS = ['queue', 'cluster-life', 'clock-steps', 'doctor-queue'].map(
-  (name) => `test/integration/${name}.spec.ts`,
-);
+const ON_REDIS = specsIn('test/integration', 'queue', 'cluster-life', 'clock-steps', 'doctor-queue');
 const LINK = ['src/modules/link/', 'src/gateways/link/', 'src/infrastructure/wireguard/', 'src/app/link'];
 
 /** A larger young generation saves most garbage collections. Jest's workers inherit the flag. */
@@ -81,6 +82,28 @@ const features = (...names) =>
   names
     .flatMap((name) => FEATURE_LAYERS.map((layer) => `src/${layer}/${name}/`))
     .filter((folder) => existsSync(path.join(__dirname, '../..', folder)));
+
+/**
+ * Clusters on simulated machines.
+ * @type {Omit<Suite, 'name' | 'tier'>}
+ */
+const SCENARIOS = {
+  stage: 'scenarios',
+  projects: ['scenarios'],
+  needs: SERVERS,
+  covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
+  sharesJobs: true,
+  load: 'light',
+};
+
+/** Whole installations, as processes. */
+const END_TO_END = {
+  stage: 'e2e',
+  projects: ['e2e'],
+  needs: [...SERVERS, ...CLIENTS, 'grpcurl'],
+  covers: [...DEPENDENCIES, 'src/', 'bin/', 'prisma/', 'proto/', 'templates/', 'tools/', 'README.md'],
+  heavy: ['test/e2e/real-'],
+};
 
 /** @type {Suite[]} */
 const SUITES = [
@@ -112,8 +135,8 @@ const SUITES = [
     tier: 'gate',
     daily: true,
     files: [
-      ...['main-job', 'api-support', 'api-template-sync'].map((name) => `test/integration/${name}.spec.ts`),
-      ...['rest', 'provider-rpc', 'database', 'machinery'].map((name) => `test/isolation/${name}.spec.ts`),
+      ...specsIn('test/integration', 'main-job', 'api-support', 'api-template-sync'),
+      ...specsIn('test/isolation', 'rest', 'provider-rpc', 'database', 'machinery'),
     ],
     projects: ['integration'],
     commands: [],
@@ -171,22 +194,18 @@ const SUITES = [
     // Every combination of some inputs. The gate has a sample of each sweep.
     name: 'sweeps',
     stage: 'scenarios',
-    tier: 'default',
+    tier: 'push',
     files: ['test/sweeps/'],
     projects: ['sweeps'],
     covers: [...DEPENDENCIES, ...DATABASE, ...TEMPLATE_THREADS, 'docs/reference/openapi.json'],
   },
+  { ...SCENARIOS, name: 'scenarios', tier: 'push', files: ['test/scenarios/'] },
   {
-    // Clusters on simulated machines.
-    name: 'scenarios',
-    stage: 'scenarios',
+    // Those in which a fault would lose data.
+    ...SCENARIOS,
+    name: 'scenario-basics',
     tier: 'default',
-    files: ['test/scenarios/'],
-    projects: ['scenarios'],
-    needs: SERVERS,
-    covers: [...DEPENDENCIES, ...DATABASE, 'src/simulator/', 'proto/', 'templates/'],
-    sharesJobs: true,
-    load: 'light',
+    files: specsIn('test/scenarios', 'backups', 'platform-restore', 'safe-remediation'),
   },
   {
     // The fault simulation's seeds 1 to 20, and its own tests.
@@ -287,16 +306,21 @@ const SUITES = [
     heavy: ['test/contract/kubernetes-adapters'],
     soak: true,
   },
+  { ...END_TO_END, name: 'e2e', tier: 'push', files: ['test/e2e/'] },
   {
-    // Whole installations, as processes.
-    name: 'e2e',
-    stage: 'e2e',
+    // The main job, one real control plane, and the changes that replace machines.
+    ...END_TO_END,
+    name: 'e2e-basics',
     tier: 'default',
-    files: ['test/e2e/'],
-    projects: ['e2e'],
-    needs: [...SERVERS, ...CLIENTS, 'grpcurl'],
-    covers: [...DEPENDENCIES, 'src/', 'bin/', 'prisma/', 'proto/', 'templates/', 'tools/', 'README.md'],
-    heavy: ['test/e2e/real-'],
+    files: specsIn(
+      'test/e2e',
+      'main-job',
+      'start',
+      'real-hidden-nodes',
+      'moves-basics',
+      'lost-site-basics',
+      'pool-changes-basics',
+    ),
   },
   {
     // The console of a running installation, in Chromium.
@@ -322,7 +346,7 @@ const SUITES = [
     sampleOf: 'browser',
     commands: [
       jestOn('browser', 'test/browser/onboarding.spec.ts', 'test/browser/add-machines.spec.ts'),
-      jestOn('browser', 'test/browser/console/templates.spec.ts', 'test/browser/console/navigation.spec.ts'),
+      jestOn('browser', 'test/browser/console/navigation.spec.ts'),
     ],
     needs: [...SERVERS, ...CLIENTS, 'chromium-headless-shell'],
   },
@@ -387,7 +411,8 @@ const SUITES = [
     name: 'long',
     stage: 'long',
     tier: 'push',
-    files: [
+    files: specsIn(
+      'test/e2e',
       'autoscaling',
       'cluster-export',
       'data-disks',
@@ -417,7 +442,7 @@ const SUITES = [
       'stays-patched',
       'template-changes',
       'tour',
-    ].map((name) => `test/e2e/${name}.spec.ts`),
+    ),
     projects: ['e2e'],
     needs: [...SANDBOX, 'promtool', 'grpcurl', 'chromium-headless-shell'],
     covers: [
@@ -616,7 +641,9 @@ const SUITES = [
     stage: 'terraform',
     tier: 'default',
     sampleOf: 'terraform',
-    commands: [jestOn('terraform', 'test/terraform/source.spec.ts', 'test/terraform/resources.spec.ts')],
+    commands: [
+      `${jestOn('terraform', 'test/terraform/resources.spec.ts')} --testNamePattern 'the same plan creates|an apply creates them'`,
+    ],
     needs: [...SERVERS, ...CLIENTS, 'go', 'tofu'],
   },
   {
