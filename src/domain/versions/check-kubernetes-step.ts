@@ -1,6 +1,8 @@
 /** Checks a Kubernetes version change: at most one minor up; down only within a minor, on unmanaged clusters. */
+import { checkKubernetesWithdrawal } from './check-kubernetes-withdrawal';
 import { compareVersions, minorOf, minorsUp } from './parse-version';
 import {
+  atLeast,
   KUBERNETES_PATH,
   type VersionChange,
   type VersionContext,
@@ -25,7 +27,7 @@ export function checkKubernetesStep(
       return refuse(
         'DOWNGRADE_REFUSED',
         `${step} is a downgrade, which managed clusters do not support.`,
-        `Use ${from} or newer.`,
+        `Use ${atLeast(from, checkKubernetesWithdrawal(from, context).length > 0)}.`,
       );
     }
     if (minors !== 0) {

@@ -1,5 +1,6 @@
 import { checkClusterVersionChange } from './check-version-change';
 import { checkCreate } from './check-versions';
+import { extendCatalogue } from './extend-catalogue';
 import { SHIPPED_RELEASES } from './shipped-releases';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
 import type { VersionContext } from './version-verdict';
@@ -46,3 +47,23 @@ test.each([
     expect(checkClusterVersionChange(change, context).violations.map(({ code }) => code)).toEqual(codes);
   },
 );
+
+test.each([
+  [{ kubernetesVersion: '1.36.2' }, 'Use a release newer than 1.36.3, which is withdrawn.'],
+  [{ talosVersion: '1.13.8' }, 'Use a release newer than v1.13.9, which is withdrawn.'],
+])('the refusal of a downgrade to %j does not advise the withdrawn release', (to, remedy) => {
+  const withdrawals = [{ version: '1.13.9', reason: 'it crashes', use: '1.13.8' }];
+  const catalogue = extendCatalogue(SHIPPED_RELEASES, {
+    discovered: [],
+    withdrawals,
+    kubernetes: context.catalogue.kubernetes,
+  });
+  const from = { talosVersion: '1.13.9', kubernetesVersion: '1.36.3' };
+  const change = {
+    from,
+    to: { ...from, ...to },
+    observedTalos: ['1.13.9'],
+    kubernetesSpan: { lowest: '1.36.3', highest: '1.36.3' },
+  };
+  expect(checkClusterVersionChange(change, { ...context, catalogue }).violations).toMatchObject([{ remedy }]);
+});

@@ -3,7 +3,13 @@ import { findRelease, type ReleaseCatalogue } from './release';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
 import { wantsStaging } from './wants-staging';
-import { TALOS_PATH, type VersionChange, type VersionContext, type VersionFindings } from './version-verdict';
+import {
+  atLeast,
+  TALOS_PATH,
+  type VersionChange,
+  type VersionContext,
+  type VersionFindings,
+} from './version-verdict';
 
 export function checkTalosStep(
   change: VersionChange,
@@ -33,7 +39,7 @@ export function checkTalosStep(
 /** A return to the release in force is no downgrade, and does not get here. */
 function refuseDowngrade(
   { from, to, inForce }: VersionChange,
-  { managed }: VersionContext,
+  { managed, catalogue }: VersionContext,
   findings: VersionFindings,
 ): void {
   const step = `Talos ${from.talosVersion} to ${to.talosVersion} is a downgrade`;
@@ -47,12 +53,13 @@ function refuseDowngrade(
     );
     return;
   }
+  const isWithdrawn = findRelease(catalogue, from.talosVersion)?.withdrawn !== undefined;
   const mayReturn = inForce !== undefined && inForce.obstacle === undefined && !isInForce;
   findings.refuse(
     TALOS_PATH,
     'DOWNGRADE_REFUSED',
     managed ? `${step}, which managed clusters do not support.` : `${step}.`,
-    `Use v${from.talosVersion} or newer${mayReturn ? `, or return to v${inForce.version}` : ''}.`,
+    `Use ${atLeast(`v${from.talosVersion}`, isWithdrawn)}${mayReturn ? `, or return to v${inForce.version}` : ''}.`,
   );
 }
 

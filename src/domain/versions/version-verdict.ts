@@ -70,3 +70,7 @@ export interface ReleaseInForce {
   readonly version: string;
   readonly obstacle?: { readonly reason: string; readonly remedy: string };
 }
+
+/** The releases to advise in place of a downgrade from `version`. */
+export const atLeast = (version: string, isWithdrawn: boolean): string =>
+  isWithdrawn ? `a release newer than ${version}, which is withdrawn` : `${version} or newer`;
