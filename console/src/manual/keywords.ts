@@ -75,6 +75,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   'credentials.md#recover-admin-access': 'locked out, lost the admin token or account',
   'credentials.md#rotate-a-clusters-cas': 'rotate certificates',
   'leaks.md#a-token-a-login-or-a-kubeconfig-was-stolen': 'lost laptop, committed to Git, revoke',
+  'leaks.md#a-break-glass-kubeconfig-was-stolen': 'cluster-admin certificate, system:masters',
   'login.md': 'single sign-on for kubectl and the console',
   'kubernetes-audit.md': 'who deleted or changed a deployment, secret or other object',
   'support.md#what-operators-see-without-a-session':
