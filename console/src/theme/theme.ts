@@ -42,11 +42,12 @@ const ink: MantineColorsTuple = [
 
 const DANGER_HOVER = 'color-mix(in srgb, var(--q-bad) 88%, var(--mantine-color-bright))';
 
-/** A multiple choice would otherwise drop the typed name, and an empty one often means "all". */
+/** A multiple choice would otherwise drop a name that was typed in full, and an empty one often means "all". */
 function chooseTypedOnTab({ key, currentTarget: input }: KeyboardEvent<HTMLInputElement>): void {
   if (key === 'Tab' && input.value !== '') {
     const list = document.getElementById(input.getAttribute('aria-controls') ?? '');
-    list?.querySelector<HTMLElement>('[data-combobox-selected]:not([data-checked])')?.click();
+    const options = list?.querySelectorAll<HTMLElement>('[role=option]:not([data-checked])') ?? [];
+    [...options].find(({ textContent }) => textContent === input.value.trim())?.click();
   }
 }
 
@@ -93,7 +94,7 @@ export const theme = createTheme({
     // The default white mark is invisible in dark mode.
     Checkbox: { defaultProps: { iconColor: 'var(--mantine-primary-color-contrast)' } },
     Radio: { defaultProps: { iconColor: 'var(--mantine-primary-color-contrast)' } },
-    MultiSelect: { defaultProps: { selectFirstOptionOnChange: true, onKeyDown: chooseTypedOnTab } },
+    MultiSelect: { defaultProps: { onKeyDown: chooseTypedOnTab } },
     Tooltip: { defaultProps: { withArrow: true, multiline: true, maw: 360, openDelay: 150 } },
     Modal: {
       defaultProps: {

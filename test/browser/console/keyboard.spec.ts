@@ -105,6 +105,7 @@ test('a field shows a focus ring, and the sizes are one tab stop', async () => {
 });
 
 test('Tab keeps a name that was typed into a multiple choice, and chooses nothing by itself', async () => {
+  await order('my-shop');
   await order('shop');
   const page = await enter(installation.quickstart.operatorToken);
   await page.goto(`${installation.quickstart.url}/platform/tenants/demo`);
@@ -112,7 +113,7 @@ test('Tab keeps a name that was typed into a multiple choice, and chooses nothin
   const clusters = form.getByLabel('Clusters').first();
   const chosen = form.locator('input[type=hidden]');
   await clusters.press('ArrowDown');
-  await page.getByRole('option', { name: 'shop' }).waitFor();
+  await page.getByRole('option', { name: 'shop', exact: true }).waitFor();
   await clusters.press('Tab');
   await hasFocus(button(page, 'Open for 1 hour'));
   expect(await chosen.inputValue()).toBe('');
