@@ -73,6 +73,16 @@ async function skipTimeLimit(column: 'upgrade' | 'config_change'): Promise<void>
   ]);
 }
 
+/** Waits for a whole reconcile that begins after this call. */
+async function reconcile(): Promise<void> {
+  const since = new Date().toISOString();
+  await sql.query(`UPDATE reconcile_keys SET due_at = now() WHERE key LIKE 'cluster:%'`);
+  await untilRows(
+    'a reconcile',
+    `SELECT FROM reconcile_keys WHERE key LIKE 'cluster:%' AND started_at > '${since}' AND finished_at >= started_at`,
+  );
+}
+
 /** The release crashes the API server of the first member. The last release then sends that member a config, in vain. */
 async function haltUpgrade(): Promise<void> {
   const fault = await installation.simulator('PUT', '/release-faults', {
@@ -164,11 +174,17 @@ test('the open invitation gives access', async () => {
 
 test('the halted upgrade reboots no machine until the tenant aborts it, and is then taken back', async () => {
   // Only the new release writes this condition.
-  await untilRows(
-    'the new release has reconciled the cluster, and plans no step',
-    `SELECT FROM clusters WHERE conditions @> '[{"type": "ControlPlaneRenewed"}]' AND explain -> 'next' = '[]'`,
-  );
-  expect(await rows(`SELECT type FROM step_journal WHERE type = 'RollBackTalos'`)).toEqual([]);
+  const renewed = `SELECT FROM clusters WHERE conditions @> '[{"type": "ControlPlaneRenewed"}]'`;
+  await untilRows('the new release has reconciled the cluster', renewed);
+  // The config, and then its rollback, run out of time.
+  for (let limit = 0; limit < 3; limit += 1) {
+    await skipTimeLimit('config_change');
+    await reconcile();
+  }
+  expect(await rows('SELECT FROM machine_requests')).toHaveLength(3);
+  expect(await rows(`SELECT type FROM step_journal WHERE type ~ 'Talos|Reboot|PowerCycle|Reset'`)).toEqual([
+    { type: 'UpgradeTalos' },
+  ]);
   expect(await quorate('cluster rollout status shop')).toContain('Halted');
   expect(await machines()).toEqual(before);
 

@@ -105,6 +105,29 @@ const END_TO_END = {
   heavy: ['test/e2e/real-'],
 };
 
+/**
+ * Upgrades of a running installation of the last release.
+ * @type {Omit<Suite, 'name' | 'tier'>}
+ */
+const FROM_LAST_RELEASE = {
+  stage: 'upgrade',
+  projects: ['services'],
+  prepare: 'node tools/previous-release.mjs',
+  needs: [...SERVERS, ...CLIENTS, 'haproxy', 'git'],
+  covers: [
+    'prisma/',
+    'proto/',
+    'src/database/statements/',
+    'src/domain/platform-config/',
+    'src/domain/patch-policy/',
+    'src/domain/machine-config/component-tuning',
+    'src/domain/templates/config-features',
+    'tools/previous-release',
+  ],
+  load: 'heavy',
+  soak: true,
+};
+
 /** @type {Suite[]} */
 const SUITES = [
   {
@@ -372,28 +395,8 @@ const SUITES = [
     needs: [...SERVERS, ...CLIENTS],
     load: 'heavy',
   },
-  {
-    // The rolling upgrade from the last release.
-    name: 'upgrade',
-    stage: 'upgrade',
-    tier: 'default',
-    files: ['test/services/rolling-upgrade'],
-    projects: ['services'],
-    prepare: 'node tools/previous-release.mjs',
-    needs: [...SERVERS, ...CLIENTS, 'haproxy', 'git'],
-    covers: [
-      'prisma/',
-      'proto/',
-      'src/database/statements/',
-      'src/domain/platform-config/',
-      'src/domain/patch-policy/',
-      'src/domain/machine-config/component-tuning',
-      'src/domain/templates/config-features',
-      'tools/previous-release',
-    ],
-    load: 'heavy',
-    soak: true,
-  },
+  { ...FROM_LAST_RELEASE, name: 'upgrade', tier: 'default', files: ['test/services/rolling-upgrade'] },
+  { ...FROM_LAST_RELEASE, name: 'changelog-steps', tier: 'push', files: ['test/services/changelog-steps'] },
   {
     // The Helm chart and the KubeVirt provider, on a real API server.
     name: 'chart',

@@ -17,7 +17,7 @@ export function badRelease({ cluster }: AgentRun): Promise<Poll[] | undefined> {
   const broken = nextTalosPatch(cluster);
   return watchUpgrade(cluster, async () => {
     const members = await waitForControlPlane(cluster);
-    const [member, ...others] = await whileBroken(members, broken, async () => {
+    const [member, ...others] = await whileBroken(cluster, members, broken, async () => {
       const { state } = await cluster.sync({ talosVersion: broken });
       assert.equal(state, 'Failed', `The upgrade to a release that crashes ${COMPONENT} ended as ${state}.`);
       await waitForRelease(cluster, members, working);
@@ -29,7 +29,10 @@ export function badRelease({ cluster }: AgentRun): Promise<Poll[] | undefined> {
     await reboot(cluster, member);
     await waitForRelease(cluster, members, working);
 
-    assertSucceeded(await cluster.sync({ talosVersion: working }));
+    // The sync is refused until Quorate too has seen the member again.
+    assertSucceeded(
+      await cluster.eventually('the template to return', () => cluster.sync({ talosVersion: working })),
+    );
     await assertSecret(cluster, 'after-create');
   });
 }
@@ -39,6 +42,7 @@ export function badRelease({ cluster }: AgentRun): Promise<Poll[] | undefined> {
  * @returns the members that were seen on the release.
  */
 async function whileBroken(
+  cluster: TestCluster,
   members: readonly ReachableMachine[],
   release: string,
   work: () => Promise<void>,
@@ -46,15 +50,18 @@ async function whileBroken(
   const seen = new Set<ReachableMachine>();
   const ended = new AbortController();
   const crash = async (member: ReachableMachine): Promise<void> => {
-    if ((await probe(member)).talosVersion === release) {
+    // A member does not answer while it reboots.
+    const facts = await probe(member).catch(() => undefined);
+    if (facts?.talosVersion === release) {
       seen.add(member);
-      await stopContainers(member, COMPONENT);
+      await stopContainers(member, COMPONENT).catch((error: unknown) =>
+        cluster.report(`Cannot stop ${COMPONENT} on ${member.ref}: ${String(error)}`),
+      );
     }
   };
   const crashing = (async (): Promise<void> => {
     while (!ended.signal.aborted) {
-      // A member does not answer while it reboots.
-      await Promise.allSettled(members.map(crash));
+      await Promise.all(members.map(crash));
       await sleep(CRASH_MS);
     }
   })();
