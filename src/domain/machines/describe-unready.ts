@@ -1,3 +1,4 @@
+import { COMPONENT_NAMES } from '../kubernetes/components';
 import { talosHas } from '../versions/talos-capabilities';
 import type { MachineFacts } from './machine-facts';
 
@@ -36,12 +37,27 @@ export function describeUnready({
   if (failing !== undefined) {
     return `its ${failing} service ${services[failing]?.state === 'Failed' ? 'has failed' : 'is not healthy'}`;
   }
-  // Components crash for a while as long as etcd or the API server is starting.
-  const [crashing] =
-    Object.entries(containers).find(([, one]) => (one.backOffSeconds ?? 0) >= CRASH_LOOP_SECONDS) ?? [];
-  if (crashing !== undefined && facts.kubernetesReady === true) {
+  const down = findDownComponents(facts);
+  const crashing = Object.entries(containers)
+    .filter(([, one]) => (one.backOffSeconds ?? 0) >= CRASH_LOOP_SECONDS)
+    .map(([name]) => name)
+    .find((name) => facts.kubernetesReady === true || down.includes(name));
+  if (crashing !== undefined) {
     return `${crashing} keeps crashing; see quorate cluster logs`;
+  }
+  if (down.length > 0) {
+    return `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} not ready`;
   }
   const awaited = unmetConditions.map((name) => CONDITIONS.get(name) ?? name);
   return awaited.length === 0 ? undefined : `waiting for ${awaited.join(' and ')}`;
+}
+
+/** The API server fails as long as etcd is starting, and the others as long as the API server is, so those do not count. */
+function findDownComponents({ kubernetesReady, etcd, staticPods = {} }: MachineFacts): string[] {
+  if (kubernetesReady === true) {
+    return Object.keys(staticPods).filter((name) => staticPods[name] === false);
+  }
+  return kubernetesReady === false && etcd?.leaderId !== undefined && !etcd.isLearner
+    ? [COMPONENT_NAMES.apiServer]
+    : [];
 }

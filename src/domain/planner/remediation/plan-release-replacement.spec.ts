@@ -186,7 +186,7 @@ describe('such an only member that does not serve', () => {
   });
 
   test('is no reason to advise a restore while its etcd works', () => {
-    expect(adviceOf(stranded(1))).toContain(`a machine with Talos ${GOOD} has replaced a`);
+    expect(adviceOf(stranded(1))).toContain(`replacing a with a machine that has Talos ${GOOD}`);
     const halted = adviceOf(stranded(1).with({ workingRelease: undefined }));
     expect(halted).toContain(`a Talos release newer than ${BAD}`);
     expect(halted).not.toContain('backup restore');

@@ -31,6 +31,9 @@ function findDroppedApis(snapshot: ClusterSnapshot): string | undefined {
     .flatMap((machine) => whyDropped(snapshot, machine) ?? [])[0];
 }
 
+const PLATFORM_RETRIES =
+  'The platform runs this control plane, so its operators will find the cause and retry.';
+
 export function adviseOnPlatformHalt(snapshot: ClusterSnapshot, advice: string): Remedy {
   const { name: cluster } = snapshot.cluster;
   const dropped = findDroppedApis(snapshot);
@@ -38,8 +41,7 @@ export function adviseOnPlatformHalt(snapshot: ClusterSnapshot, advice: string):
     const consent = `A retry also upgrades Kubernetes although ${dropped}, so the platform cannot retry for you. Update those clients, then run:`;
     return tenantActs(consent, TENANT_COMMANDS.retry(cluster));
   }
-  const told =
-    'The platform runs this control plane, so its operators will find the cause and retry. You can also retry it yourself:';
+  const told = `${PLATFORM_RETRIES} You can also retry it yourself:`;
   const remedy = tellTenant('platform', told, TENANT_COMMANDS.retry(cluster));
   return tellOperators(remedy, `${advice} Then retry:`, OPERATOR_COMMANDS.retry(cluster));
 }
@@ -57,12 +59,12 @@ export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remed
   const { isWithdrawn, target, failed } = observeRollout(snapshot);
   const returning = failed.find((m) => isRollingBackTalos(m) || rollbackOfRelease(snapshot, m) !== undefined);
   if (returning !== undefined) {
-    const wait = `Wait until ${returning.hostname} has returned to its previous release, then see:`;
+    const wait = `Quorate is returning ${returning.hostname} to its previous release. To follow that, run:`;
     return tellTenant(retry.actor, wait, TENANT_COMMANDS.explain(snapshot.cluster.name));
   }
   const replacement = findReleaseReplacement(snapshot);
   if (replacement !== undefined) {
-    const wait = `Wait until a machine with Talos ${replacement.release} has replaced ${replacement.old.hostname}, and see:`;
+    const wait = `Quorate is replacing ${replacement.old.hostname} with a machine that has Talos ${replacement.release}. To follow that, run:`;
     return tellTenant(retry.actor, wait, TENANT_COMMANDS.explain(snapshot.cluster.name));
   }
   const isBroken = activeMachines(snapshot).some((machine) => hasBrokenRelease(snapshot, machine));
@@ -76,14 +78,34 @@ export function adviseOnRelease(snapshot: ClusterSnapshot, retry: Remedy): Remed
     return mentionReset(retry, target);
   }
   if (mayRetry) {
-    return { ...retry, action: `To give this upgrade up, ${words}, and run ${command}. ${retry.action}` };
+    return offerWayOut(retry, `${words}, and run ${command}`);
   }
-  const actor = isWithdrawn ? 'tenant' : retry.actor;
-  const remedy = tellTenant(actor, `A retry cannot help, so ${words}, and run:`, command);
+  if (isWithdrawn || retry.actor !== 'platform') {
+    return tenantActs(`A retry cannot help, so ${words}, and run:`, command);
+  }
+  const offer = `A retry cannot help, so the platform's operators must upgrade this control plane to a newer release. You can also ${words}, and run:`;
   const told = `A retry cannot help, so start a fleet upgrade to a Talos release newer than ${target}. To find the cause:`;
-  return actor === 'platform'
-    ? tellOperators(remedy, told, OPERATOR_COMMANDS.timeline(snapshot.cluster.name))
-    : remedy;
+  return tellOperators(
+    tellTenant('platform', offer, command),
+    told,
+    OPERATOR_COMMANDS.timeline(snapshot.cluster.name),
+  );
+}
+
+/** Advice begins with the step of its actor. Where that is the platform, the tenant's steps are only options. */
+function offerWayOut(retry: Remedy, way: string): Remedy {
+  const { actor, action, command } = retry;
+  if (actor !== 'platform') {
+    return { ...retry, action: `To give this upgrade up, ${way}. ${action}` };
+  }
+  const offer = `You can also give this upgrade up: ${way}.`;
+  return {
+    ...retry,
+    action:
+      command === undefined
+        ? `${action} ${offer}`
+        : `${PLATFORM_RETRIES} ${offer} Or retry it yourself: ${command}`,
+  };
 }
 
 /** After the platform's upgrade, a file that names the earlier release keeps the newer one, so only a command returns. */

@@ -1,7 +1,8 @@
 import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { withFailedRelease } from '../../../../test/support/a-failed-change';
 import { planCluster } from '../plan-cluster';
-import { UPGRADE_LIMIT_MS, UPGRADE_LOST_MS } from './plan-talos-upgrade';
+import { UPGRADE_LOST_MS } from './plan-talos-upgrade';
+import { UPGRADE_LIMIT_MS } from './upgrade-limit';
 import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
 

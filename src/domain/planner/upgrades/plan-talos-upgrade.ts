@@ -4,7 +4,7 @@
  * first failure halts the upgrade. `plan-upgrade-replacement.ts` can spare the only control-plane machine its reboot.
  */
 import { isDepartureUnderWay } from '../../machines/departure';
-import { describeTimeWait } from '../../machines/describe-unready';
+import { describeTimeWait, describeUnready } from '../../machines/describe-unready';
 import { deservesAnotherRun, mayStillRun } from '../../machines/installer-run';
 import { compareVersions, minorsUp } from '../../versions/parse-version';
 import { joinContributions, NOTHING, waitFor, type Decision, type Contribution } from '../model/cluster-plan';
@@ -41,9 +41,8 @@ import { withWaits } from '../observe/health/describe-waits';
 import type { Wait } from '../model/wait';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
 import { rollbackOfImage } from '../observe/changes/observe-rollback';
+import { UPGRADE_LIMIT_MS } from './upgrade-limit';
 
-/** How long a machine may take from the Talos upgrade call until it is ready on the new version. */
-export const UPGRADE_LIMIT_MS = 15 * 60_000;
 /** An upgrade call is considered lost if the machine has not gone down within this time. */
 export const UPGRADE_LOST_MS = 2 * 60_000;
 
@@ -150,10 +149,16 @@ function isSuperseded(machine: MachineView, { kind, schematicId }: SentUpgrade):
 }
 
 /** Continues a message about a machine that has not come back. */
-export const describeBootWait = (snapshot: ClusterSnapshot, machine: MachineView): string =>
-  machine.facts?.unmetConditions?.includes('time') === true
-    ? `; it is ${describeTimeWait(machine.facts)}`
-    : withWaits('', snapshot, machine);
+function describeBootWait(snapshot: ClusterSnapshot, machine: MachineView): string {
+  const { facts, upgrade } = machine;
+  if (facts?.unmetConditions?.includes('time') === true) {
+    return `; it is ${describeTimeWait(facts)}`;
+  }
+  const waits = withWaits('', snapshot, machine);
+  const hasRebooted = facts?.contact === 'configured' && facts.bootId !== upgrade?.bootId;
+  const cause = hasRebooted && waits === '' ? describeUnready(facts) : undefined;
+  return cause === undefined ? waits : `; ${cause}`;
+}
 
 /** Continues a message about an upgrade that has not ended. */
 export function describeReturn(snapshot: ClusterSnapshot, machine: MachineView): string {

@@ -8,6 +8,7 @@ import { describeSent } from '../../upgrades/plan-kubernetes-upgrade';
 import { describeReboot, describeReturn } from '../../upgrades/plan-talos-upgrade';
 import { describeReplacement } from '../../upgrades/plan-upgrade-replacement';
 import { TENANT_COMMANDS, OPERATOR_COMMANDS } from '../advised-commands';
+import { describeComponentLimit, describeRebootLimit } from '../describe-time-limit';
 import { tenantActs, tellOperators } from '../remedies';
 import { adviseOnSubject } from '../stuck-advice';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
@@ -17,7 +18,10 @@ const BLOCKED = "the platform's maintenance is blocked by a PodDisruptionBudget"
 export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   UpgradingTalos: {
     summary: 'the machine is rebooting for a Talos upgrade, a config or its renewal',
-    text: ({ machine, upgrade }, snapshot) => describeReboot(upgrade) + describeReturn(snapshot, machine),
+    text: ({ machine, upgrade }, snapshot) =>
+      describeReboot(upgrade) +
+      describeReturn(snapshot, machine) +
+      describeRebootLimit(snapshot, machine, upgrade),
     actor: 'nobody',
   },
   ReplacingForRelease: {
@@ -37,7 +41,7 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   },
   UpgradingComponents: {
     summary: "the machine's Kubernetes components are being upgraded",
-    text: ({ machine, why }) => `${describeSent(machine)}: ${why}`,
+    text: ({ machine, why }) => `${describeSent(machine)}: ${why}${describeComponentLimit(machine)}`,
     actor: 'nobody',
   },
   UpgradeByReplacement: {

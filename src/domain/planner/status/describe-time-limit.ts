@@ -1,0 +1,28 @@
+/** Continues a message about a machine's upgrade with what Quorate does at its time limit. */
+import { formatTime } from '../../shared/format-time';
+import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
+import type { SentUpgrade } from '../model/stored/machine-upgrade';
+import { rollbackOfRelease } from '../observe/changes/observe-rollback';
+import { COMPONENT_LIMIT_MS } from '../upgrades/plan-kubernetes-upgrade';
+import { UPGRADE_LIMIT_MS } from '../upgrades/upgrade-limit';
+
+const unlessReady = (sentAt: Date, limitMs: number): string =>
+  `; unless the machine is ready by ${formatTime(new Date(sentAt.getTime() + limitMs))}`;
+
+export function describeRebootLimit(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  upgrade: SentUpgrade,
+): string {
+  const failed: MachineView = { ...machine, upgrade: { ...upgrade, failure: 'UpgradeTimedOut' } };
+  const machines = snapshot.machines.map((one) => (one.id === machine.id ? failed : one));
+  const way = rollbackOfRelease({ ...snapshot, machines }, failed);
+  const outcome =
+    way === undefined
+      ? `the ${upgrade.kind === 'upgrade' ? 'upgrade' : 'reboot'} fails`
+      : `Quorate rolls it back to Talos ${way.to}`;
+  return `${unlessReady(upgrade.sentAt, UPGRADE_LIMIT_MS)}, ${outcome}`;
+}
+
+export const describeComponentLimit = ({ kubernetes: { sent } }: MachineView): string =>
+  sent === undefined ? '' : `${unlessReady(sent.sentAt, COMPONENT_LIMIT_MS)}, the upgrade halts`;
