@@ -1,4 +1,6 @@
 import type { Command } from 'commander';
+import { UPGRADE_LIMIT_MS } from '../../domain/planner/upgrades/upgrade-limit';
+import { MINUTE_MS } from '../../domain/shared/units';
 import { parseDuration, TYPED_UNITS } from '../../domain/shared/parse-duration';
 import { FakeTerminal } from '../../../test/fakes/terminal';
 import { buildProgram } from './build-program';
@@ -28,6 +30,14 @@ test('the default of every duration flag is a valid duration', () => {
   expect(defaults).toContainEqual(['cluster', 'kubeconfig', '--ttl <duration>', '1h']);
   expect(defaults.filter((words) => !parseDuration(String(words.at(-1)), TYPED_UNITS))).toEqual([]);
 });
+
+test.each(['cluster upgrade', 'cluster rollout retry', 'template sync', 'operation watch'])(
+  'by default, "%s" waits for longer than a failing upgrade and its rollback may take',
+  (line) => {
+    const timeout = find(line.split(' '))?.options.find(({ long }) => long === '--timeout');
+    expect(parseInt(String(timeout?.defaultValue), 10) * MINUTE_MS).toBeGreaterThan(2 * UPGRADE_LIMIT_MS);
+  },
+);
 
 function find(path: readonly string[]): Command | undefined {
   return path.reduce<Command | undefined>((at, name) => at?.commands.find((c) => c.name() === name), program);

@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import type * as actions from '../commands/operations/operation-actions';
 import { group, leaf, option, WATCH } from './declare-leaf';
+import { TIMEOUT } from './template-commands';
 
 const load = (): typeof actions => require('../commands/operations/operation-actions') as typeof actions;
 
@@ -41,7 +42,7 @@ export function declareOperationCommands(program: Command): void {
     usage: 'watch <id>',
     about: 'Watch an operation until it ends; Ctrl-C does not cancel the operation',
     examples: ['quorate operation watch 01930b6e-7c00-7000-8000-000000000000'],
-    options: [option('--timeout <duration>', 'how long to wait', '15m')],
+    options: [TIMEOUT()],
     run: () => load().watch,
   });
   leaf(program, {
