@@ -6,9 +6,11 @@ import type { Violation, CheckVerdict } from '../shared/errors';
 import { checkKubernetesWithdrawal } from './check-kubernetes-withdrawal';
 import { checkChange } from './check-versions';
 import { readVersion, sameVersion, compareVersions, minorOf } from './parse-version';
+import type { TalosReturn } from './talos-return';
 import {
   type VersionSpan,
   KUBERNETES_PATH,
+  TALOS_PATH,
   type VersionChange,
   type VersionContext,
   type VersionPair,
@@ -19,6 +21,7 @@ export interface ClusterVersionChange extends VersionChange {
   readonly observedTalos: readonly string[];
   /** The range of Kubernetes versions in the machine configs; absent before the first config. */
   readonly kubernetesSpan?: VersionSpan | undefined;
+  readonly talosReturns?: readonly TalosReturn[] | undefined;
 }
 
 export function checkClusterVersionChange(
@@ -36,7 +39,21 @@ export function checkClusterVersionChange(
   });
   const refused = verdicts.find(({ violations }) => violations.length > 0);
   const withdrawal = isNewKubernetes(change) ? checkKubernetesWithdrawal(to.kubernetesVersion, context) : [];
-  return { warnings: verdicts[0]?.warnings ?? [], violations: refused?.violations ?? withdrawal };
+  const warnings = [...warnOfEarlierFailure(change, context), ...(verdicts[0]?.warnings ?? [])];
+  return { warnings, violations: refused?.violations ?? withdrawal };
+}
+
+function warnOfEarlierFailure(
+  { from, to, talosReturns = [] }: ClusterVersionChange,
+  { locate }: VersionContext,
+): Violation[] {
+  const end = talosReturns.find((one) => sameVersion(one.from, to.talosVersion))?.end;
+  if (end?.kind !== 'halted' || compareVersions(to.talosVersion, from.talosVersion) <= 0) {
+    return [];
+  }
+  const reason = `The last upgrade of this cluster to Talos ${to.talosVersion} failed: ${end.message}.`;
+  const remedy = 'Choose another release, unless the cause has been fixed.';
+  return [{ ...locate?.(TALOS_PATH), path: TALOS_PATH, code: 'TALOS_CAUTION', reason, remedy }];
 }
 
 /** A cluster keeps a withdrawn release that its template names, and may return to one that all of its machines run. */

@@ -131,3 +131,25 @@ test('a target is refused if it would skip a minor for a machine that is still b
   expect(said(talos)).toEqual([7, 6, 5, 4, 3, 2, 1, 0].map((patch) => `1.14.${patch} MINOR_SKIPPED`));
   expect(talos[0]?.refusal?.remedy).toBe('Upgrade to v1.13.11 first.');
 });
+
+test.each([
+  ['halted', ['1.13.9']],
+  ['aborted', []],
+  ['withdrawn', []],
+] as const)(
+  'after the return from a release whose upgrade was %s, %j stay allowed with a warning',
+  (kind, warned) => {
+    const end = { kind, message: 'a did not work', isTenantFailure: false };
+    const talosReturns = [{ from: '1.13.9', at: '2026-09-30T00:00:00Z', end }];
+    const { talos } = listUpgrades(
+      { talosVersion: '1.13.8', kubernetesVersion: '1.36.3', talosReturns },
+      context(true),
+    );
+    const found = talos.filter(
+      ({ allowed, warnings }) =>
+        allowed &&
+        warnings.some(({ code, reason }) => code === 'TALOS_CAUTION' && reason.includes(end.message)),
+    );
+    expect(found.map(({ version }) => version)).toEqual(warned);
+  },
+);

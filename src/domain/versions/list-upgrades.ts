@@ -6,6 +6,7 @@ import { latestKubernetes } from './kubernetes-releases';
 import { checkClusterVersionChange } from './check-version-change';
 import { nextStop } from './offer-talos';
 import { compareVersions, isPrerelease, minorOf, minorsUp } from './parse-version';
+import type { TalosReturn } from './talos-return';
 import type { ReleaseInForce, VersionSpan, VersionContext, VersionPair } from './version-verdict';
 
 export interface UpgradeRemark {
@@ -39,6 +40,7 @@ export interface ClusterVersions extends VersionPair {
   /** Set if the upgrade to the spec's Talos release has stopped. */
   readonly inForce?: ReleaseInForce | undefined;
   readonly createdWithTalos?: string;
+  readonly talosReturns?: readonly TalosReturn[] | undefined;
 }
 
 export function listUpgrades(current: ClusterVersions, context: VersionContext): Upgrades {

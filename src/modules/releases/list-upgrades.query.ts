@@ -53,8 +53,9 @@ export class ListUpgradesHandler implements IQueryHandler<ListUpgrades> {
     const kubernetesSpan = cluster.kubernetesSpan ?? undefined;
     const living = { talosVersion, kubernetesVersion, observedTalos, kubernetesSpan };
     const { createdWithTalos } = cluster;
+    const { talosReturns } = cluster.maintenance;
     const inForce = await this.findInForce(cluster);
-    const found = listUpgrades({ ...living, createdWithTalos, inForce }, context);
+    const found = listUpgrades({ ...living, createdWithTalos, inForce, talosReturns }, context);
     const isProtected = expectsBackup(cluster, spec, await this.backups.hasStore());
     return {
       talosVersion,

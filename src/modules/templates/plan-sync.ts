@@ -289,6 +289,7 @@ export class SyncPlanner {
       observedTalos: await this.machines.observedTalosVersions(tx, existing.id),
       inForce: await this.findInForce(existing, spec),
       kubernetesSpan: existing.kubernetesSpan ?? undefined,
+      talosReturns: existing.maintenance.talosReturns,
     });
     // A field that could not be read would look like a change.
     const isWhole = errors.length === 0;

@@ -1,4 +1,4 @@
-import { groupByRefusal, offersOf, type Target } from './arrange-targets';
+import { cautionsOf, groupByRefusal, offersOf, type Target } from './arrange-targets';
 
 const ok = (version: string): Target => ({ version, allowed: true, warnings: [] });
 const no = (version: string, code = 'MINOR_SKIPPED'): Target => ({
@@ -32,4 +32,14 @@ test('targets with the same refusal share a group, after the allowed ones', () =
     ['1.37.1', '1.36.1'],
     ['1.35.2'],
   ]);
+});
+
+test('only the cautions of allowed targets are shown in the list', () => {
+  const warnings = ['TALOS_CAUTION', 'TALOS_STAGED'].map((code) => ({ code, reason: code, remedy: '' }));
+  expect(
+    cautionsOf([
+      { ...ok('1.13.9'), warnings },
+      { ...no('1.15.0'), warnings },
+    ]),
+  ).toEqual(['TALOS_CAUTION']);
 });

@@ -36,3 +36,10 @@ export function groupByRefusal(targets: readonly Target[]): Target[][] {
   }
   return [...groups.values()].filter((group) => group.length > 0);
 }
+
+/** The known issues and earlier failures of the allowed targets. Each names its release. */
+export const cautionsOf = (targets: readonly Target[]): string[] =>
+  targets
+    .flatMap(({ allowed, warnings }) => (allowed ? warnings : []))
+    .filter(({ code }) => code === 'TALOS_CAUTION')
+    .map(({ reason }) => reason);

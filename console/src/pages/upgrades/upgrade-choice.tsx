@@ -10,7 +10,7 @@ import { Section } from '../../ui/page';
 import { HidesTemplate } from '../../ui/problem-notice';
 import { useUrlState } from '../../ui/use-url-state';
 import { useCluster } from '../clusters/cluster-context';
-import { groupByRefusal, offersOf, refusalKey, type Target } from './arrange-targets';
+import { cautionsOf, groupByRefusal, offersOf, refusalKey, type Target } from './arrange-targets';
 import { UpgradePlan } from './upgrade-plan';
 import upgrade from './upgrade.module.css';
 import { formatViolation } from '../../../../src/domain/shared/display-labels';
@@ -155,6 +155,11 @@ function Targets({ targets, explained, note, isPaired }: TargetsProps) {
         {note !== undefined && <span className="q-dim">{note}</span>}
       </div>
       {reason !== undefined && !isExplained && <p className="q-dim">{formatViolation({ reason, remedy })}</p>}
+      {cautionsOf(targets).map((caution) => (
+        <p key={caution} className="q-dim">
+          {caution}
+        </p>
+      ))}
     </div>
   );
 }

@@ -86,7 +86,9 @@ export async function upgrades(session: Session, name: string): Promise<void> {
   const found = await session.api.get('clusters/{cluster}/upgrades', { cluster: name });
   await printText(session, found, `cluster/${found.cluster}`, upgradesText);
   const next = (['talos', 'kubernetes'] as const).flatMap((part) =>
-    found[part].targets.filter(({ allowed }) => allowed).map(({ version }) => `--${part} ${version}`),
+    found[part].targets
+      .filter(({ allowed, warnings }) => allowed && !warnings.some(({ code }) => code === 'TALOS_CAUTION'))
+      .map(({ version }) => `--${part} ${version}`),
   );
   const flag = found.talosReturn?.allowed === true ? `--talos ${found.talosReturn.version}` : next[0];
   if (flag !== undefined) {

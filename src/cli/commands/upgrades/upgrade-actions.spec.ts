@@ -25,6 +25,7 @@ test('cluster upgrades shows allowed and refused versions, and rollout retry res
               reason: 'It skips 1.14.',
               remedy: 'Upgrade to v1.14.0 first.',
             }),
+            target('1.14.1', { warnings: [{ code: 'TALOS_CAUTION', reason: 'It failed.' }] }),
             target('1.14.0', { warnings: [{ reason: 'It is new.' }] }),
           ],
         },
@@ -39,6 +40,7 @@ test('cluster upgrades shows allowed and refused versions, and rollout retry res
   expect(terminal.stdout).toBe(
     'Talos 1.13.8\n' +
       '  1.15.0     no  It skips 1.14. Upgrade to v1.14.0 first.\n' +
+      '  1.14.1     yes It failed.\n' +
       '  1.14.0     yes It is new.\n' +
       'Kubernetes 1.36.0\n  no newer versions\n',
   );

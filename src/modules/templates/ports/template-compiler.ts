@@ -122,6 +122,7 @@ export interface SpecChangeRequest {
   readonly observedTalos: readonly string[];
   readonly inForce: ReleaseInForce | undefined;
   readonly kubernetesSpan: VersionSpan | undefined;
+  readonly talosReturns: MaintenanceRecord['talosReturns'];
 }
 
 /** Compiles templates and checks them against the version rules. */
