@@ -1,5 +1,6 @@
 /** Scenarios that break a host or send frames on it. */
 import assert from 'node:assert/strict';
+import type { Settings } from '../../src/agent/add-proxmox/add-proxmox';
 import { networkOf } from '../../src/agent/providers/proxmox/address-range';
 import { readHosts } from '../../src/agent/providers/proxmox/cluster-view';
 import type { ProxmoxProvider } from '../../src/agent/providers/proxmox/proxmox-provider';
@@ -42,11 +43,15 @@ const withSickHost =
   };
 
 /** Creates two clusters on one host, and stops their VMs so that the frames' sender can take their place. */
-export async function createFrameSite(lab: Lab): Promise<{ site: FrameSite; provider: ProxmoxProvider }> {
+export async function createFrameSite(
+  lab: Lab,
+  settings: Settings = {},
+): Promise<{ site: FrameSite; provider: ProxmoxProvider }> {
   const { range, gateway, bridge, vlan } = lab.options;
   const [first = '', , , fourth = '', lanAddress = '', serviceAddress = '', releasedAddress = ''] =
     range.addresses;
   const provider = lab.newProvider({
+    ...settings,
     PROXMOX_ADDRESSES: `${first}-${fourth}/${range.prefixLength}`,
     PROXMOX_SERVICE_ADDRESSES: `${serviceAddress}-${releasedAddress}`,
     PROXMOX_SERVICE_CIDRS: networkOf(`${first}/${range.prefixLength}`),
@@ -97,7 +102,7 @@ export const FAULT_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>>> =
       await provider.serviceAddresses?.assign(assigned, NEVER);
       assert.deepEqual(await provider.serviceAddresses?.list(NEVER), assigned);
       const audit = await lab.audit(provider);
-      const arrived = await faults.sendFrames(site);
+      const arrived = await faults.sendFrames(site, FRAMES);
       const wrong = FRAMES.filter(({ title, arrives }) => arrived[title] !== arrives).map(
         ({ title }) => title,
       );

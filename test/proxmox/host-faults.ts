@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { VmPlace } from '../../src/agent/providers/proxmox/owned-vm';
 import type { FrameSite } from './frames/frame-site';
+import type { FrameCase } from './frames/frame-table';
 import { sendFrames } from './frames/send-frames';
 
 /** A storage on which the token has no privileges. */
@@ -27,7 +28,7 @@ export interface HostFaults {
   breakCorosync(host: string, how: 'stopped' | 'cut', other: string): Promise<void>;
   setGuardRunning(host: string, isRunning: boolean): Promise<void>;
   /** Returns whether each frame of the table arrived, by its title. */
-  sendFrames(site: FrameSite): Promise<Record<string, boolean>>;
+  sendFrames(site: FrameSite, table: readonly FrameCase[]): Promise<Record<string, boolean>>;
   /** Ends all faults. */
   heal(): Promise<void>;
   /** Removes the volumes and the storage that the faults left. The stage's VMs must be gone. */
@@ -116,9 +117,9 @@ export class ShellFaults implements HostFaults {
     await this.run(host, `systemctl ${isRunning ? 'start' : 'stop'} quorate-guard`);
   }
 
-  async sendFrames(site: FrameSite): Promise<Record<string, boolean>> {
+  async sendFrames(site: FrameSite, table: readonly FrameCase[]): Promise<Record<string, boolean>> {
     await pause(FIREWALL_DELAY_MS);
-    return sendFrames(this.run, site);
+    return sendFrames(this.run, site, table);
   }
 
   async heal(): Promise<void> {

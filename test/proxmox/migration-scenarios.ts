@@ -77,7 +77,7 @@ export const MIGRATION_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>
     betweenHosts(async (lab, faults, source, target) => {
       const { site, provider } = await createFrameSite(lab);
       await provider.serviceAddresses?.assign([{ address: site.serviceAddress, clusterId: 'first' }], NEVER);
-      const during = await faults.sendFrames({ ...site, host: target, migratesFrom: source });
+      const during = await faults.sendFrames({ ...site, host: target, migratesFrom: source }, FRAMES);
       const leaked = FRAMES.filter(({ title, arrives }) => !arrives && during[title]).map(
         ({ title }) => title,
       );
@@ -86,7 +86,7 @@ export const MIGRATION_SCENARIOS: Readonly<Record<string, Scenario<[HostFaults]>
       for (const { vmid } of Object.values(site.machines)) {
         await faults.migrate({ vmid, host: source }, target);
       }
-      const after = await faults.sendFrames({ ...site, host: target });
+      const after = await faults.sendFrames({ ...site, host: target }, FRAMES);
       const wrong = FRAMES.filter(({ title, arrives }) => after[title] !== arrives).map(({ title }) => title);
       assert.deepEqual(wrong, []);
     }),

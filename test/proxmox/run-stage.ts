@@ -12,6 +12,7 @@ import { Lab, SITE } from './lab';
 import { MIGRATION_SCENARIOS } from './migration-scenarios';
 import { readStageOptions, USAGE, type StageOptions } from './options';
 import { SCENARIOS, type Scenario } from './scenarios';
+import { STRICT_SCENARIOS } from './strict-scenarios';
 import { TENANCY_SCENARIOS } from './tenancy-scenarios';
 
 type Print = (line: string) => void;
@@ -87,7 +88,7 @@ async function runScenarios(
       () => checkConformance(lab, link).then(() => undefined),
     ],
     ...Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS }),
-    ...Object.entries({ ...FAULT_SCENARIOS, ...MIGRATION_SCENARIOS }).map(
+    ...Object.entries({ ...FAULT_SCENARIOS, ...MIGRATION_SCENARIOS, ...STRICT_SCENARIOS }).map(
       ([title, scenario]): [string, Scenario] => [
         title,
         async () => (faults === undefined ? 'it needs --disposable-hosts' : scenario(lab, faults)),

@@ -8,6 +8,7 @@ import { Lab } from '../proxmox/lab';
 import { MIGRATION_SCENARIOS } from '../proxmox/migration-scenarios';
 import { main } from '../proxmox/run-stage';
 import { SCENARIOS } from '../proxmox/scenarios';
+import { STRICT_SCENARIOS } from '../proxmox/strict-scenarios';
 import { TENANCY_SCENARIOS } from '../proxmox/tenancy-scenarios';
 
 let fake: FakeProxmox;
@@ -18,7 +19,12 @@ beforeEach(async () => {
   fake = await FakeProxmox.start({ start: nothing, stop: nothing, destroy: nothing });
   const PROXMOX_URL = ['pve1', 'pve2'].map((host) => fake.urlOf(host)).join(',');
   lab = new Lab(
-    { ...fake.settings, PROXMOX_URL },
+    {
+      ...fake.settings,
+      PROXMOX_URL,
+      PROXMOX_ADDRESSES: '10.77.0.200-10.77.0.209/24',
+      PROXMOX_GATEWAY: '10.77.0.1',
+    },
     'https://factory.example',
     1,
     (access) => new InProcessConnections(fake, access),
@@ -33,15 +39,20 @@ it('the provider passes every conformance check, and leaves no VM, volume or joi
   expect(fake.hosts.flatMap(({ volumes }) => [...volumes])).toEqual([]);
 });
 
-it.each(Object.entries({ ...SCENARIOS, ...TENANCY_SCENARIOS, ...FAULT_SCENARIOS, ...MIGRATION_SCENARIOS }))(
-  '%s',
-  async (_, scenario) => {
-    ['second', 'thick', 'thick-safe'].forEach((name) => fake.addStorage(name));
-    fake.storageSettings.set('thick', { type: 'lvm', vgname: 'a' });
-    fake.storageSettings.set('thick-safe', { type: 'lvm', vgname: 'b', saferemove: 1 });
-    await expect(scenario(lab, new FakeFaults(fake))).resolves.toBeUndefined();
-  },
-);
+it.each(
+  Object.entries({
+    ...SCENARIOS,
+    ...TENANCY_SCENARIOS,
+    ...FAULT_SCENARIOS,
+    ...MIGRATION_SCENARIOS,
+    ...STRICT_SCENARIOS,
+  }),
+)('%s', async (_, scenario) => {
+  ['second', 'thick', 'thick-safe'].forEach((name) => fake.addStorage(name));
+  fake.storageSettings.set('thick', { type: 'lvm', vgname: 'a' });
+  fake.storageSettings.set('thick-safe', { type: 'lvm', vgname: 'b', saferemove: 1 });
+  await expect(scenario(lab, new FakeFaults(fake))).resolves.toBeUndefined();
+});
 
 describe('the command', () => {
   async function run(...flags: string[]): Promise<[number, string]> {

@@ -1,6 +1,7 @@
 /** The faults of `npm run test:proxmox`, on the fake. */
 import type { VmPlace } from '../../../src/agent/providers/proxmox/owned-vm';
 import type { FrameSite } from '../../proxmox/frames/frame-site';
+import type { FrameCase } from '../../proxmox/frames/frame-table';
 import { HIDDEN_STORAGE, type HostFaults } from '../../proxmox/host-faults';
 import type { FakeCluster } from './cluster';
 import { fakeFrames } from './filter-packet';
@@ -44,8 +45,8 @@ export class FakeFaults implements HostFaults {
     this.fake.host(host).guard = isRunning ? 'running' : 'stopped';
   }
 
-  async sendFrames(site: FrameSite): Promise<Record<string, boolean>> {
-    return fakeFrames(this.fake, site);
+  async sendFrames(site: FrameSite, table: readonly FrameCase[]): Promise<Record<string, boolean>> {
+    return fakeFrames(this.fake, site, table);
   }
 
   async heal(): Promise<void> {

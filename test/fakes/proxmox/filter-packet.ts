@@ -12,7 +12,7 @@ import {
   type AddressedFrame,
   type FrameSite,
 } from '../../proxmox/frames/frame-site';
-import { FRAMES, type Port } from '../../proxmox/frames/frame-table';
+import type { FrameCase, Port } from '../../proxmox/frames/frame-table';
 import type { FakeCluster, FakeVm, Fields, Firewall } from './cluster';
 
 export interface Packet {
@@ -29,13 +29,17 @@ export interface Packet {
 export const OWN_LINK_LOCAL = 'fe80::ff:fe00:1';
 
 /** Whether the frame of each title arrives. */
-export function fakeFrames(fake: FakeCluster, site: FrameSite): Record<string, boolean> {
+export function fakeFrames(
+  fake: FakeCluster,
+  site: FrameSite,
+  table: readonly FrameCase[],
+): Record<string, boolean> {
   const { guard } = fake.host(site.host);
   const hasGuard = guard !== 'absent';
   const dropsErrors = guard === 'running' || guard === 'stopped';
   const vmAt = (port: Port): FakeVm | undefined =>
     port === 'lan' ? undefined : fake.vms.get(site.machines[port].vmid);
-  const verdicts = FRAMES.map((one) => {
+  const verdicts = table.map((one) => {
     const flows = new Set<string>();
     let hasArrived = false;
     for (const frame of addressFrames(site, one, 40_000)) {

@@ -1,4 +1,5 @@
 /** Gives the table's frames the addresses of one site. */
+import { isIPv4 } from 'node:net';
 import type { Address, Frame, FrameCase, Port, Protocol, Role, Tag } from './frame-table';
 
 export interface FrameMachine {
@@ -58,6 +59,9 @@ export function linkLocalOf(mac: string): string {
 }
 
 function addressOf(site: FrameSite, name: Address, { isIpv6 }: Frame): string {
+  if (isIPv4(name)) {
+    return name;
+  }
   const { gateway, hostAddress: host, lanAddress: lan } = site;
   const others = {
     gateway,

@@ -16,7 +16,8 @@ export type Address =
   | 'released'
   | 'internet'
   | 'broadcast'
-  | 'unspecified';
+  | 'unspecified'
+  | `${number}.${number}.${number}.${number}`;
 
 export interface Tag {
   readonly type: '802.1Q' | '802.1ad' | 'QinQ';
@@ -63,23 +64,23 @@ export interface FrameCase {
 
 type Details = Partial<Frame>;
 
-const passes = (title: string, ...frames: Frame[]): FrameCase => ({ title, arrives: true, frames });
-const dropped = (title: string, ...frames: Frame[]): FrameCase => ({ title, arrives: false, frames });
+export const passes = (title: string, ...frames: Frame[]): FrameCase => ({ title, arrives: true, frames });
+export const dropped = (title: string, ...frames: Frame[]): FrameCase => ({ title, arrives: false, frames });
 const notLearned = (title: string, frame: Frame, before: readonly Frame[] = []): FrameCase => ({
   ...dropped(title, ...before, { ...frame, foreignMac: 'source' }),
   isAboutLearning: true,
 });
 
-function inbound(from: Port, proto: Protocol, port = 0, details: Details = {}): Frame {
+export function inbound(from: Port, proto: Protocol, port = 0, details: Details = {}): Frame {
   return { from, to: 'worker', proto, port, ...details };
 }
 
-function outbound(dest: Address, proto: Protocol, port = 0, details: Details = {}): Frame {
+export function outbound(dest: Address, proto: Protocol, port = 0, details: Details = {}): Frame {
   return { from: 'worker', to: 'lan', dest, proto, port, ...details };
 }
 
 /** The answer to a frame. */
-function replyTo({ from, to, source = from, dest = to, ...rest }: Frame): Frame {
+export function replyTo({ from, to, source = from, dest = to, ...rest }: Frame): Frame {
   return { ...rest, from: to, to: from, source: dest, dest: source, isReply: true };
 }
 

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeFrame } from './encode-frame';
 import { addressFrames, type AddressedFrame, type FrameSite } from './frame-site';
-import { FRAMES, ROLES, type Frame } from './frame-table';
+import { FRAMES, ROLES, type Frame, type FrameCase } from './frame-table';
 
 /** Runs a shell command as root on a host, and returns its output. */
 export type RunOnHost = (host: string, command: string, stdin?: string) => Promise<string>;
@@ -32,13 +32,22 @@ const GREETINGS = (['lan', ...ROLES] as const).map((from): Frame => ({ from, to:
  *
  * @throws if one of them does not arrive even there.
  */
-export async function sendFrames(run: RunOnHost, site: FrameSite): Promise<Arrivals> {
-  const control = await probe(site, false, (program) => run(site.host, 'unshare --net python3 -', program));
-  const unseen = FRAMES.filter(({ title }) => control[title] !== true).map(({ title }) => title);
+export async function sendFrames(
+  run: RunOnHost,
+  site: FrameSite,
+  table: readonly FrameCase[],
+): Promise<Arrivals> {
+  const control = await probe(
+    site,
+    false,
+    (program) => run(site.host, 'unshare --net python3 -', program),
+    table,
+  );
+  const unseen = table.filter(({ title }) => control[title] !== true).map(({ title }) => title);
   if (unseen.length > 0) {
     throw new Error(`The probe cannot see these frames even without a firewall: ${unseen.join('; ')}`);
   }
-  return probe(site, true, (program) => run(site.host, 'python3 -', program));
+  return probe(site, true, (program) => run(site.host, 'python3 -', program), table);
 }
 
 /** @param hasProxmox without it, the probe creates a bridge, and needs a network namespace of its own. */
@@ -46,10 +55,11 @@ export async function probe(
   site: FrameSite,
   hasProxmox: boolean,
   runPython: (program: string) => Promise<string>,
+  table: readonly FrameCase[] = FRAMES,
 ): Promise<Arrivals> {
   // The host remembers the flows of an earlier run for some minutes.
   const firstPort = randomInt(33_000, 49_000);
-  const cases = FRAMES.map((one, n) => addressFrames(site, one, firstPort + n));
+  const cases = table.map((one, n) => addressFrames(site, one, firstPort + n));
   const mark = randomBytes(8).toString('hex');
   const encode = (frame: AddressedFrame, label: string): [string, string] => [
     frame.from,
@@ -72,13 +82,17 @@ export async function probe(
   };
   const source = readFileSync(join(__dirname, 'probe.py'), 'utf8');
   const output = await runPython(`${source}\nprobe(json.loads(${JSON.stringify(JSON.stringify(job))}))\n`);
-  return arrivalsOf(cases, JSON.parse(output) as ProbeResult);
+  return arrivalsOf(table, cases, JSON.parse(output) as ProbeResult);
 }
 
 const labelOf = (index: number, step: number): string => `${String(index).padStart(4, '0')}.${step}`;
 
-function arrivalsOf(cases: readonly AddressedFrame[][], { received, learned }: ProbeResult): Arrivals {
-  const arrivals = FRAMES.map(({ title, frames, isAboutLearning }, n) => {
+function arrivalsOf(
+  table: readonly FrameCase[],
+  cases: readonly AddressedFrame[][],
+  { received, learned }: ProbeResult,
+): Arrivals {
+  const arrivals = table.map(({ title, frames, isAboutLearning }, n) => {
     const { to, sourceMac } = cases[n]!.at(-1)!;
     const label = labelOf(n, frames.length - 1);
     return [title, isAboutLearning ? learned.includes(sourceMac) : received[to]!.includes(label)] as const;
