@@ -7,6 +7,8 @@ import { CLUSTER_SET, KUBESPAN_PORT, type FirewallRule } from './firewall-rules'
 
 /** Private, carrier-grade NAT and link-local addresses. */
 const PRIVATE_NETWORKS = ['10.0.0.0/8', '100.64.0.0/10', '169.254.0.0/16', '172.16.0.0/12', '192.168.0.0/16'];
+/** Multicast and broadcast addresses, at which every device of the machine's subnet can be reached too. */
+const GROUP_ADDRESSES = '224.0.0.0/3';
 
 const PRIVATE = new BlockList();
 for (const [address = '', bits] of PRIVATE_NETWORKS.map((network) => network.split('/'))) {
@@ -96,7 +98,7 @@ export class SiteEgress {
       ...[...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, rule]) => rule),
       ...(serviceRange.length === 0 ? [] : [allow({ dest: services })]),
       ...egressCidrs.map((dest) => allow({ dest })),
-      ...PRIVATE_NETWORKS.map((dest) => ({ type: 'out', action: 'DROP', dest })),
+      ...[...PRIVATE_NETWORKS, GROUP_ADDRESSES].map((dest) => ({ type: 'out', action: 'DROP', dest })),
     ];
   }
 }
