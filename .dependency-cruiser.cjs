@@ -135,7 +135,7 @@ const LABELS =
   '^src/domain/shared/(access-labels|audit-labels|cluster-expiry|display-labels|effect|isolation-choice|version-mismatch)\\.ts$';
 /** Rules that the CLI applies in the same way as the server. */
 const CLIENT_RULES =
-  '^src/domain/shared/(format-time|retry-after|name-inputs|kubeconfig-user|parse-duration|sort-keys)\\.ts$';
+  '^src/domain/shared/(format-time|retry-after|name-inputs|kubeconfig-user|parse-duration|sort-keys|units|upgrade-limit)\\.ts$';
 /** The CLI verifies an export with the server's own hash. */
 const AUDIT_CHAIN = '^src/database/audit-chain\\.ts$';
 /** The migrations build these, as a platform restore does. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { UPGRADE_LIMIT_MS } from '../../domain/planner/upgrades/upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../domain/shared/upgrade-limit';
 import { MINUTE_MS } from '../../domain/shared/units';
 import { parseDuration, TYPED_UNITS } from '../../domain/shared/parse-duration';
 import { FakeTerminal } from '../../../test/fakes/terminal';

@@ -4,7 +4,7 @@ import type * as views from '../commands/templates/template-views';
 import type * as syncing from '../commands/templates/sync-action';
 import type { FilesFlags } from '../commands/templates/template-batch';
 import type * as offline from '../template/validate-offline';
-import { UPGRADE_LIMIT_MS } from '../../domain/planner/upgrades/upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../domain/shared/upgrade-limit';
 import { MINUTE_MS } from '../../domain/shared/units';
 import { CONSENT } from './consent-options';
 import { group, leaf, option, required } from './declare-leaf';

@@ -4,7 +4,7 @@ import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
 import { rollbackOfRelease } from '../observe/changes/observe-rollback';
 import { COMPONENT_LIMIT_MS } from '../upgrades/plan-kubernetes-upgrade';
-import { UPGRADE_LIMIT_MS } from '../upgrades/upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
 
 const unlessReady = (sentAt: Date, limitMs: number): string =>
   `; unless the machine is ready by ${formatTime(new Date(sentAt.getTime() + limitMs))}`;

@@ -26,7 +26,7 @@ import { isLeader, isMachineReady } from '../observe/health/machine-health';
 import { isRemediable } from '../observe/health/unhealthy-machines';
 import { rolloutMachines } from '../observe/supply/member-machines';
 import { isBack, UPGRADE_LOST_MS } from './plan-talos-upgrade';
-import { UPGRADE_LIMIT_MS } from './upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
 import { findUnfitObstacle, wayBackOf } from '../observe/etcd/unfit-for-restore';
 
 const WORK = 'the rollback of Talos';

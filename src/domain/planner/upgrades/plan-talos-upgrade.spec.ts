@@ -2,7 +2,7 @@ import { A_SPEC, aCluster, later, T0, type SnapshotBuilder } from '../../../../t
 import { withFailedRelease } from '../../../../test/support/a-failed-change';
 import { planCluster } from '../plan-cluster';
 import { UPGRADE_LOST_MS } from './plan-talos-upgrade';
-import { UPGRADE_LIMIT_MS } from './upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
 import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
 

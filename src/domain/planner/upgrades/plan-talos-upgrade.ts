@@ -41,7 +41,7 @@ import { withWaits } from '../observe/health/describe-waits';
 import type { Wait } from '../model/wait';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
 import { rollbackOfImage } from '../observe/changes/observe-rollback';
-import { UPGRADE_LIMIT_MS } from './upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
 
 /** An upgrade call is considered lost if the machine has not gone down within this time. */
 export const UPGRADE_LOST_MS = 2 * 60_000;

@@ -6,7 +6,7 @@ import { isUpgrading } from '../../observe/changes/observe-talos-versions';
 import { isStartupOverdue } from '../../observe/health/unhealthy-machines';
 import { REPAIR_WAIT_MS } from '../../remediation/plan-repair';
 import { COMPONENT_LIMIT_MS } from '../../upgrades/plan-kubernetes-upgrade';
-import { UPGRADE_LIMIT_MS } from '../../upgrades/upgrade-limit';
+import { UPGRADE_LIMIT_MS } from '../../../shared/upgrade-limit';
 import { DEFRAGMENT_LIMIT_MS } from '../../etcd/upkeep-round';
 
 type Work = readonly [startedAt: Date | undefined, limitMs: number];
