@@ -198,3 +198,25 @@ describe('a request to replace a member that serves', () => {
     },
   ])('$name', check);
 });
+
+describe('a successor of a restored control plane', () => {
+  const restored = (msAgo: number, list: Partial<ManifestView>, replicas = 1): SnapshotBuilder => {
+    const endedAt = ago(msAgo).toISOString();
+    return living(replicas, 'a')
+      .requested('a', { outdated: replicas === 1 })
+      .with({ backup: { failures: 0, lastRestore: { from: endedAt, until: endedAt, endedAt } } })
+      .set({ id: 'pool', name: 'pool', role: 'worker', sourceKind: 'class', replicas: 1 })
+      .machine('w', 'ready', { setId: 'pool', history: healthy })
+      .applies({ name: MEMBERS_MANIFEST, mode: 'full', need: 'nothing', ...list });
+  };
+
+  const steps = ['CreateRequests control-planes'];
+
+  test.each<Row>([
+    { name: 'waits until the kubelets have delivered the list', given: restored(0, { appliedAt: ago(MEMBER_LIST_MS - 1) }), steps: [] },
+    { name: 'is requested once they have', given: restored(0, { appliedAt: ago(MEMBER_LIST_MS) }), steps },
+    { name: 'waits while a webhook refuses the list', given: restored(TENANT_WAIT_MS - 1, REFUSED), steps: [] },
+    { name: 'is requested if it refuses it for five minutes', given: restored(TENANT_WAIT_MS, REFUSED), steps },
+    { name: 'is requested at once if members are missing', given: restored(0, { appliedAt: ago(0) }, 3), steps },
+  ])('$name', check);
+});

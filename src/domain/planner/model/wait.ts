@@ -50,7 +50,14 @@ export interface DescribedWait {
 }
 
 export type SupplyWait = Readonly<
-  | { cause: 'MachineNotRegistered' | 'MachineInUse' | 'MachineSourceMissing' | 'InstallerImage' }
+  | {
+      cause:
+        | 'MachineNotRegistered'
+        | 'MachineInUse'
+        | 'MachineSourceMissing'
+        | 'InstallerImage'
+        | 'MemberListPending';
+    }
   | { cause: 'TooFewMachines'; found: number; wanted: number }
   | { cause: 'QuotaFull'; quota: MachineQuota }
   | { cause: 'ImageFactory'; error: string }

@@ -19,6 +19,7 @@ import { runningReplacement } from '../observe/changes/observe-upgrade-replaceme
 import { whyUnwanted } from '../observe/changes/replacement-terms';
 import type { Wait } from '../model/wait';
 import { findReleaseReplacement } from '../observe/changes/release-replacement';
+import { awaitsListAfterRestore } from '../observe/supply/observe-successor';
 
 export function planMachineSupply(snapshot: ClusterSnapshot): Contribution {
   const parts = snapshot.sets.map((set) => planSet(snapshot, set));
@@ -134,6 +135,9 @@ function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId
   }
   if (alive.length >= wanted) {
     return NOTHING;
+  }
+  if (set.role === 'control-plane' && alive.length >= set.replicas && awaitsListAfterRestore(snapshot)) {
+    return waitFor({ on: describeSet(set.name), cause: 'MemberListPending' });
   }
   const because =
     wanted > set.replicas

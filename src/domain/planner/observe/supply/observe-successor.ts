@@ -163,6 +163,16 @@ function whyWorkersCannotUse(snapshot: ClusterSnapshot, successor: MachineView):
 
 const hasChainFile = ({ facts }: MachineView): boolean => typeof facts?.servingChain === 'object';
 
+/**
+ * Until the workers list a rebuilt control plane, their pods reach it through KubePrism. That prefers a new member
+ * until its first check, and so would send every connection to a successor that has yet to start.
+ */
+export function awaitsListAfterRestore(snapshot: ClusterSnapshot): boolean {
+  const endedAt = snapshot.cluster.backup?.lastRestore?.endedAt;
+  const isRecent = endedAt !== undefined && snapshot.now.getTime() - Date.parse(endedAt) < TENANT_WAIT_MS;
+  return isRecent && awaitsMemberList(snapshot);
+}
+
 /** Workers keep their direct routes without the new list if another listed member stays. */
 function awaitsMemberList(snapshot: ClusterSnapshot): boolean {
   const { manifests, now } = snapshot;

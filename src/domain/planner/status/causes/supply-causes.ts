@@ -66,6 +66,10 @@ export const SUPPLY_CAUSES: CauseRules<SupplyWait> = {
     notifyAfterMs: NOTIFY_DELAY_MS,
   },
   InstallerImage: { summary: 'no installer image yet', actor: 'nobody' },
+  MemberListPending: {
+    summary: 'a replacement waits until the workers have the address of the restored control plane',
+    actor: 'nobody',
+  },
   ImageFactory: {
     summary: 'the Image Factory has not registered a schematic',
     text: ({ error }) => error,
