@@ -14,6 +14,7 @@ import {
   withChainCertificates,
 } from '../../src/domain/konnectivity/serving-chain';
 import { parseConfigDocuments } from '../../src/domain/machine-config/config-document';
+import { CROSS_CERTIFICATES } from '../../src/domain/machine-config/secrets/rotate-cas';
 import type { CertificateAndKey } from '../../src/domain/machine-config/secrets/secrets-bundle';
 import { CertificateAuthority } from '../../src/infrastructure/pki/certificate-authority';
 
@@ -59,7 +60,7 @@ async function publish(
 }
 
 /** Whether a client of each CA accepts a server with this file. */
-async function acceptedBy(pem: string): Promise<boolean[]> {
+async function acceptedBy(pem: string, cas = [first, second, third]): Promise<boolean[]> {
   const server = createServer({ cert: pem, key: pem }, (socket) => socket.on('error', () => undefined).end());
   await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
   const { port } = server.address() as AddressInfo;
@@ -68,7 +69,7 @@ async function acceptedBy(pem: string): Promise<boolean[]> {
       const socket = connect({ host: '127.0.0.1', port, ca: crt }, () => resolve(true));
       socket.on('error', () => resolve(false)).resume();
     });
-  return Promise.all([first, second, third].map(accepts)).finally(() => server.close());
+  return Promise.all(cas.map(accepts)).finally(() => server.close());
 }
 
 test("before Quorate has issued a certificate, the chain is Talos's own", async () => {
@@ -89,11 +90,16 @@ test('while Talos still has the old CA, clients of both CAs accept the issued ce
   ]);
 });
 
-test("after two rotations, clients of all three CAs accept Talos's certificate", async () => {
-  const [chain] = await publish(third, {
-    'cross.crt': (await crossSign(second, third)) + (await crossSign(first, second)),
-  });
-  expect(await acceptedBy(chain)).toEqual([true, true, true]);
+test("with the longest chain, clients of all its CAs accept Talos's certificate", async () => {
+  const later = await Promise.all(Array.from({ length: CROSS_CERTIFICATES }, newCa));
+  let newest = first;
+  let cross = '';
+  for (const ca of later) {
+    cross = (await crossSign(newest, ca)) + cross;
+    newest = ca;
+  }
+  const [chain] = await publish(newest, { 'cross.crt': cross });
+  expect(await acceptedBy(chain, [second, first, ...later])).toEqual([false, true, ...later.map(() => true)]);
 });
 
 test('a cross-certificate allows only server authentication', async () => {

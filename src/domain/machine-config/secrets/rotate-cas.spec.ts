@@ -107,12 +107,12 @@ describe('the tokens', () => {
   });
 });
 
-it('keeps the cross-certificates of the last two rotations', () => {
+it('keeps the cross-certificates of the last five rotations', () => {
   const scope = { trustdToken: false, discoveryIdentity: false };
-  const last = 'a a a b b b c c c'
+  const last = 'a a a b b b c c c d d d e e e f f f'
     .split(' ')
     .reduce((one, name) => rotateCas(one, freshWith(fresh, name), scope), fixtureSecrets);
-  expect(last.crossCertificates).toEqual(['c cross', 'b cross']);
+  expect(last.crossCertificates).toEqual(['f cross', 'e cross', 'd cross', 'c cross', 'b cross']);
 });
 
 describe('the aggregator CA and the signing key', () => {

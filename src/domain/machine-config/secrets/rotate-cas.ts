@@ -16,8 +16,11 @@ export const ROTATION_PHASES = 3;
 export const completedRotations = (secretsRevision: number): number =>
   Math.floor(secretsRevision / ROTATION_PHASES);
 
-/** Pods that have not restarted outlast this many rotations, so a second one may follow the first at once. */
-const CROSS_CERTIFICATES = 2;
+/**
+ * Pods that have not restarted outlast this many rotations, of which the response to a leak takes two. By default, Java
+ * builds no path through more intermediate certificates.
+ */
+export const CROSS_CERTIFICATES = 5;
 
 /**
  * Returns the cluster's secrets for the next phase of a CA rotation. Only the first phase uses the `fresh` ones.
