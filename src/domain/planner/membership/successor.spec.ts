@@ -213,10 +213,31 @@ describe('a successor of a restored control plane', () => {
   const steps = ['CreateRequests control-planes'];
 
   test.each<Row>([
-    { name: 'waits until the kubelets have delivered the list', given: restored(0, { appliedAt: ago(MEMBER_LIST_MS - 1) }), steps: [] },
+    {
+      name: 'waits until the kubelets have delivered the list',
+      given: restored(0, { appliedAt: ago(MEMBER_LIST_MS - 1) }),
+      steps: [],
+    },
     { name: 'is requested once they have', given: restored(0, { appliedAt: ago(MEMBER_LIST_MS) }), steps },
-    { name: 'waits while a webhook refuses the list', given: restored(TENANT_WAIT_MS - 1, REFUSED), steps: [] },
-    { name: 'is requested if it refuses it for five minutes', given: restored(TENANT_WAIT_MS, REFUSED), steps },
-    { name: 'is requested at once if members are missing', given: restored(0, { appliedAt: ago(0) }, 3), steps },
+    {
+      name: 'waits while a webhook refuses the list',
+      given: restored(TENANT_WAIT_MS - 1, REFUSED),
+      steps: [],
+    },
+    {
+      name: 'is requested if it refuses it for five minutes',
+      given: restored(TENANT_WAIT_MS, REFUSED),
+      steps,
+    },
+    {
+      name: 'is requested at once if the restored API server is down',
+      given: withApiDown(restored(0, { appliedAt: ago(0) }), OUTAGE_LIMIT_MS),
+      steps,
+    },
+    {
+      name: 'is requested at once if members are missing',
+      given: restored(0, { appliedAt: ago(0) }, 3),
+      steps,
+    },
   ])('$name', check);
 });

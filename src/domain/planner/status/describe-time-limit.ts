@@ -1,7 +1,9 @@
-/** Continues a message about a machine's upgrade with what Quorate does at its time limit. */
+/** Continues a message about a machine's upgrade with what Quorate does at its time limit. An advancing trial has none. */
 import { formatTime } from '../../shared/format-time';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import type { SentUpgrade } from '../model/stored/machine-upgrade';
+import { judgeUpgradedComponents } from '../observe/changes/observe-kubernetes';
+import { judgeUpgradedMember } from '../observe/changes/observe-release';
 import { rollbackOfRelease } from '../observe/changes/observe-rollback';
 import { COMPONENT_LIMIT_MS } from '../upgrades/plan-kubernetes-upgrade';
 import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
@@ -14,6 +16,9 @@ export function describeRebootLimit(
   machine: MachineView,
   upgrade: SentUpgrade,
 ): string {
+  if (judgeUpgradedMember(snapshot, machine)?.isAdvancing === true) {
+    return '';
+  }
   const failed: MachineView = { ...machine, upgrade: { ...upgrade, failure: 'UpgradeTimedOut' } };
   const machines = snapshot.machines.map((one) => (one.id === machine.id ? failed : one));
   const way = rollbackOfRelease({ ...snapshot, machines }, failed);
@@ -24,5 +29,9 @@ export function describeRebootLimit(
   return `${unlessReady(upgrade.sentAt, UPGRADE_LIMIT_MS)}, ${outcome}`;
 }
 
-export const describeComponentLimit = ({ kubernetes: { sent } }: MachineView): string =>
-  sent === undefined ? '' : `${unlessReady(sent.sentAt, COMPONENT_LIMIT_MS)}, the upgrade halts`;
+export function describeComponentLimit(snapshot: ClusterSnapshot, machine: MachineView): string {
+  const { sent } = machine.kubernetes;
+  return sent === undefined || judgeUpgradedComponents(snapshot, machine)?.isAdvancing === true
+    ? ''
+    : `${unlessReady(sent.sentAt, COMPONENT_LIMIT_MS)}, the upgrade halts`;
+}

@@ -27,6 +27,7 @@ import { hasFreshBackup } from '../observe/etcd/observe-backups';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { hasConfig, isMachineReady } from '../observe/health/machine-health';
 import { controlPlaneRequests } from '../observe/supply/observe-move';
+import { awaitsListAfterRestore } from '../observe/supply/observe-successor';
 import type { WaitOf } from '../model/wait';
 
 /** How long a listing of the Node's volumes counts. */
@@ -45,7 +46,7 @@ export function awaitSuccessor(snapshot: ClusterSnapshot, machine: MachineView):
     on: old.hostname,
     cause: 'UpgradeByReplacement',
     target,
-    hasRoom: request !== undefined,
+    hasRoom: request !== undefined || awaitsListAfterRestore(snapshot),
     ...(isRenewal && { isRenewal }),
   };
   return { ...waitFor(wait), holds: `${old.hostname} is ${describeReplacement(wait)}` };

@@ -394,6 +394,16 @@ describe('an upgrade in place on a standby', () => {
     expect(planned(given)).toMatchObject([{ type: 'EndUpgrade', failure: null }]);
   });
 
+  test.each([
+    ['Talos', upgradedTalos],
+    ['Kubernetes', upgradedKubernetes],
+  ])('of %s names no time limit while its trial advances', (_, upgraded) => {
+    const given = upgraded();
+    moveLease(given, 'b');
+    const ofMember = planCluster(given.snapshot).explain.waiting.filter(({ on }) => on === 'b');
+    expect(ofMember.map(({ message }) => message.includes('unless the machine is ready'))).toEqual([false]);
+  });
+
   test('of Kubernetes ends once that member has led', () => {
     const given = upgradedKubernetes();
     moveLease(given, 'b');

@@ -168,9 +168,11 @@ const hasChainFile = ({ facts }: MachineView): boolean => typeof facts?.servingC
  * until its first check, and so would send every connection to a successor that has yet to start.
  */
 export function awaitsListAfterRestore(snapshot: ClusterSnapshot): boolean {
-  const endedAt = snapshot.cluster.backup?.lastRestore?.endedAt;
+  const { backup, restore } = snapshot.cluster;
+  const endedAt = restore === undefined ? backup?.lastRestore?.endedAt : undefined;
   const isRecent = endedAt !== undefined && snapshot.now.getTime() - Date.parse(endedAt) < TENANT_WAIT_MS;
-  return isRecent && awaitsMemberList(snapshot);
+  const isServing = stayingControlPlane(snapshot).some((member) => !hasOutage(member, 'serving'));
+  return isRecent && isServing && awaitsMemberList(snapshot);
 }
 
 /** Workers keep their direct routes without the new list if another listed member stays. */

@@ -41,7 +41,8 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   },
   UpgradingComponents: {
     summary: "the machine's Kubernetes components are being upgraded",
-    text: ({ machine, why }) => `${describeSent(machine)}: ${why}${describeComponentLimit(machine)}`,
+    text: ({ machine, why }, snapshot) =>
+      `${describeSent(machine)}: ${why}${describeComponentLimit(snapshot, machine)}`,
     actor: 'nobody',
   },
   UpgradeByReplacement: {
