@@ -3,6 +3,7 @@ import type * as backups from '../commands/backups/backup-actions';
 import type * as actions from '../commands/clusters/cluster-control-actions';
 import type * as machines from '../commands/clusters/machine-control-actions';
 import type * as maintenance from '../commands/maintenance/maintenance-actions';
+import { WAIT_MINUTES } from '../default-wait';
 import { required, option, leaf, group } from './declare-leaf';
 import { CONFIRM, DELETE, WAIT } from './template-commands';
 
@@ -80,7 +81,7 @@ export function declareClusterControlCommands(cluster: Command): void {
       option('--wait', 'wait for the operation to finish'),
       option(
         '--timeout <duration>',
-        'how long to wait (default: 15m, plus the grace period, plus 2h for a new signing key)',
+        `how long to wait (default: ${WAIT_MINUTES}m, plus the grace period, plus 2h for a new signing key)`,
       ),
     ],
     run: () => load().rotateCa,

@@ -4,8 +4,7 @@ import type * as views from '../commands/templates/template-views';
 import type * as syncing from '../commands/templates/sync-action';
 import type { FilesFlags } from '../commands/templates/template-batch';
 import type * as offline from '../template/validate-offline';
-import { UPGRADE_LIMIT_MS } from '../../domain/shared/upgrade-limit';
-import { MINUTE_MS } from '../../domain/shared/units';
+import { WAIT_MINUTES } from '../default-wait';
 import { CONSENT } from './consent-options';
 import { group, leaf, option, required } from './declare-leaf';
 import type * as conversion from '../commands/templates/convert-action';
@@ -14,9 +13,7 @@ import type * as starters from '../commands/templates/init-action';
 const FILE = (): Option => required('-f, --file <path>', 'the template; - reads standard input');
 const FILES = (): Option =>
   required('-f, --file <paths>', 'a template, a directory of them, or - for standard input; repeatable');
-/** The default allows one time limit each for the work before a failing machine, its upgrade and its rollback. */
-export const TIMEOUT = (): Option =>
-  option('--timeout <duration>', 'how long to wait', `${(3 * UPGRADE_LIMIT_MS) / MINUTE_MS}m`);
+export const TIMEOUT = (): Option => option('--timeout <duration>', 'how long to wait', `${WAIT_MINUTES}m`);
 export const WAIT = (): Option[] => [option('--wait', 'wait for the operation to finish'), TIMEOUT()];
 const TERMS = (): Option[] => [
   option('--allow-unprotected', 'make a minor upgrade, or reboot an only machine, without a verified backup'),

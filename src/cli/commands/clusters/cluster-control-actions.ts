@@ -1,3 +1,4 @@
+import { WAIT_MINUTES } from '../../default-wait';
 import { printOne, printText } from '../../output/print-result';
 import { clusterShape } from '../../output/shapes';
 import { confirmName, shouldAsk, type Confirmation } from '../../terminal/confirm';
@@ -93,7 +94,7 @@ interface RotationFlags {
 
 /** A new signing key makes the rotation wait for an hour before the switch at most, and for one after it. */
 const rotationTimeout = (graceSeconds = 0, replacesSigningKey = false): string =>
-  `${15 + Math.ceil(graceSeconds / 60) + (replacesSigningKey ? 120 : 0)}m`;
+  `${WAIT_MINUTES + Math.ceil(graceSeconds / 60) + (replacesSigningKey ? 120 : 0)}m`;
 
 export async function rotateCa(
   session: Session,
