@@ -1,4 +1,5 @@
 /** Says what a rotation ends and what it keeps, before it and after it. docs/how-to/leaks.md has the whole table. */
+import { CROSS_CERTIFICATES } from '../machine-config/secrets/rotate-cas';
 import type { RotationScope } from '../machine-config/secrets/secrets-bundle';
 import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../planner/model/cluster-snapshot';
 import { isDepartureUnderWay } from '../machines/departure';
@@ -62,24 +63,17 @@ export function previewRotation(
 ): Consequence[] {
   const scope = chooseScope(snapshot, asked);
   const isIdentityAsked = asked.replaceDiscoveryIdentity === true;
-  const servesChain = snapshot.cluster.mayServeChain;
   const leaving = memberMachines(snapshot).filter((machine) => departurePhase(snapshot, machine) !== 'None');
   const reboots = describeReboots(snapshot, !isIdentityAsked && leaving.some(mayReboot));
   const restarts =
     (controlPlaneSet(snapshot)?.replicas ?? 1) > 1
       ? `${reboots} The API servers restart several times, one at a time.`
       : `${reboots} The only API server restarts several times, and is briefly unavailable each time.`;
-  const pods = servesChain
-    ? 'Running pods can still connect with the old CA. Restart them when it suits you, so that they stop trusting it.'
-    : 'After the switch, pods cannot open new connections to the Kubernetes API until they restart.';
+  const pods = previewPods(snapshot);
   const traffic =
     "Pods' traffic between machines that only KubeSpan connects is interrupted until all machines have the new discovery identity.";
   return [
-    {
-      topic: 'Pods',
-      what: `${pods} Quorate restarts the workloads in kube-system.`,
-      destructive: !servesChain,
-    },
+    { topic: 'Pods', ...pods, what: `${pods.what} Quorate restarts the workloads in kube-system.` },
     ...(scope.discoveryIdentity ? [{ topic: 'Traffic', what: traffic, destructive: true }] : []),
     { topic: 'Credentials', what: `Ends ${listEnded(scope)}.`, destructive: true },
     ...(scope.signingKey === true ? previewSigningKey(snapshot, tokenSecrets) : []),
@@ -95,6 +89,25 @@ export function previewRotation(
       ...(isIdentityAsked ? previewRemoval(snapshot, worker) : previewRecipient(worker)),
     })),
   ];
+}
+
+function previewPods({ cluster }: ClusterSnapshot): Consequence {
+  if (!cluster.mayServeChain) {
+    return {
+      what: 'After the switch, pods cannot open new connections to the Kubernetes API until they restart.',
+      destructive: true,
+    };
+  }
+  if (cluster.rotations >= CROSS_CERTIFICATES) {
+    return {
+      what: `Pods that have run through the last ${CROSS_CERTIFICATES} rotations can open no new connections to the Kubernetes API once this one begins, so restart them first. Younger pods can still connect with the old CA.`,
+      destructive: true,
+    };
+  }
+  return {
+    what: 'Running pods can still connect with the old CA. Restart them when it suits you, so that they stop trusting it.',
+    destructive: false,
+  };
 }
 
 function describeReboots(snapshot: ClusterSnapshot, mayRebootLeaving: boolean): string {
