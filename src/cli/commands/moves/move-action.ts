@@ -1,13 +1,11 @@
 /** `quorate fleet move`. A move is no operation of the tenant, so waiting polls the control plane. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { isTransient } from '../../api/read-problem';
+import type { CallOptions } from '../../api/routes';
 import { CliError } from '../../cli-error';
 import { EXIT } from '../../exit-codes';
+import { follow } from '../../operation/follow';
 import { confirmYes, shouldAsk } from '../../terminal/confirm';
 import { durationFlag, type Session } from '../session';
 import { printForeseen } from '../templates/run-change';
-
-const POLL_MS = 2_000;
 
 interface MoveFlags {
   readonly to: string;
@@ -40,27 +38,27 @@ export async function move(session: Session, cluster: string, flags: MoveFlags):
     terminal.err(`Requested the move of ${cluster} to ${to}\nNext: ${next}\n`);
     return;
   }
-  const deadline = performance.now() + timeoutMs;
-  while (!(await hasMoved(session, cluster, to))) {
-    if (performance.now() >= deadline) {
-      throw new CliError(`the move did not end within ${flags.timeout}, and continues`, {
-        exitCode: EXIT.timedOut,
-        next,
-      });
-    }
-    await sleep(POLL_MS);
-  }
+  terminal.err(`Moving ${cluster} to ${to}\n`);
+  await follow(
+    terminal,
+    {
+      first: false,
+      read: (call) => hasMoved(session, cluster, to, call),
+      isOver: (isMoved) => isMoved,
+      show: () => undefined,
+      note: (text) => terminal.err(`${text}\n`),
+      late: () => ({ message: `the move did not end within ${flags.timeout}`, why: 'it continues' }),
+      resume: next,
+    },
+    { timeoutMs },
+  );
   terminal.err(`Moved ${cluster} to ${to}\n`);
 }
 
-/** @throws CliError if the move has halted, or another has replaced it. A server that restarts does not end the wait. */
-async function hasMoved({ api }: Session, cluster: string, to: string): Promise<boolean> {
-  const plane = await api.get('clusters/{cluster}/control-plane', { cluster }).catch((error: unknown) => {
-    if (!isTransient(error)) {
-      throw error;
-    }
-  });
-  const move = plane?.move ?? undefined;
+/** @throws CliError if the move has halted, or another has replaced it. */
+async function hasMoved({ api }: Session, cluster: string, to: string, call: CallOptions): Promise<boolean> {
+  const plane = await api.get('clusters/{cluster}/control-plane', { cluster, ...call });
+  const move = plane.move ?? undefined;
   if (move !== undefined && move.to !== to) {
     throw new CliError(`${move.by} replaced the move with one to ${move.to}`);
   }
