@@ -7,7 +7,13 @@ import { namedVersion, VERSION_PARTS, type VersionPart } from '../versions/resol
 import { pickFeatures } from '../templates/feature-table';
 import { pickPoolSettings } from '../templates/pool-table';
 import { word, type Stored } from '../shared/stored';
-import { lowersTalos, startOfChange, TalosReturn, type AttemptEnd } from '../versions/talos-return';
+import {
+  failureOf,
+  lowersTalos,
+  startOfChange,
+  TalosReturn,
+  type AttemptEnd,
+} from '../versions/talos-return';
 
 const VersionsByPart = z.partialRecord(word<VersionPart>(), z.array(z.string()));
 
@@ -118,7 +124,10 @@ function recordChooser(
 
 function withReturn(record: MaintenanceRecord, latest: TalosReturn): MaintenanceRecord {
   const others = (record.talosReturns ?? []).filter(({ from }) => from !== latest.from);
-  return { ...record, talosReturns: [...others, latest].slice(-MOST_REMEMBERED) };
+  const earlier = record.talosReturns?.find(({ from }) => from === latest.from);
+  const earlierFailure = earlier && failureOf(earlier);
+  const kept = { ...latest, ...(earlierFailure !== undefined && { earlierFailure }) };
+  return { ...record, talosReturns: [...others, kept].slice(-MOST_REMEMBERED) };
 }
 
 /** Reasons of the condition ConfigUpToDate with which machines still get a config change. */

@@ -6,7 +6,7 @@ import type { Violation, CheckVerdict } from '../shared/errors';
 import { checkKubernetesWithdrawal } from './check-kubernetes-withdrawal';
 import { checkChange } from './check-versions';
 import { readVersion, sameVersion, compareVersions, minorOf } from './parse-version';
-import type { TalosReturn } from './talos-return';
+import { failureOf, type TalosReturn } from './talos-return';
 import {
   type VersionSpan,
   KUBERNETES_PATH,
@@ -47,11 +47,12 @@ function warnOfEarlierFailure(
   { from, to, talosReturns = [] }: ClusterVersionChange,
   { locate }: VersionContext,
 ): Violation[] {
-  const end = talosReturns.find((one) => sameVersion(one.from, to.talosVersion))?.end;
-  if (end?.kind !== 'halted' || compareVersions(to.talosVersion, from.talosVersion) <= 0) {
+  const earlier = talosReturns.find((one) => sameVersion(one.from, to.talosVersion));
+  const failure = earlier && failureOf(earlier);
+  if (failure === undefined || compareVersions(to.talosVersion, from.talosVersion) <= 0) {
     return [];
   }
-  const reason = `The last upgrade of this cluster to Talos ${to.talosVersion} failed: ${end.message}.`;
+  const reason = `An earlier upgrade of this cluster to Talos ${to.talosVersion} failed: ${failure}.`;
   const remedy = 'Choose another release, unless the cause has been fixed.';
   return [{ ...locate?.(TALOS_PATH), path: TALOS_PATH, code: 'TALOS_CAUTION', reason, remedy }];
 }

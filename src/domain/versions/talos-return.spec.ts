@@ -10,7 +10,7 @@ import {
 } from '../maintenance/maintenance-record';
 import { duePatch, resolveVersions, type VersionRequest } from './resolve-versions';
 import { SHIPPED_RELEASES } from './shipped-releases';
-import type { AttemptEnd } from './talos-return';
+import { declinedReleases, failureOf, type AttemptEnd } from './talos-return';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
 import type { VersionContext } from './version-verdict';
 
@@ -83,5 +83,18 @@ test.each([
     const latest = duePatch(follower, 'talosVersion', CONTEXT) ?? '';
     const { talosReturns } = recordChange({}, [on(latest), on('1.13.8')], undefined, NOW, ended(kind));
     expect(duePatch({ ...follower, talosReturns }, 'talosVersion', CONTEXT)).toBe(isDue ? latest : undefined);
+  },
+);
+
+test.each([ended('aborted'), ended('withdrawn'), undefined])(
+  'the failure of a release outlasts later attempts that end as %j',
+  (end) => {
+    const halt = { ...ended('halted'), message: 'a did not work' };
+    const { talosReturns = [] } = [halt, end, end].reduce<MaintenanceRecord>(
+      (record, one) => recordChange(record, [on('1.13.9'), on('1.13.8')], undefined, NOW, one),
+      {},
+    );
+    expect(talosReturns.map(failureOf)).toEqual(['a did not work']);
+    expect(declinedReleases(talosReturns)).toEqual(['1.13.9']);
   },
 );

@@ -21,6 +21,8 @@ export const TalosReturn = z.object({
   at: z.string(),
   /** Absent if the upgrade was only waiting. */
   end: AttemptEnd.optional(),
+  /** Why an earlier attempt at that release halted. */
+  earlierFailure: z.string().optional(),
 });
 export type TalosReturn = Stored<typeof TalosReturn>;
 
@@ -33,6 +35,12 @@ export const lowersTalos = (before: VersionPair, after: VersionPair): boolean =>
 export const startOfChange = <S extends VersionPair>(before: S, after: VersionPair): S =>
   lowersTalos(before, after) ? { ...before, talosVersion: after.talosVersion } : before;
 
-/** The releases that no automatic patch brings again. A withdrawn one is offered again if an operator restores it. */
+/** Why the release failed in the latest attempt at it that halted. */
+export const failureOf = ({ end, earlierFailure }: TalosReturn): string | undefined =>
+  end?.kind === 'halted' ? end.message : earlierFailure;
+
+/** The releases that no automatic patch brings again. One that was only withdrawn comes again if an operator restores it. */
 export const declinedReleases = (returns: readonly TalosReturn[] = []): string[] =>
-  returns.filter(({ end }) => end?.kind !== 'withdrawn').map(({ from }) => from);
+  returns
+    .filter((one) => one.end?.kind !== 'withdrawn' || failureOf(one) !== undefined)
+    .map(({ from }) => from);

@@ -6,6 +6,7 @@ import { upgradesQuery, type UpgradeTarget } from '../../api/upgrades';
 import { ReadState } from '../../ui/known';
 import { Fold } from '../../ui/fold';
 import { counted } from '../../ui/format';
+import { Notice } from '../../ui/notice';
 import { Section } from '../../ui/page';
 import { HidesTemplate } from '../../ui/problem-notice';
 import { useUrlState } from '../../ui/use-url-state';
@@ -156,9 +157,9 @@ function Targets({ targets, explained, note, isPaired }: TargetsProps) {
       </div>
       {reason !== undefined && !isExplained && <p className="q-dim">{formatViolation({ reason, remedy })}</p>}
       {cautionsOf(targets).map((caution) => (
-        <p key={caution} className="q-dim">
+        <Notice key={caution} tone="warn">
           {caution}
-        </p>
+        </Notice>
       ))}
     </div>
   );

@@ -85,12 +85,12 @@ export async function remove(
 export async function upgrades(session: Session, name: string): Promise<void> {
   const found = await session.api.get('clusters/{cluster}/upgrades', { cluster: name });
   await printText(session, found, `cluster/${found.cluster}`, upgradesText);
-  const next = (['talos', 'kubernetes'] as const).flatMap((part) =>
-    found[part].targets
-      .filter(({ allowed, warnings }) => allowed && !warnings.some(({ code }) => code === 'TALOS_CAUTION'))
-      .map(({ version }) => `--${part} ${version}`),
+  const part = found.talos.targets.some(({ allowed }) => allowed) ? 'talos' : 'kubernetes';
+  const target = found[part].targets.find(
+    ({ allowed, warnings }) => allowed && !warnings.some(({ code }) => code === 'TALOS_CAUTION'),
   );
-  const flag = found.talosReturn?.allowed === true ? `--talos ${found.talosReturn.version}` : next[0];
+  const next = target && `--${part} ${target.version}`;
+  const flag = found.talosReturn?.allowed === true ? `--talos ${found.talosReturn.version}` : next;
   if (flag !== undefined) {
     session.terminal.err(`Next: quorate cluster upgrade ${name} ${flag}\n`);
   }

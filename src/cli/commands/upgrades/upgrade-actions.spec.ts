@@ -119,3 +119,14 @@ test('cluster upgrade --dry-run fails for a refused upgrade, and shows no rollou
   );
   expect(terminal.stderr).toContain('Error: the change is refused');
 });
+
+test.each([
+  [[], 'Next: quorate cluster upgrade shop --kubernetes 1.36.0\n'],
+  [[{ version: '1.14.7', allowed: true, warnings: [{ code: 'TALOS_CAUTION', reason: 'It failed.' }] }], ''],
+])('with the Talos targets %j, cluster upgrades advises %j', async (targets, advice) => {
+  const kubernetes = { current: '1.35.0', targets: [{ version: '1.36.0', allowed: true, warnings: [] }] };
+  server.on('GET tenants/acme/clusters/shop/upgrades', {
+    body: { cluster: 'shop', talos: { current: '1.14.6', targets }, kubernetes },
+  });
+  expect([await terminal.run('cluster', 'upgrades', 'shop'), terminal.stderr]).toEqual([0, advice]);
+});
