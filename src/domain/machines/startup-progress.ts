@@ -21,7 +21,7 @@ export type StartupProgress = Stored<typeof StartupProgress>;
 type Milestone = readonly [name: string, isReached: (facts: MachineFacts) => boolean];
 
 const SERVICES = ['cri', 'trustd', 'kubelet', 'etcd'];
-const STATIC_PODS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+export const STATIC_PODS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
 const MILESTONES: readonly Milestone[] = [
   ['installing', ({ stage }) => stage === 'installing'],

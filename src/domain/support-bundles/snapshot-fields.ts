@@ -86,6 +86,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
       ...FAILURE,
       talosVersion: VERSION,
       workingVersion: VERSION,
+      component: NAME,
       onSuccessor: VALUE,
       replacement: { oldRequestId: NAME, requestId: NAME, hasFailed: VALUE },
     },

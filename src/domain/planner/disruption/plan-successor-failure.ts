@@ -7,7 +7,7 @@ import { controlPlaneSet, type ClusterSnapshot, type MachineView } from '../mode
 import { step, type ClusterStep, type FailureRecord } from '../model/cluster-step';
 import type { FailedAttempts, FailedChanges, FailedRelease, Failure } from '../model/failed-changes';
 import { findCause } from '../observe/changes/blame';
-import { formerRelease, isReleaseProven } from '../observe/changes/observe-release';
+import { findFailedComponent, formerRelease, isReleaseProven } from '../observe/changes/observe-release';
 import {
   failedMove,
   failedRelease,
@@ -236,7 +236,8 @@ function updateEvidence(snapshot: ClusterSnapshot): readonly ClusterStep[] {
   const { sentAt: at, failure: symptom } = tried.upgrade;
   const message = `the upgrade of ${tried.hostname} failed`;
   const evidence = { ...evidenceOf(snapshot, { symptom, message }, tried), at };
-  const release = releaseFailure(snapshot, evidence, tried);
+  const component = findFailedComponent(snapshot, tried);
+  const release = { ...releaseFailure(snapshot, evidence, tried), ...(component && { component }) };
   return [
     step('RecordFailedChanges', tried.hostname, message, { failedChanges: { ...failedChanges, release } }),
   ];

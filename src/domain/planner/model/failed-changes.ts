@@ -32,6 +32,8 @@ export const FailedRelease = Failure.extend({
   talosVersion: z.string(),
   /** The release that the control plane ran before, if that is known. */
   workingVersion: z.string().optional(),
+  /** The component that did not work on a member that was upgraded in place. */
+  component: z.string().optional(),
   /** It has failed on a new machine, so the only etcd member must not reboot into it. */
   onSuccessor: z.literal(true).optional(),
   /** The successor of a member that the release has broken. After its failure, only a new attempt requests another. */

@@ -88,3 +88,32 @@ describe('a cluster that was created with the release', () => {
     expect(stuckOf(created(1, 31).marked('a', { repair })).join()).toContain('kube-apiserver keeps crashing');
   });
 });
+
+describe('the component that has failed in an upgrade in place', () => {
+  const recorded = (given: SnapshotBuilder): unknown =>
+    planCluster(given.build()).steps.flatMap((one) =>
+      one.type === 'RecordFailedChanges' ? [one.failedChanges.release?.component] : [],
+    );
+  const SCHEDULER = {
+    kubernetesReady: true,
+    staticPodSpecs: { 'kube-scheduler': 'spec' },
+    staticPods: { 'kube-scheduler': false },
+  };
+
+  test.each<[string | undefined, object]>([
+    ['kube-apiserver', {}],
+    ['kube-scheduler', SCHEDULER],
+    [undefined, { contact: 'unreachable' }],
+    [undefined, { talosVersion: GOOD }],
+  ])('is recorded as %s with the facts %j', (component, facts) => {
+    expect(recorded(breakMember(wanting(3), 'b').seen('b', facts))).toEqual([component]);
+  });
+
+  test('is still named once every machine works again', () => {
+    const given = wanting(3).with(withFailedRelease({ ...HALT, component: 'kube-scheduler' }));
+    const { conditions } = planCluster(given.build());
+    expect(conditions.find(({ type }) => type === 'TalosUpToDate')?.message).toContain(
+      '(kube-scheduler had failed)',
+    );
+  });
+});

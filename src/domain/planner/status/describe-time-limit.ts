@@ -5,11 +5,16 @@ import type { SentUpgrade } from '../model/stored/machine-upgrade';
 import { judgeUpgradedComponents } from '../observe/changes/observe-kubernetes';
 import { judgeUpgradedMember } from '../observe/changes/observe-release';
 import { rollbackOfRelease } from '../observe/changes/observe-rollback';
+import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
+import { isVoter } from '../observe/etcd/control-plane-removals';
+import { observeMembership } from '../observe/etcd/observe-membership';
+import { findDefect } from '../observe/supply/observe-successor';
+import { SECOND_VOTER_LIMIT_MS, startOfDefect } from '../observe/supply/successor-failure';
 import { COMPONENT_LIMIT_MS } from '../upgrades/plan-kubernetes-upgrade';
 import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
 
-const unlessReady = (sentAt: Date, limitMs: number): string =>
-  `; unless the machine is ready by ${formatTime(new Date(sentAt.getTime() + limitMs))}`;
+const unlessReady = (sentAt: Date, limitMs: number, machine = 'the machine'): string =>
+  `; unless ${machine} is ready by ${formatTime(new Date(sentAt.getTime() + limitMs))}`;
 
 export function describeRebootLimit(
   snapshot: ClusterSnapshot,
@@ -34,4 +39,19 @@ export function describeComponentLimit(snapshot: ClusterSnapshot, machine: Machi
   return sent === undefined || judgeUpgradedComponents(snapshot, machine)?.isAdvancing === true
     ? ''
     : `${unlessReady(sent.sentAt, COMPONENT_LIMIT_MS)}, the upgrade halts`;
+}
+
+/** For the upgrade of an only machine by a new one, once that has joined etcd and has a lasting fault. */
+export function describeSuccessorLimit(snapshot: ClusterSnapshot): string {
+  const { old, successor, isRenewal } = runningReplacement(snapshot) ?? {};
+  const membership = observeMembership(snapshot);
+  if (successor === undefined || !membership.known || !isVoter(membership, successor.id)) {
+    return '';
+  }
+  const defect = findDefect(successor, old);
+  const since = defect && startOfDefect(successor, defect);
+  const outcome = isRenewal === true ? '' : ' and halts the upgrade';
+  return since === undefined
+    ? ''
+    : `${unlessReady(since, SECOND_VOTER_LIMIT_MS, successor.hostname)}, Quorate removes it${outcome}`;
 }

@@ -412,3 +412,24 @@ describe('a retry', () => {
     ],
   ]);
 });
+
+describe('the wait for a successor', () => {
+  const waitOf = (given: SnapshotBuilder): string | undefined =>
+    planCluster(given.build()).explain.waiting.find(({ message }) => message.startsWith('being replaced'))
+      ?.message;
+
+  test('says when one that does not work is given up', () => {
+    const given = withVoter()
+      .seen('b', { kubernetesReady: false })
+      .marked('b', { history: { memberId: 'b', unhealthySince: ago(4 * 60_000) } });
+    expect(waitOf(given)).toBe(
+      `being replaced by a new machine with Talos ${TARGET}; unless b is ready by 2026-01-01T01:06:00Z, Quorate removes it and halts the upgrade`,
+    );
+  });
+
+  test('names no time limit for one that has yet to start', () => {
+    expect(waitOf(begun().machine('b', 'maintenance'))).toBe(
+      `being replaced by a new machine with Talos ${TARGET}`,
+    );
+  });
+});

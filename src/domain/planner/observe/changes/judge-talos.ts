@@ -60,6 +60,14 @@ export function judgeTalos(snapshot: ClusterSnapshot): ConditionDraft {
 }
 
 export function describeHalt(snapshot: ClusterSnapshot): Cause | undefined {
+  const halt = findHalt(snapshot);
+  const { component } = haltedRelease(snapshot.cluster) ?? {};
+  return halt === undefined || component === undefined
+    ? halt
+    : { ...halt, message: `${halt.message} (${component} had failed)` };
+}
+
+function findHalt(snapshot: ClusterSnapshot): Cause | undefined {
   const { failed } = observeRollout(snapshot);
   const [first] = failed;
   const upgrade = first && latestUpgradeOf(first);

@@ -1,4 +1,6 @@
 /** What the control plane's machines show about the template's Talos release. */
+import { STATIC_PODS } from '../../../machines/startup-progress';
+import { isComponentWorking } from '../health/observe-components';
 import { hasCrashingComponent } from '../../../machines/component-runs';
 import { compareVersions } from '../../../versions/parse-version';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
@@ -30,6 +32,17 @@ export const judgeUpgradedMember = (
 
 const isOnTarget = ({ upgrade, facts }: MachineView): boolean =>
   facts?.bootId !== upgrade?.bootId && facts?.talosVersion === upgrade?.target;
+
+/** The Kubernetes component that does not work on a member that runs the release of its upgrade. */
+export function findFailedComponent(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
+  if (machine.facts?.contact !== 'configured' || !isOnTarget(machine)) {
+    return undefined;
+  }
+  const trial = judgeUpgradedMember(snapshot, machine);
+  return STATIC_PODS.find((name) =>
+    trial === undefined ? !isComponentWorking(machine, name) : trial.component === name,
+  );
+}
 
 /** Whether a member works with the release. */
 export const isReleaseProven = (snapshot: ClusterSnapshot): boolean =>

@@ -279,8 +279,20 @@ function whyNoVoter(snapshot: ClusterSnapshot, machine: MachineView): Fault | un
 const isStartOver = (snapshot: ClusterSnapshot, { configAppliedAt, firstSeenAt }: MachineView): boolean =>
   hasTimedOut(snapshot, configAppliedAt ?? firstSeenAt, startupLimitOf(snapshot));
 
-function hasLasted(snapshot: ClusterSnapshot, machine: MachineView, { symptom }: Defect): boolean {
-  const { configAppliedAt, history } = machine;
+function hasLasted(snapshot: ClusterSnapshot, machine: MachineView, defect: Defect): boolean {
+  const since = startOfDefect(machine, defect);
+  return (
+    since !== undefined &&
+    !isChangeInFlight(snapshot, machine) &&
+    hasTimedOut(snapshot, since, SECOND_VOTER_LIMIT_MS)
+  );
+}
+
+/** When a voter's time limit began to run. Undefined until its outage is confirmed. */
+export function startOfDefect(
+  { configAppliedAt, history }: MachineView,
+  { symptom }: Defect,
+): Date | undefined {
   const { serving, pods, extension, machine: fault } = history.outages ?? {};
   const outages = {
     ComponentDown: [pods, serving, fault],
@@ -288,11 +300,10 @@ function hasLasted(snapshot: ClusterSnapshot, machine: MachineView, { symptom }:
     Overloaded: undefined,
     NotReady: undefined,
   }[symptom];
-  const isOld = (since: Date | undefined): boolean =>
-    since === undefined || hasTimedOut(snapshot, since, SECOND_VOTER_LIMIT_MS);
-  return (
-    !isChangeInFlight(snapshot, machine) &&
-    [configAppliedAt, history.progressAt].every(isOld) &&
-    (outages?.some((outage) => outage?.confirmed === true && isOld(outage.since)) ?? true)
-  );
+  const confirmed = outages?.flatMap((outage) => (outage?.confirmed === true ? outage.since.getTime() : []));
+  if (confirmed?.length === 0) {
+    return undefined;
+  }
+  const changes = [configAppliedAt, history.progressAt].map((at) => at?.getTime() ?? 0);
+  return new Date(Math.max(...changes, confirmed === undefined ? 0 : Math.min(...confirmed)));
 }

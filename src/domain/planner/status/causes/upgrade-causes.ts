@@ -8,7 +8,7 @@ import { describeSent } from '../../upgrades/plan-kubernetes-upgrade';
 import { describeReboot, describeReturn } from '../../upgrades/plan-talos-upgrade';
 import { describeReplacement } from '../../upgrades/plan-upgrade-replacement';
 import { TENANT_COMMANDS, OPERATOR_COMMANDS } from '../advised-commands';
-import { describeComponentLimit, describeRebootLimit } from '../describe-time-limit';
+import { describeComponentLimit, describeRebootLimit, describeSuccessorLimit } from '../describe-time-limit';
 import { tenantActs, tellOperators } from '../remedies';
 import { adviseOnSubject } from '../stuck-advice';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
@@ -47,7 +47,7 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   },
   UpgradeByReplacement: {
     summary: 'a new machine brings the Talos release, or renews the control plane',
-    text: describeReplacement,
+    text: (wait, snapshot) => describeReplacement(wait) + describeSuccessorLimit(snapshot),
     actor: 'nobody',
   },
   PoolQueue: {
