@@ -312,6 +312,20 @@ describe('clusters in the console', () => {
     await installation.api('/tenants/demo/clusters/behind', { method: 'DELETE' });
   });
 
+  test('the Upgrades tab warns of a release that has failed on the cluster', async () => {
+    await order('warned');
+    const failed = { from: '1.14.7', at: '2026-06-01T12:00:00Z', earlierFailure: 'a did not work' };
+    await installation.sql(
+      `UPDATE clusters SET maintenance = '${JSON.stringify({ talosReturns: [failed] })}' WHERE name = 'warned'`,
+    );
+    const page = await enter();
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters/warned/upgrades`);
+    const warning = page.getByRole('region', { name: 'Talos' }).locator('[data-tone="warn"]');
+    await warning.getByText(/Talos 1\.14\.7 failed: a did not work/).waitFor(LONG);
+    expect(await barriers(page)).toEqual([]);
+    await installation.api('/tenants/demo/clusters/warned', { method: 'DELETE' });
+  });
+
   test('deletes a cluster after its name is typed', async () => {
     // A deleted cluster answers 404.
     const page = await enter(undefined, /status of 404/);
