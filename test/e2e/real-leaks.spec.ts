@@ -248,6 +248,7 @@ describe("the installation's credentials, after their recipes and a restart", ()
     ]);
     expect(await metricsStatus(LEAKED_METRICS_TOKEN)).toBe(200);
 
+    await sh('quorate token create successor --role platform-admin --tenant platform');
     await follow('Operator token', { NAME: 'operator' });
     for (const ca of ['Provider CA', 'Talos proxy CA', 'Access CA']) {
       await follow(ca);

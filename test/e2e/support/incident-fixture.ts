@@ -163,7 +163,9 @@ export async function goThrough({
     const attention = await list('operator', `/fleet/clusters?needsAttention=true&verdict=${verdict.status}`);
     expect(attention).toHaveLength(verdict.status === 'available' ? 0 : 1);
     const label = displayLabel(verdict.status);
-    expect((await installation.cli('cluster', 'list')).stdout).toMatch(new RegExp(`^pay +${label} `, 'm'));
+    expect((await installation.cli('cluster', 'list')).stdout).toMatch(
+      new RegExp(`^pay +${label}(,Blocked)? `, 'm'),
+    );
     for (const command of ['get', 'status', 'explain']) {
       const { stdout } = await installation.cli('cluster', command, 'pay');
       expect(stdout).toMatch(new RegExp(`^pay: ${label}[ .]`));
