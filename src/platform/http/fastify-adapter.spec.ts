@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { createFastifyAdapter } from './fastify-adapter';
 
 test.each([
@@ -74,4 +75,24 @@ test('a pipelined response that still waits for its turn is closed when the clie
   await Promise.all(responses.map((response) => new Promise((resolve) => response.once('close', resolve))));
   expect(responses.map(({ destroyed }) => destroyed)).toEqual([true, true]);
   await fastify.close();
+});
+
+test('a stopping server answers a request that it has begun to receive, and then closes the connection', async () => {
+  const fastify = createFastifyAdapter().getInstance();
+  fastify.get('/', () => 'answered');
+  const isStopping = new Promise<void>((resolve) => fastify.addHook('preClose', async () => resolve()));
+  await fastify.listen({ port: 0, host: '127.0.0.1' });
+  const begun = new Promise((resolve) =>
+    fastify.server.once('connection', (socket) => socket.once('data', resolve)),
+  );
+  const client = connect((fastify.server.address() as AddressInfo).port, '127.0.0.1');
+  client.write('GET / HTTP/1.1\r\n');
+  await begun;
+  const stopped = fastify.close();
+  await isStopping;
+
+  client.write('host: a\r\n\r\n');
+
+  expect(await text(client)).toMatch(/^HTTP\/1.1 200 .*\r\nconnection: close\r\n.*\r\n\r\nanswered$/is);
+  await stopped;
 });

@@ -54,6 +54,8 @@ export function createFastifyAdapter({
     // Fastify has no timeouts by default.
     requestTimeout: silenceMs,
     connectionTimeout: silenceMs,
+    // A load balancer passes a 503 on to the client, so a stopping server answers the requests that still reach it.
+    return503OnClosing: false,
     // Some clients encode the colon of `templates:sync`. Decoding it is safe: object names have no colon.
     rewriteUrl: ({ url = '/' }) => {
       const [path = '/', ...query] = url.split('?');
