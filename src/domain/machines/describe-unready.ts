@@ -19,23 +19,14 @@ export const describeTimeWait = ({ talosVersion = '' }: Pick<MachineFacts, 'talo
   `waiting for time synchronization, which needs UDP 123${talosHas('defaultsToNts', talosVersion) ? ", and TCP 4460 to Talos's default time server" : ''}`;
 
 /** Says what Talos is waiting for, or which component keeps it from becoming ready. Undefined if it does not say. */
-export function describeUnready({
-  unmetConditions = [],
-  containers = {},
-  services = {},
-  ...facts
-}: MachineFacts): string | undefined {
+export function describeUnready(facts: MachineFacts): string | undefined {
+  const { unmetConditions = [], containers = {} } = facts;
   if (facts.apiServerRejectsFlags === true) {
     return `kube-apiserver keeps crashing: ${facts.apiServerError ?? 'one of its flags is invalid'}`;
   }
-  // etcd and the kubelet wait for the time, so their state says nothing yet.
-  if (unmetConditions.includes('time')) {
-    return describeTimeWait(facts);
-  }
-  // A service that keeps exiting alternates between Running and Waiting, and is unhealthy in both.
-  const failing = SERVICES.find((id) => services[id]?.healthy === false || services[id]?.state === 'Failed');
-  if (failing !== undefined) {
-    return `its ${failing} service ${services[failing]?.state === 'Failed' ? 'has failed' : 'is not healthy'}`;
+  const talosFault = describeTalosFault(facts);
+  if (talosFault !== undefined) {
+    return talosFault;
   }
   const down = findDownComponents(facts);
   const crashing = Object.entries(containers)
@@ -50,6 +41,20 @@ export function describeUnready({
   }
   const awaited = unmetConditions.map((name) => CONDITIONS.get(name) ?? name);
   return awaited.length === 0 ? undefined : `waiting for ${awaited.join(' and ')}`;
+}
+
+/** Says what keeps Talos from running Kubernetes at all. The state of the components says nothing meanwhile. */
+export function describeTalosFault(facts: MachineFacts): string | undefined {
+  const { unmetConditions = [], services = {} } = facts;
+  // etcd and the kubelet wait for the time, so their state says nothing yet.
+  if (unmetConditions.includes('time')) {
+    return describeTimeWait(facts);
+  }
+  // A service that keeps exiting alternates between Running and Waiting, and is unhealthy in both.
+  const failing = SERVICES.find((id) => services[id]?.healthy === false || services[id]?.state === 'Failed');
+  return failing === undefined
+    ? undefined
+    : `its ${failing} service ${services[failing]?.state === 'Failed' ? 'has failed' : 'is not healthy'}`;
 }
 
 /** The API server fails as long as etcd is starting, and the others as long as the API server is, so those do not count. */

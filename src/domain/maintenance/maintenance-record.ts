@@ -7,13 +7,7 @@ import { namedVersion, VERSION_PARTS, type VersionPart } from '../versions/resol
 import { pickFeatures } from '../templates/feature-table';
 import { pickPoolSettings } from '../templates/pool-table';
 import { word, type Stored } from '../shared/stored';
-import {
-  failureOf,
-  lowersTalos,
-  startOfChange,
-  TalosReturn,
-  type AttemptEnd,
-} from '../versions/talos-return';
+import { failureOf, lowersTalos, startOfChange, TalosReturn, type Attempts } from '../versions/talos-return';
 
 const VersionsByPart = z.partialRecord(word<VersionPart>(), z.array(z.string()));
 
@@ -69,7 +63,7 @@ export function recordChange(
   [before, after]: readonly [ClusterSpec, ClusterSpec],
   platform: PlatformUpgrade | undefined,
   now: Date,
-  end?: AttemptEnd,
+  attempts: Attempts = {},
 ): MaintenanceRecord {
   const changed = VERSION_PARTS.filter((part) => before[part] !== after[part]);
   const isNewAttempt = changed.includes('talosVersion') || changesImages(before, after);
@@ -79,7 +73,7 @@ export function recordChange(
   }
   const chosen = changed.reduce((sum, part) => recordChooser(sum, part, [before, after], platform), record);
   const next = lowersTalos(before, after)
-    ? withReturn(chosen, { from: before.talosVersion, at: now.toISOString(), ...(end && { end }) })
+    ? withReturn(chosen, { from: before.talosVersion, at: now.toISOString(), ...attempts })
     : chosen;
   // A Kubernetes upgrade of the platform may still be under way, and keeps its terms.
   if (platform?.isReset === true || (lowersTalos(before, after) && changed.length === 1)) {
@@ -126,7 +120,7 @@ function withReturn(record: MaintenanceRecord, latest: TalosReturn): Maintenance
   const others = (record.talosReturns ?? []).filter(({ from }) => from !== latest.from);
   const earlier = record.talosReturns?.find(({ from }) => from === latest.from);
   const earlierFailure = earlier && failureOf(earlier);
-  const kept = { ...latest, ...(earlierFailure !== undefined && { earlierFailure }) };
+  const kept = { ...(earlierFailure !== undefined && { earlierFailure }), ...latest };
   return { ...record, talosReturns: [...others, kept].slice(-MOST_REMEMBERED) };
 }
 

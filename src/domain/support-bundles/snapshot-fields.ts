@@ -3,7 +3,7 @@ import type { ClusterSnapshot, ClusterView } from '../planner/model/cluster-snap
 import { ADDRESS, mapOf, MESSAGE, NAME, VALUE, VERSION, WORD, type AllFields } from './allow-list';
 import { PLANNED_SETTINGS, RANGE, SHAPE, SPEC_FIELDS } from './spec-fields';
 import { CONFIG_REJECTION, DEPARTURE, HOLD, MACHINE_FIELDS } from './machine-fields';
-import { ACTOR, MANIFEST, ROUND, SCHEMATIC, SIZE, TAINT, UPGRADE_GOAL } from './snapshot-rules';
+import { ACTOR, COMPONENT, MANIFEST, ROUND, SCHEMATIC, SIZE, TAINT, UPGRADE_GOAL } from './snapshot-rules';
 
 const FAILURE = { at: VALUE, generation: VALUE, symptom: WORD, cause: WORD, message: MESSAGE };
 
@@ -86,7 +86,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
       ...FAILURE,
       talosVersion: VERSION,
       workingVersion: VERSION,
-      component: NAME,
+      component: COMPONENT,
       onSuccessor: VALUE,
       replacement: { oldRequestId: NAME, requestId: NAME, hasFailed: VALUE },
     },

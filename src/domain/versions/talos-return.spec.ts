@@ -81,7 +81,9 @@ test.each([
   (kind, isDue) => {
     const follower = { ...on('1.13.8'), follows: ['talosVersion'] as const, talosReturns: undefined };
     const latest = duePatch(follower, 'talosVersion', CONTEXT) ?? '';
-    const { talosReturns } = recordChange({}, [on(latest), on('1.13.8')], undefined, NOW, ended(kind));
+    const { talosReturns } = recordChange({}, [on(latest), on('1.13.8')], undefined, NOW, {
+      end: ended(kind),
+    });
     expect(duePatch({ ...follower, talosReturns }, 'talosVersion', CONTEXT)).toBe(isDue ? latest : undefined);
   },
 );
@@ -91,10 +93,17 @@ test.each([ended('aborted'), ended('withdrawn'), undefined])(
   (end) => {
     const halt = { ...ended('halted'), message: 'a did not work' };
     const { talosReturns = [] } = [halt, end, end].reduce<MaintenanceRecord>(
-      (record, one) => recordChange(record, [on('1.13.9'), on('1.13.8')], undefined, NOW, one),
+      (record, one) =>
+        recordChange(record, [on('1.13.9'), on('1.13.8')], undefined, NOW, one && { end: one }),
       {},
     );
     expect(talosReturns.map(failureOf)).toEqual(['a did not work']);
     expect(declinedReleases(talosReturns)).toEqual(['1.13.9']);
   },
 );
+
+test('a release whose retry was withdrawn has still failed', () => {
+  const attempts = { end: ended('withdrawn'), earlierFailure: 'a did not work' };
+  const { talosReturns } = recordChange({}, [on('1.13.9'), on('1.13.8')], undefined, NOW, attempts);
+  expect(declinedReleases(talosReturns)).toEqual(['1.13.9']);
+});

@@ -26,6 +26,9 @@ export const TalosReturn = z.object({
 });
 export type TalosReturn = Stored<typeof TalosReturn>;
 
+/** What has become of the attempts at the template's release. */
+export type Attempts = Pick<TalosReturn, 'end' | 'earlierFailure'>;
+
 /** The version checks accept a lower release only if every machine runs it. */
 export const lowersTalos = (before: VersionPair, after: VersionPair): boolean =>
   [before, after].every(({ talosVersion }) => readVersion(talosVersion) !== undefined) &&

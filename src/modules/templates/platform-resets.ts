@@ -17,19 +17,19 @@ export class PlatformResets {
   ) {}
 
   /** Call it under the cluster's lock. A retry, a pause or a freeze changes no generation, so only this notices them. */
-  async admit(tx: TenantTx, existing: ClusterRow, { spec, attemptEnd }: SyncPlan): Promise<void> {
+  async admit(tx: TenantTx, existing: ClusterRow, { spec, attempts }: SyncPlan): Promise<void> {
     const inspected = await this.inspector.inspect(existing.id);
     const versions = inspected && findPlatformReset(inspected.snapshot);
     const { talosVersion, kubernetesVersion } = spec;
     const due = { kubernetesVersion: existing.spec.kubernetesVersion, ...versions };
-    if (attemptEnd === undefined || !isDeepStrictEqual(due, { talosVersion, kubernetesVersion })) {
+    if (attempts.end === undefined || !isDeepStrictEqual(due, { talosVersion, kubernetesVersion })) {
       throw new DomainError('stale', 'SPEC_CHANGED', `cluster ${spec.name} has changed meanwhile`);
     }
     const kubernetes =
       kubernetesVersion === existing.spec.kubernetesVersion ? '' : ` and Kubernetes ${kubernetesVersion}`;
     await this.events.record(tx, existing.id, {
       reason: 'UpgradeTakenBack',
-      message: `the platform gave up its upgrade to Talos ${existing.spec.talosVersion}, and the cluster stays on Talos ${talosVersion}${kubernetes}: ${attemptEnd.message}`,
+      message: `the platform gave up its upgrade to Talos ${existing.spec.talosVersion}, and the cluster stays on Talos ${talosVersion}${kubernetes}: ${attempts.end.message}`,
     });
   }
 }

@@ -6,7 +6,7 @@ import type { AddressPlan } from '../../domain/service-addresses/plan-addresses'
 import type { Consequence } from '../../domain/shared/consequence';
 import type { Violation } from '../../domain/shared/errors';
 import type { StandbyOffer } from '../../domain/standbys/offer-standby';
-import type { AttemptEnd } from '../../domain/versions/talos-return';
+import type { Attempts } from '../../domain/versions/talos-return';
 import type { BackupRow } from '../backups/backup.repository';
 import type { ClusterRow } from '../clusters/cluster-rows';
 import type { Amounts } from '../../domain/quota/check-quota';
@@ -22,8 +22,8 @@ export interface SyncPlan {
   readonly warnings: readonly Violation[];
   /** The halted changes, if the sync changes nothing. */
   readonly halts: readonly Halt[];
-  /** How the upgrade to the stored spec's Talos release has ended, if it has. */
-  readonly attemptEnd: AttemptEnd | undefined;
+  /** The attempts at the stored spec's Talos release. */
+  readonly attempts: Attempts;
   readonly upgradeFate: UpgradeFate | undefined;
   readonly embeddedDiscovery: boolean;
   readonly addresses: AddressPlan;

@@ -2,7 +2,7 @@
 import { aCluster, later, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { withFailedRelease } from '../../../../test/support/a-failed-change';
 import { ABORT, breakMember, GOOD, HALT, wanting } from '../../../../test/support/a-given-up-upgrade';
-import { ago, LATE } from '../../../../test/support/a-running-control-plane';
+import { ago, LATE, word } from '../../../../test/support/a-running-control-plane';
 import { MINUTE_MS } from '../../shared/units';
 import { planCluster } from '../plan-cluster';
 
@@ -29,6 +29,12 @@ describe('before the time limit of an upgrade', () => {
   test('a crash loop is named, and no rollback is promised that cannot happen', () => {
     expect(waitsOf(upgrading(undefined).seen('b', CRASHING))).toContain(
       `b: upgrading to Talos 1.13.10; kube-apiserver keeps crashing; see quorate cluster logs; ${LIMIT}, the upgrade fails`,
+    );
+  });
+
+  test('nothing is promised while the cluster is paused', () => {
+    expect(waitsOf(upgrading(GOOD).with({ pause: word }))).toContain(
+      'b: upgrading to Talos 1.13.10; kube-apiserver is not ready',
     );
   });
 
@@ -105,6 +111,8 @@ describe('the component that has failed in an upgrade in place', () => {
     ['kube-scheduler', SCHEDULER],
     [undefined, { contact: 'unreachable' }],
     [undefined, { talosVersion: GOOD }],
+    [undefined, { services: { etcd: { state: 'Running', healthy: false } } }],
+    [undefined, { unmetConditions: ['time'] }],
   ])('is recorded as %s with the facts %j', (component, facts) => {
     expect(recorded(breakMember(wanting(3), 'b').seen('b', facts))).toEqual([component]);
   });

@@ -8,13 +8,28 @@ import { rollbackOfRelease } from '../observe/changes/observe-rollback';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { isVoter } from '../observe/etcd/control-plane-removals';
 import { observeMembership } from '../observe/etcd/observe-membership';
+import { whyNeeded } from '../observe/health/needed-machines';
 import { findDefect } from '../observe/supply/observe-successor';
 import { SECOND_VOTER_LIMIT_MS, startOfDefect } from '../observe/supply/successor-failure';
 import { COMPONENT_LIMIT_MS } from '../upgrades/plan-kubernetes-upgrade';
 import { UPGRADE_LIMIT_MS } from '../../shared/upgrade-limit';
 
-const unlessReady = (sentAt: Date, limitMs: number, machine = 'the machine'): string =>
-  `; unless ${machine} is ready by ${formatTime(new Date(sentAt.getTime() + limitMs))}`;
+interface Limit {
+  readonly since: Date;
+  readonly limitMs: number;
+  readonly outcome: string;
+  readonly machine?: string;
+}
+
+/** Promises nothing while the cluster's steps are withheld. */
+function describeLimit(
+  { cluster }: ClusterSnapshot,
+  { since, limitMs, outcome, machine = 'the machine' }: Limit,
+): string {
+  return [cluster.pause, cluster.freeze, cluster.recovery].some((hold) => hold !== undefined)
+    ? ''
+    : `; unless ${machine} is ready by ${formatTime(new Date(since.getTime() + limitMs))}, ${outcome}`;
+}
 
 export function describeRebootLimit(
   snapshot: ClusterSnapshot,
@@ -31,14 +46,18 @@ export function describeRebootLimit(
     way === undefined
       ? `the ${upgrade.kind === 'upgrade' ? 'upgrade' : 'reboot'} fails`
       : `Quorate rolls it back to Talos ${way.to}`;
-  return `${unlessReady(upgrade.sentAt, UPGRADE_LIMIT_MS)}, ${outcome}`;
+  return describeLimit(snapshot, { since: upgrade.sentAt, limitMs: UPGRADE_LIMIT_MS, outcome });
 }
 
 export function describeComponentLimit(snapshot: ClusterSnapshot, machine: MachineView): string {
   const { sent } = machine.kubernetes;
   return sent === undefined || judgeUpgradedComponents(snapshot, machine)?.isAdvancing === true
     ? ''
-    : `${unlessReady(sent.sentAt, COMPONENT_LIMIT_MS)}, the upgrade halts`;
+    : describeLimit(snapshot, {
+        since: sent.sentAt,
+        limitMs: COMPONENT_LIMIT_MS,
+        outcome: 'the upgrade halts',
+      });
 }
 
 /** For the upgrade of an only machine by a new one, once that has joined etcd and has a lasting fault. */
@@ -50,8 +69,13 @@ export function describeSuccessorLimit(snapshot: ClusterSnapshot): string {
   }
   const defect = findDefect(successor, old);
   const since = defect && startOfDefect(successor, defect);
-  const outcome = isRenewal === true ? '' : ' and halts the upgrade';
-  return since === undefined
+  const outcome = `Quorate removes it${isRenewal === true ? '' : ' and halts the upgrade'}`;
+  return since === undefined || whyNeeded(snapshot, successor) !== undefined
     ? ''
-    : `${unlessReady(since, SECOND_VOTER_LIMIT_MS, successor.hostname)}, Quorate removes it${outcome}`;
+    : describeLimit(snapshot, {
+        since,
+        limitMs: SECOND_VOTER_LIMIT_MS,
+        outcome,
+        machine: successor.hostname,
+      });
 }

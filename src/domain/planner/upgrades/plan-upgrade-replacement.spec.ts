@@ -427,6 +427,18 @@ describe('the wait for a successor', () => {
     );
   });
 
+  test('promises no removal of one that has the only working API server', () => {
+    const given = withVoter()
+      .seen('b', { staticPodSpecs: { 'kube-scheduler': 'spec' }, staticPods: { 'kube-scheduler': false } })
+      .marked('b', {
+        history: { memberId: 'b', outages: { pods: { since: ago(4 * 60_000), probes: 9, confirmed: true } } },
+      });
+    expect(waitOf(given.seen('a', { kubernetesReady: true }))).toContain('Quorate removes it');
+    expect(waitOf(given.seen('a', { kubernetesReady: false }))).toBe(
+      `being replaced by a new machine with Talos ${TARGET}`,
+    );
+  });
+
   test('names no time limit for one that has yet to start', () => {
     expect(waitOf(begun().machine('b', 'maintenance'))).toBe(
       `being replaced by a new machine with Talos ${TARGET}`,

@@ -211,7 +211,7 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
               [existing.spec, spec],
               terms.platform,
               new Date(),
-              plan.attemptEnd,
+              plan.attempts,
             ),
             upgradeHold: holdAfterSync(existing, spec),
           });

@@ -2,6 +2,7 @@
 import { STATIC_PODS } from '../../../machines/startup-progress';
 import { isComponentWorking } from '../health/observe-components';
 import { hasCrashingComponent } from '../../../machines/component-runs';
+import { describeTalosFault } from '../../../machines/describe-unready';
 import { compareVersions } from '../../../versions/parse-version';
 import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
 import { stayingControlPlane } from '../etcd/control-plane-removals';
@@ -35,7 +36,8 @@ const isOnTarget = ({ upgrade, facts }: MachineView): boolean =>
 
 /** The Kubernetes component that does not work on a member that runs the release of its upgrade. */
 export function findFailedComponent(snapshot: ClusterSnapshot, machine: MachineView): string | undefined {
-  if (machine.facts?.contact !== 'configured' || !isOnTarget(machine)) {
+  const { facts } = machine;
+  if (facts?.contact !== 'configured' || !isOnTarget(machine) || describeTalosFault(facts) !== undefined) {
     return undefined;
   }
   const trial = judgeUpgradedMember(snapshot, machine);

@@ -11,7 +11,7 @@ import {
 import type { VersionPart } from '../../../versions/resolve-versions';
 import type { ClusterView } from '../../model/cluster-snapshot';
 import { planCluster } from '../../plan-cluster';
-import { findPlatformReset } from './platform-reset';
+import { describeAttempts, findPlatformReset } from './platform-reset';
 
 const HALT = withFailedRelease({ talosVersion: BAD, workingVersion: GOOD });
 const HOLD = { by: 'token:ann', at: ABORT.at, reason: 'sale' };
@@ -90,4 +90,14 @@ test('while a machine has the release, both sides are told that a retry is possi
   expect(planCluster(chosen(HALT).seen('a', { talosVersion: BAD }).build()).stuck).toMatchObject([
     { action: fact, operatorAction: fact },
   ]);
+});
+
+test('a failure is still known after a retry that was aborted', () => {
+  const { at, message } = HALT.failedChanges?.release ?? {};
+  const upgradeRetriedAt = new Date(Number(at) + 1);
+  const given = wanting(3).with({ ...HALT, upgradeRetriedAt, upgradeHold: ABORT });
+  expect(describeAttempts(given.build())).toEqual({
+    end: expect.objectContaining({ kind: 'aborted' }),
+    earlierFailure: String(message),
+  });
 });

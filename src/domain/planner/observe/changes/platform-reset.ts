@@ -1,6 +1,6 @@
 /** When the platform sets the template back after an upgrade that it chose, and how that upgrade has ended. */
 import { compareVersions } from '../../../versions/parse-version';
-import type { AttemptEnd } from '../../../versions/talos-return';
+import type { AttemptEnd, Attempts } from '../../../versions/talos-return';
 import type { AskedVersions } from '../../../versions/version-verdict';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
 import { memberMachines } from '../supply/member-machines';
@@ -28,6 +28,13 @@ export function findAttemptEnd(snapshot: ClusterSnapshot): AttemptEnd | undefine
   return isWithdrawn
     ? { kind: 'withdrawn', message: 'the release has been withdrawn', isTenantFailure: false }
     : undefined;
+}
+
+/** A retry ends the halt, and the cluster keeps the failure until a member works with the release. */
+export function describeAttempts(snapshot: ClusterSnapshot): Attempts {
+  const end = findAttemptEnd(snapshot);
+  const earlier = end?.kind === 'halted' ? undefined : failedRelease(snapshot.cluster);
+  return { ...(end && { end }), ...(earlier && { earlierFailure: earlier.message }) };
 }
 
 /** The versions to which the platform sets the template back now. That starts no work on any machine. */
