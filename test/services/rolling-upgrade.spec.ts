@@ -76,8 +76,13 @@ function keepCallingApi(paths: readonly string[]): void {
   poll(async (count) => {
     const url = `${installation.url}/api/v1/tenants/demo/${paths[count % paths.length]}`;
     const response = await retryOnce(() => fetch(url, { headers, signal: AbortSignal.timeout(30_000) }));
-    expect([url, response.status, await response.json()]).toEqual([url, 200, expect.any(Object)]);
-    answeredBy.push(response.headers.get('x-quorate-version'));
+    const release = response.headers.get('x-quorate-version');
+    if (response.status !== 200) {
+      // One line, because the summary of a run shows only the beginning of a failure.
+      throw new Error(`${url}: ${response.status} from release ${release}: ${await response.text()}`);
+    }
+    expect(await response.json()).toEqual(expect.any(Object));
+    answeredBy.push(release);
   }, 200);
 }
 
@@ -253,11 +258,17 @@ async function holdReplacement(): Promise<object[]> {
   );
 }
 
-/** Like a Deployment with maxSurge 1: the new replica is ready before the old one stops. */
+/**
+ * Like a Deployment with maxSurge 1: the new replica is ready before the old one stops. An API replica first leaves the
+ * balancer, as the guide says and the chart does. The other roles stop without that.
+ */
 async function replace(roles: readonly (typeof ROLES)[number][], slot: number): Promise<void> {
   await Promise.all(
     roles.map(async (role) => {
       await installation.startReplica(CURRENT_RELEASE, role, slot + 2);
+      if (role === 'api') {
+        await installation.drainApi(slot);
+      }
       await installation.stop(`${role}/${slot}`);
     }),
   );

@@ -3,8 +3,10 @@ import type { Server } from '@grpc/grpc-js';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { SupervisedProcess, type Environment } from '../../../src/platform/supervised-process';
 import { READY_MS, SAVE_CPU, until } from '../../e2e/support/installation';
@@ -78,7 +80,9 @@ export class ReplicatedInstallation {
     const listen = (role: Role, ...ports: (string | undefined)[]): string => `listen ${role}
   bind ${ports.map((port) => `127.0.0.1:${port}`).join()}
 ${SLOTS.map((slot) => `  server ${slot} ${addressOf(role, slot)}\n`).join('')}`;
-    const config = `defaults
+    const config = `global
+  stats socket ${this.dir}/haproxy.sock level admin
+defaults
   mode tcp
   balance roundrobin
   timeout connect 5s
@@ -166,6 +170,16 @@ ${listen('talos-proxy', this.env['TALOS_PROXY_PORT'])}`;
     });
   }
 
+  /** Takes an API replica out of the balancer, and resolves when its last request has ended. */
+  async drainApi(slot: number): Promise<void> {
+    await this.askBalancer(`disable server api/${slot}`);
+    await until(`api/${slot} has no request`, READY_MS, async () => {
+      // The fifth field is the number of current sessions.
+      const isIdle = new RegExp(`^api,${slot},\\d*,\\d*,0,.*,MAINT,`, 'm');
+      return isIdle.test(await this.askBalancer('show stat')) || undefined;
+    });
+  }
+
   /** Sends SIGTERM without draining the balancer first, and SIGKILL after three seconds. */
   async stop(name: string): Promise<void> {
     const child = this.processes.get(name);
@@ -184,6 +198,12 @@ ${listen('talos-proxy', this.env['TALOS_PROXY_PORT'])}`;
     await Promise.all([...this.processes.values()].map((child) => child.stop('kill')));
     this.discovery?.forceShutdown();
     rmSync(this.dir, { recursive: true, force: true });
+  }
+
+  private askBalancer(command: string): Promise<string> {
+    const socket = connect(`${this.dir}/haproxy.sock`);
+    socket.write(`${command}\n`);
+    return text(socket);
   }
 
   private start(name: string, command: string[], env: Environment = {}): void {
