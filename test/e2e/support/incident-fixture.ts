@@ -163,9 +163,8 @@ export async function goThrough({
     const attention = await list('operator', `/fleet/clusters?needsAttention=true&verdict=${verdict.status}`);
     expect(attention).toHaveLength(verdict.status === 'available' ? 0 : 1);
     const label = displayLabel(verdict.status);
-    expect((await installation.cli('cluster', 'list')).stdout).toMatch(
-      new RegExp(`^pay +${label}(,Blocked)? `, 'm'),
-    );
+    const listed = verdict.action === 'restore' ? `${label},Blocked` : label;
+    expect((await installation.cli('cluster', 'list')).stdout).toMatch(new RegExp(`^pay +${listed} `, 'm'));
     for (const command of ['get', 'status', 'explain']) {
       const { stdout } = await installation.cli('cluster', command, 'pay');
       expect(stdout).toMatch(new RegExp(`^pay: ${label}[ .]`));
