@@ -440,4 +440,32 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a worker that joined while the only API server was lost got the Kubernetes version of a waiting upgrade',
+    scenarios: [
+      {
+        seed: 52,
+        lagMs: 5000,
+        clusters: [{ size: 'xs', workers: 0 }],
+        incidents: [
+          { at: 13783, kind: 'autoscale', luck: 0 },
+          { at: 109190, kind: 'failInstalls', luck: 0.6309714461676776 },
+          { at: 385889, kind: 'isolateMachine', luck: 0.21871270728297532 },
+          { at: 490705, kind: 'moveToEmptyProvider', luck: 0.4693844874855131 },
+          { at: 518207, kind: 'freezes', luck: 0.8387727134395391 },
+          { at: 543727, kind: 'freezes', luck: 0.4028316622134298 },
+          { at: 576806, kind: 'changeKubernetes', luck: 0.4192539092618972 },
+          { at: 579109, kind: 'hangTalosApi', luck: 0.6308263272512704 },
+          { at: 611041, kind: 'destroyMachine', luck: 0.4476041498128325 },
+          { at: 634690, kind: 'platformMaintenance', luck: 0.15279885032214224 },
+          { at: 653855, kind: 'emptyInventory', luck: 0.3153044506907463 },
+          { at: 775181, kind: 'lateParts', luck: 0.37719493941403925 },
+          { at: 805238, kind: 'providerLies', luck: 0.8388703453820199 },
+          { at: 829340, kind: 'hangMachine', luck: 0.4716466595418751 },
+          { at: 892737, kind: 'changeTalos', luck: 0.23575537628494203 },
+          { at: 1116170, kind: 'loseSite', luck: 0.4138000961393118 },
+        ],
+      },
+    ],
+  },
 ];

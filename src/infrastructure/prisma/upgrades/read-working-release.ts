@@ -48,15 +48,23 @@ function withWithdrawal(rows: ClusterRows): ClusterRows {
 async function withLostKubernetes(tx: Tx, rows: ClusterRows): Promise<ClusterRows> {
   const { cluster, machines } = rows;
   const isKnown = machines.some(({ kubernetes }) => kubernetes?.versions.apiServer !== undefined);
-  if (isKnown || cluster.restore?.clusterId !== cluster.id) {
+  const id = isKnown ? undefined : ownBackupOf(cluster);
+  if (id === undefined) {
     return rows;
   }
-  const where = { id: cluster.restore.backupId };
-  const backup = await tx.etcdBackup.findUnique({ where, select: { kubernetesVersion: true } });
+  const backup = await tx.etcdBackup.findUnique({ where: { id }, select: { kubernetesVersion: true } });
   const apiServer = backup?.kubernetesVersion ?? '';
   return readVersion(apiServer) !== undefined && isOneUpgradeBehind(apiServer, cluster.spec.kubernetesVersion)
     ? { ...rows, lostKubernetes: { apiServer } }
     : rows;
+}
+
+/** The backup of the cluster itself that is being restored, or else the one from which a rebuild would start. */
+function ownBackupOf({ id, restore, backup }: ClusterRows['cluster']): string | undefined {
+  if (restore === undefined) {
+    return backup?.newest?.id;
+  }
+  return restore.clusterId === id ? restore.backupId : undefined;
 }
 
 async function readClusterData(tx: Tx, rows: ClusterRows): Promise<ClusterData> {

@@ -20,3 +20,24 @@ test.each([
   });
   expect(kubernetesOf(rows, 'worker', aMachineRow('new')).versions).toEqual({ kubelet: version });
 });
+
+const lost = aMachineRow('lost', { kubernetes, gone: true });
+const live = aMachineRow('live', { kubernetes: { versions: allAt('control-plane', '1.36.1') } });
+
+test.each([
+  ['the version of the API server that runs', { machines: [lost, live] }, '1.36.1'],
+  ['the version of a control plane that is lost', { machines: [lost] }, '1.35.2'],
+  [
+    'the version of the backup, once the lost machines are forgotten',
+    { lostKubernetes: { apiServer: '1.35.2' } },
+    '1.35.2',
+  ],
+  ['the desired version if no other is known', {}, '1.36.3'],
+])('a worker that joins gets %s', (_, known, version) => {
+  const rows = clusterRows({
+    cluster: { spec: { ...A_SPEC, kubernetesVersion: '1.36.3' }, bootstrappedAt: T0 },
+  });
+  expect(kubernetesOf({ ...rows, ...known }, 'worker', aMachineRow('new')).versions).toEqual({
+    kubelet: version,
+  });
+});
