@@ -129,7 +129,7 @@ test('both workers are destroyed: the tenant is told once, and they come back un
       JSON.stringify((await installation.api('/tenants/demo/stuck')).body).match(/RepairOff/g),
     ).toHaveLength(2);
   });
-  expect(await sh('quorate cluster list')).toMatch(/Available .* 0\/2 \(lost\)/);
+  expect(await sh('quorate cluster list')).toMatch(/Available,Blocked .* 0\/2 \(lost\)/);
   expect([await workers(), await events()]).toEqual([[], ['WorkersLost']]);
 
   await sh('quorate cluster pool set shop v2 --repair on --yes');
