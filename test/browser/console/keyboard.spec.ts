@@ -109,6 +109,10 @@ test('Tab keeps a name that was typed into a multiple choice, and chooses nothin
   await order('shop');
   const page = await enter(installation.quickstart.operatorToken);
   await page.goto(`${installation.quickstart.url}/platform/tenants/demo`);
+  // The sections above the form push it off the screen as they load, which hides its choices.
+  await page.getByRole('link', { name: 'my-shop', exact: true }).waitFor();
+  await page.getByText('Control-plane hours').waitFor();
+  await button(page, 'Edit quota…').waitFor();
   const form = page.locator('form').filter({ has: button(page, 'Open for 1 hour') });
   const clusters = form.getByLabel('Clusters').first();
   const chosen = form.locator('input[type=hidden]');
