@@ -1,5 +1,5 @@
 /** Searches for a scenario that detects a mutant. */
-import { inspect } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { drawScenarios } from './draw-scenarios';
 import type { IncidentKind } from './incidents';
 import { withGuardedMutant, withMutant, type Mutant } from './mutants';
@@ -110,8 +110,13 @@ const TRY_FIRST: Partial<Record<Mutant, IncidentKind | number | Scenario>> = {
 function scenariosFor(mutant: Mutant): readonly NamedScenario[] {
   const hint = TRY_FIRST[mutant];
   const isLikely = ({ scenario }: NamedScenario): boolean =>
-    scenario === hint || scenario.seed === hint || scenario.incidents.some(({ kind }) => kind === hint);
+    isDeepStrictEqual(scenario, hint) ||
+    scenario.seed === hint ||
+    scenario.incidents.some(({ kind }) => kind === hint);
   const all = [...REGRESSION_SCENARIOS, ...drawScenarios(1, MAX_MUTANT_RUNS)];
+  if (hint !== undefined && !all.some(isLikely)) {
+    throw new Error(`no scenario matches the entry of ${mutant} in TRY_FIRST`);
+  }
   return [...all.filter(isLikely), ...all.filter((one) => !isLikely(one))];
 }
 
