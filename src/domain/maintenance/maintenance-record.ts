@@ -120,7 +120,8 @@ function withReturn(record: MaintenanceRecord, latest: TalosReturn): Maintenance
   const others = (record.talosReturns ?? []).filter(({ from }) => from !== latest.from);
   const earlier = record.talosReturns?.find(({ from }) => from === latest.from);
   const earlierFailure = earlier && failureOf(earlier);
-  const kept = { ...(earlierFailure !== undefined && { earlierFailure }), ...latest };
+  // The stored message of a halt says more than the one that outlasts a retry.
+  const kept = { ...latest, ...(earlierFailure !== undefined && { earlierFailure }) };
   return { ...record, talosReturns: [...others, kept].slice(-MOST_REMEMBERED) };
 }
 

@@ -12,7 +12,7 @@ import { withdrawOperatorRestore } from './backups/operator-restore';
 import { dropEndedRestore, withholdRecovered } from './backups/platform-recovery';
 import { limitRestore } from './backups/restore-limits';
 import { withoutWaitingRestore } from './observe/etcd/waiting-restore';
-import { controlPlaneMachines } from './observe/changes/judge-trial';
+import { hasOpenOutage } from './status/open-outage';
 import { withoutDataLoss } from './observe/etcd/last-copy';
 import { planAffiliateCleanup } from './membership/plan-affiliate-cleanup';
 import { awaitFinalBackup } from './disruption/await-backup';
@@ -182,12 +182,6 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
 /** The probes of an idle cluster only find faults, so they would miss the end of both. A standby has no alarm to keep it awake. */
 const awaitsLeaders = (snapshot: ClusterSnapshot): boolean =>
   stalledControllers(snapshot).length > 0 || hasUntriedPatches(snapshot);
-
-/** Those probes would miss the end of an outage too. The next one would continue it, and be confirmed too early. */
-const hasOpenOutage = (snapshot: ClusterSnapshot): boolean =>
-  controlPlaneMachines(snapshot).some(({ history }) =>
-    Object.values(history.outages ?? {}).some(({ confirmed }) => confirmed !== true),
-  );
 
 function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
   const attempt = awaitFinalBackup(snapshot);

@@ -94,7 +94,10 @@ test.each([ended('aborted'), ended('withdrawn'), undefined])(
     const halt = { ...ended('halted'), message: 'a did not work' };
     const { talosReturns = [] } = [halt, end, end].reduce<MaintenanceRecord>(
       (record, one) =>
-        recordChange(record, [on('1.13.9'), on('1.13.8')], undefined, NOW, one && { end: one }),
+        recordChange(record, [on('1.13.9'), on('1.13.8')], undefined, NOW, {
+          ...(one && { end: one }),
+          ...(one !== halt && { earlierFailure: 'the upgrade of a failed' }),
+        }),
       {},
     );
     expect(talosReturns.map(failureOf)).toEqual(['a did not work']);

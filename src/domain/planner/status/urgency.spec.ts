@@ -1,6 +1,6 @@
 import { A_SPEC, aCluster, T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
 import { CHECKED, down, pool, stored } from '../../../../test/support/a-pool';
-import { ago, failing, LATE, living, word } from '../../../../test/support/a-running-control-plane';
+import { ago, failing, healthy, LATE, living, word } from '../../../../test/support/a-running-control-plane';
 import { planCluster } from '../plan-cluster';
 
 const TARGET = '1.13.10';
@@ -41,6 +41,13 @@ test.each<[string, string, SnapshotBuilder]>([
 
 test.each<[string, boolean, SnapshotBuilder]>([
   ['an upgrade that is about to begin', true, upgrading(living(3))],
+  [
+    'an upgrade beside a pod that one probe found unready',
+    false,
+    upgrading(living(3)).marked('a', {
+      history: { ...healthy, memberId: 'a', outages: { pods: { since: LATE, probes: 1 } } },
+    }),
+  ],
   ['an upgrade that has taken a worker down', false, rebooting(pool(3), 'x')],
   ['an upgrade beside a pool that grows', false, upgrading(pool(4))],
   ['a new cluster whose etcd has started', false, aCluster(3).with({ bootstrappedAt: T0 })],

@@ -6,6 +6,7 @@ import type { Urgency } from '../model/plan';
 import { isUpgrading } from '../observe/changes/observe-talos-versions';
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { isMachineReady } from '../observe/health/machine-health';
+import { hasOpenOutage } from './open-outage';
 
 /** These begin an upgrade or a renewal, before the cluster's state shows it. */
 const UPGRADE_STEPS: readonly ClusterStep['type'][] = [
@@ -39,6 +40,7 @@ export function withUrgency(snapshot: ClusterSnapshot, plan: ClusterPlan): Clust
     urgency === 'bulk-with-checks' &&
     plan.steps.length > 0 &&
     cluster.wasReady &&
+    !hasOpenOutage(snapshot) &&
     plan.verdict.status === 'available' &&
     machines.every((machine) => isMachineReady(machine) && !isUpgrading(machine));
   return { ...plan, urgency, ...(isWatched && { watchedForMs: QUEUED_RESYNC_MS }) };

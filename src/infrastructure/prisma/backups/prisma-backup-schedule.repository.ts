@@ -131,7 +131,8 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       minIntervalSeconds: history.minIntervalSeconds ?? 0,
       ...backupVersions(
         spec,
-        machines.map(({ facts, kubernetes }) => ({
+        machines.map(({ facts, kubernetes, configAppliedAt }) => ({
+          isBlank: kubernetes === null && configAppliedAt === null,
           talosVersion: (facts as unknown as MachineFacts).talosVersion,
           kubernetesVersion: (kubernetes as unknown as MachineKubernetes | null)?.versions.apiServer,
         })),
