@@ -437,4 +437,18 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a successor whose pod statuses had become stale was awaited for ever, with two voters',
+    scenarios: [
+      {
+        seed: 1097,
+        lagMs: 60000,
+        clusters: [{ size: 'xs', workers: 0, konnectivity: false, talosVersion: '1.14.7', isHidden: false }],
+        incidents: [
+          { at: 467723, kind: 'patchByReplacement', luck: 0.9965486521832645 },
+          { at: 662232, kind: 'ageControlPlane', luck: 0.598421135218814 },
+        ],
+      },
+    ],
+  },
 ];

@@ -439,6 +439,24 @@ describe('the wait for a successor', () => {
     );
   });
 
+  test('ends for one whose pod statuses have become stale', () => {
+    const stale = {
+      staticPodSpecs: { 'kube-scheduler': 'spec' },
+      runningContainers: { 'kube-scheduler': ['1'] },
+      podStatusesStale: true,
+    };
+    const given = withVoter()
+      .seen('a', stale)
+      .seen('b', stale)
+      .marked('b', { configAppliedAt: ago(SECOND_VOTER_LIMIT_MS + 1) });
+    expect(planCluster(given.build()).steps).toContainEqual(
+      expect.objectContaining({
+        type: 'GiveUpSuccessor',
+        because: "the new machine b did not take over, because its kubelet's certificate has expired",
+      }),
+    );
+  });
+
   test('names no time limit for one that has yet to start', () => {
     expect(waitOf(begun().machine('b', 'maintenance'))).toBe(
       `being replaced by a new machine with Talos ${TARGET}`,

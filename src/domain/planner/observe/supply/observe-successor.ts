@@ -91,6 +91,10 @@ export function findDefect(successor: MachineView, old: MachineView | undefined)
   const down = componentsOf(successor).find(
     (name) => !isComponentWorking(successor, name) && !(alike && isComponentBroken(alike, name)),
   );
+  // After a pause of a year it can no longer show that it works, and has no outage that could be confirmed.
+  if (down !== undefined && down !== API_SERVER && successor.facts?.podStatusesStale === true) {
+    return { symptom: 'NotReady', message: "its kubelet's certificate has expired" };
+  }
   if (down !== undefined) {
     return {
       symptom: 'ComponentDown',
