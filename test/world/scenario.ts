@@ -256,7 +256,13 @@ export class Simulation {
 
   /** A cluster is Ready before its overdue backup is taken, or its lost worker is replaced. */
   private async awaitEndOfIncidents(): Promise<void> {
-    await this.waitFor(() => findOpenIncident(this.world) === undefined);
+    const hasEnded = (): boolean => findOpenIncident(this.world) === undefined;
+    await this.waitFor(hasEnded);
+    // Lost workers show only once the API serves again, which can be after the tenant's last resort.
+    if (!hasEnded()) {
+      await this.converge();
+      await this.waitFor(hasEnded);
+    }
     const open = findOpenIncident(this.world);
     if (this.broken === undefined && open !== undefined) {
       this.world.break(open);

@@ -449,6 +449,16 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
           { at: 662232, kind: 'ageControlPlane', luck: 0.598421135218814 },
         ],
       },
+      {
+        seed: 1146,
+        lagMs: 30000,
+        clusters: [{ size: 'xl', workers: 0 }],
+        incidents: [
+          { at: 404119, kind: 'resize', luck: 0.9612439691554755 },
+          { at: 554827, kind: 'ageControlPlane', luck: 0.9083737556356937 },
+          { at: 645031, kind: 'resize', luck: 0.034624408930540085 },
+        ],
+      },
     ],
   },
 ];

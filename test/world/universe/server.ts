@@ -125,7 +125,8 @@ export class Server {
         apply: () => Promise.resolve(),
         listCustomGroups: () => Promise.resolve([]),
         serviceFamily: () => Promise.resolve('IPv4'),
-        diff: () => FOR_EVER,
+        // A simulated platform restore loses no records, so no object differs.
+        diff: () => Promise.resolve([]),
         exists: () => Promise.resolve(false),
         runJob: (via) => nodes.runJob(via),
         delete: () => Promise.resolve(),
