@@ -161,9 +161,7 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
     !hasHalted(conditions) &&
     waiting.length === 0 &&
     isTrue(conditions, 'DiscoveryClean') &&
-    !awaitsLeaders(snapshot) &&
-    !hasOpenOutage(snapshot) &&
-    !awaitsHandshake(snapshot);
+    !needsFullProbes(snapshot);
   return {
     steps,
     conditions,
@@ -179,9 +177,12 @@ function addStatus(snapshot: ClusterSnapshot, { steps, waiting, refused = [] }: 
   };
 }
 
-/** The probes of an idle cluster only find faults, so they would miss the end of both. A standby has no alarm to keep it awake. */
-const awaitsLeaders = (snapshot: ClusterSnapshot): boolean =>
-  stalledControllers(snapshot).length > 0 || hasUntriedPatches(snapshot);
+/** The probes of an idle cluster only find faults, so they would miss the end of these. A standby has no alarm to keep it awake. */
+const needsFullProbes = (snapshot: ClusterSnapshot): boolean =>
+  stalledControllers(snapshot).length > 0 ||
+  hasUntriedPatches(snapshot) ||
+  hasOpenOutage(snapshot) ||
+  awaitsHandshake(snapshot);
 
 function planDeletion(snapshot: ClusterSnapshot): DraftPlan {
   const attempt = awaitFinalBackup(snapshot);

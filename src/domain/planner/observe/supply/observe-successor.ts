@@ -91,15 +91,8 @@ export function findDefect(successor: MachineView, old: MachineView | undefined)
   const down = componentsOf(successor).find(
     (name) => !isComponentWorking(successor, name) && !(alike && isComponentBroken(alike, name)),
   );
-  // After a pause of a year it can no longer show that it works, and has no outage that could be confirmed.
-  if (down !== undefined && down !== API_SERVER && successor.facts?.podStatusesStale === true) {
-    return { symptom: 'NotReady', message: "its kubelet's certificate has expired" };
-  }
   if (down !== undefined) {
-    return {
-      symptom: 'ComponentDown',
-      message: `its ${down === API_SERVER ? 'API server' : down} is not ready`,
-    };
+    return describeDown(successor, down);
   }
   // Talos reboots such a machine every 70 minutes.
   if (isWaiting(successor)) {
@@ -108,6 +101,16 @@ export function findDefect(successor: MachineView, old: MachineView | undefined)
       : { symptom: 'BootBlocked', message: 'its boot waits for a service' };
   }
   return old && findUnreadiness(successor, old);
+}
+
+function describeDown({ facts }: MachineView, component: string): Defect {
+  if (component === API_SERVER) {
+    return { symptom: 'ComponentDown', message: 'its API server is not ready' };
+  }
+  // After a pause of a year it can no longer show that it works, and has no outage that could be confirmed.
+  return facts?.podStatusesStale === true
+    ? { symptom: 'NotReady', message: "its kubelet's certificate has expired" }
+    : { symptom: 'ComponentDown', message: `its ${component} is not ready` };
 }
 
 /** A tenant can block a new Node, so only a machine with another release or other patches must have a ready one. */
