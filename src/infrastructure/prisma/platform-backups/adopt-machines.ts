@@ -3,7 +3,9 @@
  * cluster.
  */
 import { parseConfigDocuments, valueAt } from '../../../domain/machine-config/config-document';
+import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { DomainError } from '../../../domain/shared/errors';
+import { WorkerLags } from '../../../domain/shared/worker-lags';
 import { adoptMachine, type UnknownMachine } from '../providers/adopt-machine';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import type { RecoveredCluster } from './prisma-recovered-clusters';
@@ -40,8 +42,8 @@ export async function adoptIntoItsCluster(
         role: 'control-plane',
         secrets: await secrets.load(id),
       } as const;
-      const first = await talos.probe(target);
-      const facts = first.contact === 'unreachable' ? await talos.probe(target) : first;
+      const first = await probe(talos, target);
+      const facts = first.contact === 'unreachable' ? await probe(talos, target) : first;
       if (facts.contact === 'maintenance') {
         break;
       }
@@ -58,6 +60,15 @@ export async function adoptIntoItsCluster(
   }
   return 'no matching cluster';
 }
+
+/** A timeout that this process caused must not end the command for the other machines. */
+const probe = (talos: TalosMachines, target: ConfiguredTarget): Promise<MachineFacts> =>
+  talos.probe(target).catch((error: unknown) => {
+    if (error instanceof WorkerLags) {
+      return { contact: 'unreachable' };
+    }
+    throw error;
+  });
 
 async function readRole(
   talos: TalosMachines,
