@@ -74,12 +74,12 @@ export function run({ tenantCount = 8, rounds = 5, roundMs = 2000, warmUpMs = 15
     const tenants = await createTenants(database, tenantCount, CONNECTIONS_PER_TENANT);
     for (const { name } of tenants) await copyCluster(database, name, CLUSTERS);
     const quorate = { ...installation, prefix: ({ name }) => `/api/v1/tenants/${name}` };
-    const [{ allowedActions, refusedActions, pools, follows, backup, deletionProtection }] =
+    const [{ allowedActions, refusedActions, pools, follows, backup, deletionProtection, attention }] =
       await readClusters(quorate, tenants[0], `/clusters/${copyName(0)}`);
     const options = {
       systemUrl: installation.databaseUrl('quorate_system'),
       appUrl: installation.databaseUrl('quorate_app'),
-      actions: { allowedActions, refusedActions, pools, follows, backup, deletionProtection },
+      actions: { allowedActions, refusedActions, pools, follows, backup, deletionProtection, attention },
     };
     return withBaseline('api', options, async (baseline) => {
       const baselines = ['bare', 'isolated'].map((mode) => ({

@@ -20,7 +20,7 @@ const CLUSTERS = `
            'planned', coalesce(verdict -> 'planned', 'false'), 'since', verdict -> 'since') AS verdict,
          conditions, generation, observed_generation AS "observedGeneration",
          endpoint_host AS endpoint, created_at AS "createdAt", updated_at AS "updatedAt",
-         delete_requested_at AS "deleteRequestedAt", pause
+         delete_requested_at AS "deleteRequestedAt", expires_at AS "expiresAt", expiry ->> 'blocker' AS "expiryBlocker", pause
   FROM clusters WHERE tenant_id = $1`;
 const GET = { name: 'get', text: `${CLUSTERS} AND name = $2` };
 const LIST = { name: 'list', text: `${CLUSTERS} ORDER BY name LIMIT 50` };
