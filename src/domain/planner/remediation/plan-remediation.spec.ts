@@ -20,6 +20,8 @@ import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 describe('remediation', () => {
   const dead = (ms: number): SnapshotBuilder =>
     living(3, 'ab').machine('c', 'down', silent(ms, 'c')).members(also('c'));
+  const withoutApiServer = (given: SnapshotBuilder): SnapshotBuilder =>
+    given.seen('b', { ready: false, kubernetesReady: false }).marked('b', silent(UNHEALTHY_LIMIT_MS, 'b'));
   test.each<Row>([
     { name: 'one missed probe changes nothing', given: dead(0), steps: [] },
     { name: 'a machine is kept before the health timeout', given: dead(UNHEALTHY_LIMIT_MS - 1), steps: [] },
@@ -128,6 +130,43 @@ describe('remediation', () => {
         .members(also('b'), also('c')),
       steps: [],
       refused: ['Remediate b TooManyUnhealthy', 'Remediate c TooManyUnhealthy'],
+    },
+    {
+      name: 'a member that is gone is replaced although another has lost its API server',
+      given: withoutApiServer(living(3, 'ab').machine('c', 'gone', silent(0, 'c')).members(also('c'))),
+      steps: ['Remediate c'],
+    },
+    {
+      name: 'a dead member is not replaced while another has lost its API server',
+      given: withoutApiServer(dead(UNHEALTHY_LIMIT_MS)),
+      steps: [],
+      refused: ['Remediate b TooManyUnhealthy', 'Remediate c TooManyUnhealthy'],
+    },
+    {
+      name: 'a dead member is replaced on request while another has lost its API server',
+      given: withoutApiServer(dead(UNHEALTHY_LIMIT_MS)).marked('c', { replacementAsked: word }),
+      steps: ['Remediate c'],
+    },
+    {
+      name: 'a member without an API server is not replaced on request while etcd needs it',
+      given: withoutApiServer(dead(UNHEALTHY_LIMIT_MS)).marked('b', { replacementAsked: word }),
+      steps: ['RefuseReplacement b'],
+      refused: ['Remediate b QuorumAtRisk', 'Remediate c TooManyUnhealthy'],
+    },
+    {
+      name: 'a working member is not replaced on request while another has lost its API server',
+      given: withoutApiServer(living(3)).marked('c', { replacementAsked: word }),
+      steps: ['RefuseReplacement c'],
+      refused: ['Remediate b TooManyUnhealthy', 'Remediate c TooManyUnhealthy'],
+    },
+    {
+      name: 'two of three members that are gone are not replaced without quorum',
+      given: living(3, 'a')
+        .machine('b', 'gone', silent(0, 'b'))
+        .machine('c', 'gone', silent(0, 'c'))
+        .members(also('b'), also('c')),
+      steps: [],
+      refused: ['Remediate b QuorumLost', 'Remediate c QuorumLost'],
     },
     {
       name: 'with two of five unhealthy, only the one unhealthy for longer is replaced',

@@ -101,8 +101,8 @@ export function refuseReplacement(
     return no(NODE_STILL_READY, 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  // On a control plane the limit protects quorum.
-  if (unhealthy > max && !(set.role === 'worker' && isExemptFromLimit(snapshot, machine))) {
+  const isExempt = set.role === 'worker' ? isExemptWorker(snapshot, machine) : isExemptMember(machine);
+  if (unhealthy > max && !isExempt) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
@@ -147,12 +147,19 @@ function refuseForRelease(
 }
 
 /** A user has asked, nothing is left of the worker to lose, or it has never worked and its successor gets another config. */
-function isExemptFromLimit(snapshot: ClusterSnapshot, machine: MachineView): boolean {
+function isExemptWorker(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const { gone, facts, history, configHash, desiredConfigHash } = machine;
   const hasWorked = history.healthyAt !== undefined || facts?.nodeReady === true;
   const isCorrected = !hasWorked && configHash !== undefined && configHash !== desiredConfigHash;
   return gone || isCorrected || isRequested(snapshot, machine);
 }
+
+/**
+ * Nothing is left of the member to lose, or a user has asked and it serves nobody. With the limit, two faults that cost
+ * no quorum would block each other's repair for good. `refuseLoss` still protects quorum.
+ */
+const isExemptMember = ({ gone, replacementAsked, facts }: MachineView): boolean =>
+  gone || (replacementAsked !== undefined && facts?.kubernetesReady !== true);
 
 /** Refuses to replace a machine for a cause that its successor would have too. */
 function refuseBlameless(

@@ -70,10 +70,10 @@ describe('the corrected release', () => {
 test.each([
   ['a release that has never worked', GOOD, ['Remediate c']],
   ['a release that has worked', BAD, []],
-])('beside a member that is broken on %s, a destroyed one is replaced or not', (_, reached, steps) => {
+])('beside a member that is broken on %s, a dead one is replaced or not', (_, reached, steps) => {
   const given = broken(wanting(living(3, 'ab'), BAD, reached), 'b')
     .members(also('c'))
-    .machine('c', 'gone', { ...silent(30 * MINUTE_MS, 'c'), destroyed: true });
+    .machine('c', 'down', silent(30 * MINUTE_MS, 'c'));
   expect(stepsOf(given)).toEqual(steps);
 });
 

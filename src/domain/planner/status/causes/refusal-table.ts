@@ -75,7 +75,8 @@ export const REFUSALS: Readonly<Record<RefusalReason, RefusalRule>> = {
   },
   TooManyUnhealthy: {
     summary: 'more machines are unhealthy than the limit allows',
-    remedy: 'Too many machines are unhealthy to replace automatically. Look for a common cause.',
+    remedy:
+      'Too many machines are unhealthy to replace automatically. Look for a common cause. If there is none, replace them one at a time.',
   },
   RetriesExhausted: {
     summary: 'several replacements in a row have failed',
