@@ -318,3 +318,17 @@ test('only a scheduled backup is stored in chunks, and only once no server of an
   await world.sql.query(`SET application_name = 'quorate-leader-8'`);
   expect(await markOf('schedule').finally(() => world.sql.query('RESET application_name'))).toBe('QBK1');
 });
+
+test("a machine without a config does not give a backup the template's Kubernetes version", async () => {
+  const id = await addCluster('xs', { kubernetesVersion: '1.37.0' });
+  await world.sql.query('UPDATE machines SET kubernetes = $2 WHERE id = $1', [
+    id,
+    { versions: { apiServer: '1.36.3' } },
+  ]);
+  await world.sql.query(
+    `INSERT INTO machines (id, tenant_id, provider_id, provider_machine_ref, talos_endpoint, kubernetes_endpoint, cluster_id, machine_set_id, facts)
+     SELECT gen_random_uuid(), tenant_id, provider_id, 'blank-' || id, 'b:1', 'b:2', id, id, $2 FROM machines WHERE id = $1`,
+    [id, { contact: 'maintenance' }],
+  );
+  expect((await claim(id)).kubernetesVersion).toBe('1.36.3');
+});

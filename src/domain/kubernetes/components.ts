@@ -53,12 +53,18 @@ export function spanOf(machines: readonly MachineComponents[]): VersionSpan | un
   return { lowest, highest, ...(lowest !== highest && { lagging }) };
 }
 
+const oldestApiServer = (machines: readonly ComponentVersions[]): string | undefined =>
+  lowestOf(machines.flatMap(({ apiServer }) => apiServer ?? []));
+
 /**
- * A joining machine starts at the oldest API server's version, so that its kubelet is never newer. The first machines start
- * at `asked`.
+ * A joining machine starts at the oldest API server's version, so that its kubelet is never newer. A lost control plane
+ * returns at the version that it ran, so only the first machines start at `asked`.
  */
-export const joiningVersion = (controlPlane: readonly ComponentVersions[], asked: string): string =>
-  lowestOf(controlPlane.flatMap(({ apiServer }) => apiServer ?? [])) ?? asked;
+export const joiningVersion = (
+  existing: readonly ComponentVersions[],
+  lost: readonly ComponentVersions[],
+  asked: string,
+): string => oldestApiServer(existing) ?? oldestApiServer(lost) ?? asked;
 
 /**
  * A restored control plane starts at the newest version that any machine ran, including surviving workers. `asked` counts

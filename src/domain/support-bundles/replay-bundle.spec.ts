@@ -81,3 +81,17 @@ test.each([
 test.each([null, { snapshot: null, plan: null }])('the decision %j has no snapshot', (decision) => {
   expect(replay(decision)).toBeUndefined();
 });
+
+test('a failed release keeps the name of its component, which the advice reads', () => {
+  const release = {
+    at: T0,
+    generation: 1,
+    symptom: 'ComponentDown',
+    cause: 'platform',
+    message: 'it crashed',
+    talosVersion: '1.14.7',
+    component: 'kube-scheduler',
+  } as const;
+  const { snapshot } = record(aCluster(1).with({ failedChanges: { release } }).build());
+  expect(JSON.stringify(snapshot)).toContain('"component":"kube-scheduler"');
+});

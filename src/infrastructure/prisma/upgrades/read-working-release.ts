@@ -5,6 +5,7 @@ import {
   lastWorkingRelease,
   prefersTarget,
 } from '../../../domain/planner/observe/changes/working-release';
+import { ownBackupOf } from '../../../domain/planner/observe/etcd/observe-backups';
 import { findRelease } from '../../../domain/versions/release';
 import { SHIPPED_RELEASES } from '../../../domain/versions/shipped-releases';
 import { compareVersions, minorOf, readVersion } from '../../../domain/versions/parse-version';
@@ -57,14 +58,6 @@ async function withLostKubernetes(tx: Tx, rows: ClusterRows): Promise<ClusterRow
   return readVersion(apiServer) !== undefined && isOneUpgradeBehind(apiServer, cluster.spec.kubernetesVersion)
     ? { ...rows, lostKubernetes: { apiServer } }
     : rows;
-}
-
-/** The backup of the cluster itself that is being restored, or else the one from which a rebuild would start. */
-function ownBackupOf({ id, restore, backup }: ClusterRows['cluster']): string | undefined {
-  if (restore === undefined) {
-    return backup?.newest?.id;
-  }
-  return restore.clusterId === id ? restore.backupId : undefined;
 }
 
 async function readClusterData(tx: Tx, rows: ClusterRows): Promise<ClusterData> {

@@ -35,13 +35,13 @@ function versionToStart({ cluster: { restore, spec }, machines, lostKubernetes =
   return restartingVersion([...former, lostKubernetes], spec.kubernetesVersion);
 }
 
-/** A lost control plane returns at the version that it ran, so the template's counts only if none is known. */
 function versionToJoin({ cluster, machines, lostKubernetes = {} }: ClusterRows, self: MachineRow): string {
   const others = machines.filter(({ id }) => id !== self.id);
   const versionsOf = (some: readonly MachineRow[]): ComponentVersions[] =>
     some.flatMap(({ kubernetes }) => kubernetes?.versions ?? []);
-  const lastRun = joiningVersion([...versionsOf(others), lostKubernetes], cluster.spec.kubernetesVersion);
-  return joiningVersion(versionsOf(others.filter(({ gone }) => !gone)), lastRun);
+  const existing = versionsOf(others.filter(({ gone }) => !gone));
+  const lost = [...versionsOf(others.filter(({ gone }) => gone)), lostKubernetes];
+  return joiningVersion(existing, lost, cluster.spec.kubernetesVersion);
 }
 
 type Versions = Pick<MachineConfigInput, 'kubernetesVersion' | 'kubernetesComponents'>;

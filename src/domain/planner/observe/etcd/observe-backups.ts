@@ -1,7 +1,7 @@
 /** The age of a cluster's newest backup, and what it allows. */
 import { effectiveBackupSeconds, wantedBackupSeconds } from '../../../clusters/backup-interval';
 import { coversLoss, type BackupAge } from '../../../backups/evaluate-backup-age';
-import type { ClusterSnapshot, MachineView } from '../../model/cluster-snapshot';
+import type { ClusterSnapshot, ClusterView, MachineView } from '../../model/cluster-snapshot';
 import type { BackupView } from '../../model/stored/backups';
 
 export function backupAgeOf({ now, cluster }: ClusterSnapshot): BackupAge {
@@ -31,4 +31,16 @@ export function rebuildSource(
 ): BackupView['newest'] {
   const isCurrent = silentSince !== undefined && coversLoss({ ...backupAgeOf(snapshot), now: silentSince });
   return gone || isCurrent ? snapshot.cluster.backup?.newest : undefined;
+}
+
+/** The backup of the cluster itself that is being restored, or else the one from which a rebuild would start. */
+export function ownBackupOf({
+  id,
+  restore,
+  backup,
+}: Pick<ClusterView, 'id' | 'restore' | 'backup'>): string | undefined {
+  if (restore === undefined) {
+    return backup?.newest?.id;
+  }
+  return restore.clusterId === id ? restore.backupId : undefined;
 }
