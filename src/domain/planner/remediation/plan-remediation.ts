@@ -20,7 +20,7 @@ import {
   type RemediationView,
 } from '../model/cluster-snapshot';
 import { step, type ClusterStep } from '../model/cluster-step';
-import { isVoter, memberOf } from '../observe/etcd/control-plane-removals';
+import { memberOf } from '../observe/etcd/control-plane-removals';
 import { lacksDiscovery } from '../observe/health/observe-discovery';
 import { overloadedMachines } from '../observe/health/observe-overload';
 import { observeMembership } from '../observe/etcd/observe-membership';
@@ -28,21 +28,16 @@ import { hasPlannedWork } from '../observe/changes/planned-work';
 import { planRequestedRepair, refuseRequest } from './plan-requested-repair';
 import { mayPowerCycle, planRepair, restartingMachine } from './plan-repair';
 import { recheckPowerCycles } from './recheck-power-cycle';
-import { isOnlyMember, maxUnhealthy, previousOf, refuseReplacement, type No } from './replacement-rules';
+import { isOnlyMember, previousOf, refuseReplacement, type No } from './replacement-rules';
+import { countUnhealthy, hasVote, maxUnhealthy } from './unhealthy-limit';
 import {
   healthProblems,
   needsRestartForWipe,
   type HealthProblem,
 } from '../observe/health/unhealthy-machines';
-import {
-  awaitsSuccessor,
-  coveredByStandIns,
-  mayAwaitSuccessor,
-  standInTerms,
-} from '../observe/supply/observe-turnover';
+import { awaitsSuccessor, mayAwaitSuccessor, standInTerms } from '../observe/supply/observe-turnover';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { findBrokenPair } from '../observe/etcd/broken-pair';
-import { runsUnprovenRelease } from '../observe/changes/observe-release';
 import type { ReplacementRefusal } from '../model/refusal';
 import type { Wait } from '../model/wait';
 import { awaitReplacement } from './await-replacement';
@@ -144,23 +139,6 @@ function objectToRepair(snapshot: ClusterSnapshot, machine: MachineView): string
     : (no?.words ?? 'it is no longer safe');
 }
 
-function countUnhealthy(
-  snapshot: ClusterSnapshot,
-  set: MachineSetView,
-  problems: readonly HealthProblem[],
-): number {
-  const membership = observeMembership(snapshot);
-  // A healthy voter whose new release explains its fault must not keep a dead member from being replaced.
-  const affectsQuorum = (a: HealthProblem): boolean =>
-    hasVote(membership, a) &&
-    !(isVoter(membership, a.machine.id) && runsUnprovenRelease(snapshot, a.machine));
-  // A protected worker may stay down for days, and must not keep its own stand-in from being replaced.
-  const covered = coveredByStandIns(snapshot, set);
-  const counts = (a: HealthProblem): boolean =>
-    set.role === 'worker' ? !covered.includes(a.machine) : affectsQuorum(a);
-  return problems.filter((a) => a.overdue && !a.isTenantControlled && counts(a)).length;
-}
-
 const QUORUM_REASONS: readonly ReplacementRefusal[] = ['QuorumLost', 'QuorumAtRisk', 'TooManyUnhealthy'];
 
 /** Explains why a request to replace the machine would not run now; undefined if it would. */
@@ -223,9 +201,6 @@ const isReplaceable = (
   !isTenantControlled &&
   !isOnlyUnreachable(machine) &&
   !isProtected(machine);
-
-const hasVote = (membership: Membership, { machine }: HealthProblem): boolean =>
-  memberOf(membership, machine.id)?.isLearner === false;
 
 function remediate(
   snapshot: ClusterSnapshot,

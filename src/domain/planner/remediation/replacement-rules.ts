@@ -1,7 +1,7 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
 import { backoffMs } from '../../shared/backoff';
 import { isTalosDown } from '../../machines/machine-outages';
-import { headcount, isQuorate, quorumOf, type Membership } from '../../quorum/etcd-membership';
+import { headcount, isQuorate, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
 import {
@@ -27,7 +27,6 @@ import {
   BOOT_BLOCKED,
   healthProblems,
   MAX_RETRIES,
-  maxUnhealthyWorkers,
   RETRY_PERIOD_MS,
   type HealthProblem,
 } from '../observe/health/unhealthy-machines';
@@ -37,6 +36,8 @@ import { isBeyondRepair, OVERLOADED } from '../observe/health/observe-overload';
 import { rebuildSource } from '../observe/etcd/observe-backups';
 import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { joiningMachines } from '../observe/etcd/joining-machines';
+import { isRequested } from './is-requested';
+import { isExemptFromLimit, maxUnhealthy } from './unhealthy-limit';
 import { whyRepairWaits } from './limit-held-workers';
 import { observeSuccession } from '../observe/supply/observe-succession';
 import { findDefect, whyNotServing } from '../observe/supply/observe-successor';
@@ -51,15 +52,6 @@ import {
 
 /** A replacement machine that stays healthy for this long resets the count of failed replacements. */
 export const MIN_HEALTHY_MS = 60 * 60_000;
-
-/** How many machines of a set may be unhealthy at once. For a control plane, as many as quorum tolerates. */
-export function maxUnhealthy(set: MachineSetView, membership: Membership): number {
-  if (set.role === 'worker') {
-    return maxUnhealthyWorkers(set);
-  }
-  const voters = membership.known ? headcount(membership.members).n : set.replicas;
-  return Math.max(1, voters - quorumOf(voters));
-}
 
 /** Why a machine is not replaced when only tenant-controlled checks fail. */
 export const NOT_MACHINE_FAULT = 'NotMachineFault';
@@ -101,8 +93,7 @@ export function refuseReplacement(
     return no(NODE_STILL_READY, 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  const isExempt = set.role === 'worker' ? isExemptWorker(snapshot, machine) : isExemptMember(machine);
-  if (unhealthy > max && !isExempt) {
+  if (unhealthy > max && !isExemptFromLimit(snapshot, machine)) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
@@ -145,21 +136,6 @@ function refuseForRelease(
     ? no('MachineJoining', 'a machine with the working Talos release takes over from it')
     : undefined;
 }
-
-/** A user has asked, nothing is left of the worker to lose, or it has never worked and its successor gets another config. */
-function isExemptWorker(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const { gone, facts, history, configHash, desiredConfigHash } = machine;
-  const hasWorked = history.healthyAt !== undefined || facts?.nodeReady === true;
-  const isCorrected = !hasWorked && configHash !== undefined && configHash !== desiredConfigHash;
-  return gone || isCorrected || isRequested(snapshot, machine);
-}
-
-/**
- * Nothing is left of the member to lose, or a user has asked and it serves nobody. With the limit, two faults that cost
- * no quorum would block each other's repair for good. `refuseLoss` still protects quorum.
- */
-const isExemptMember = ({ gone, replacementAsked, facts }: MachineView): boolean =>
-  gone || (replacementAsked !== undefined && facts?.kubernetesReady !== true);
 
 /** Refuses to replace a machine for a cause that its successor would have too. */
 function refuseBlameless(
@@ -255,14 +231,6 @@ function refuseHeld(
     ? no('RemediationPaused', 'many machines are failing at once, so automatic remediation is paused')
     : undefined;
 }
-
-/** Whether a user requested the machine's replacement, or a restore that needs it. */
-const isRequested = (
-  { cluster: { restore } }: ClusterSnapshot,
-  { replacementAsked, role }: MachineView,
-): boolean =>
-  replacementAsked !== undefined ||
-  (role === 'control-plane' && restore !== undefined && restore.by !== REBUILD_ACTOR);
 
 /** etcd accepts no new member while a voter is down, so replacing that voter must not wait for a join. */
 function blocksJoins({ now }: ClusterSnapshot, membership: Membership, machineId: string): boolean {
