@@ -235,6 +235,11 @@ describe('a successor of a restored control plane', () => {
       steps,
     },
     {
+      name: 'waits in a resize to three machines too',
+      given: restored(0, { appliedAt: ago(0) }, 3).requested('a', { outdated: true }),
+      steps: [],
+    },
+    {
       name: 'is requested at once if members are missing',
       given: restored(0, { appliedAt: ago(0) }, 3),
       steps,

@@ -136,7 +136,8 @@ function planGrowth(snapshot: ClusterSnapshot, set: MachineSetView, requestSetId
   if (alive.length >= wanted) {
     return NOTHING;
   }
-  if (set.role === 'control-plane' && alive.length >= set.replicas && awaitsListAfterRestore(snapshot)) {
+  const isForSuccessors = alive.length >= set.replicas || alive.some(({ outdated }) => outdated);
+  if (set.role === 'control-plane' && isForSuccessors && awaitsListAfterRestore(snapshot)) {
     return waitFor({ on: describeSet(set.name), cause: 'MemberListPending' });
   }
   const because =
