@@ -152,7 +152,7 @@ export function declareTokenCommands(program: Command): void {
       'quorate token create found --role admin --recovery "their laptop was stolen" --tenant acme',
     ],
     options: [
-      required('--role <role>', 'guest, viewer, operator or admin'),
+      required('--role <role>', 'guest, viewer, operator or admin; in the tenant platform, a platform role'),
       CLUSTERS(),
       PREVIEW(),
       option('--ttl <duration>', 'validity period (default: no expiry)'),
