@@ -20,8 +20,18 @@ import { UNHEALTHY_LIMIT_MS } from '../observe/health/unhealthy-machines';
 describe('remediation', () => {
   const dead = (ms: number): SnapshotBuilder =>
     living(3, 'ab').machine('c', 'down', silent(ms, 'c')).members(also('c'));
-  const withoutApiServer = (given: SnapshotBuilder): SnapshotBuilder =>
-    given.seen('b', { ready: false, kubernetesReady: false }).marked('b', silent(UNHEALTHY_LIMIT_MS, 'b'));
+  const withoutApiServer = (given: SnapshotBuilder, name = 'b'): SnapshotBuilder =>
+    given.seen(name, { ready: false, kubernetesReady: false }).marked(name, silent(UNHEALTHY_LIMIT_MS, name));
+  const withoutKubelet = (given: SnapshotBuilder, name: string): SnapshotBuilder =>
+    given
+      .seen(name, {
+        ready: false,
+        services: {
+          etcd: { state: 'Running', healthy: true },
+          kubelet: { state: 'Running', healthy: false },
+        },
+      })
+      .marked(name, silent(UNHEALTHY_LIMIT_MS, name));
   test.each<Row>([
     { name: 'one missed probe changes nothing', given: dead(0), steps: [] },
     { name: 'a machine is kept before the health timeout', given: dead(UNHEALTHY_LIMIT_MS - 1), steps: [] },
@@ -158,6 +168,19 @@ describe('remediation', () => {
       given: withoutApiServer(living(3)).marked('c', { replacementAsked: word }),
       steps: ['RefuseReplacement c'],
       refused: ['Remediate b TooManyUnhealthy', 'Remediate c TooManyUnhealthy'],
+    },
+    {
+      name: 'one of two members with a broken kubelet is replaced on request',
+      given: withoutKubelet(withoutKubelet(living(3), 'b'), 'c').marked('c', { replacementAsked: word }),
+      steps: ['Remediate c'],
+    },
+    {
+      name: 'a member whose Talos API hangs is not replaced on request while no other serves',
+      given: withoutApiServer(withoutApiServer(dead(UNHEALTHY_LIMIT_MS)), 'a')
+        .seen('c', { kubernetesAnswers: true, kubernetesServes: true })
+        .marked('c', { replacementAsked: word }),
+      steps: ['RefuseReplacement c'],
+      refused: ['Remediate a TooManyUnhealthy', 'Remediate b TooManyUnhealthy', 'Remediate c LastServer'],
     },
     {
       name: 'two of three members that are gone are not replaced without quorum',

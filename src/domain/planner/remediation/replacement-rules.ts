@@ -1,6 +1,6 @@
 /** Rules for replacing an unhealthy machine. They are checked in order, and the first failure is reported. */
 import { backoffMs } from '../../shared/backoff';
-import { isTalosDown } from '../../machines/machine-outages';
+import { isTalosDown, servesKubernetes } from '../../machines/machine-outages';
 import { headcount, isQuorate, type Membership } from '../../quorum/etcd-membership';
 import { mayAdd, mayRemove } from '../../quorum/check-membership-change';
 import { counted } from '../../shared/counted';
@@ -93,7 +93,7 @@ export function refuseReplacement(
     return no(NODE_STILL_READY, 'Quorate cannot reach the machine, but it still reports to Kubernetes');
   }
   const max = maxUnhealthy(set, membership);
-  if (unhealthy > max && !isExemptFromLimit(snapshot, machine)) {
+  if (unhealthy > max && !isExemptFromLimit(snapshot, problem)) {
     const arithmetic = { unhealthy, maxUnhealthy: max, of: set.replicas };
     return no('TooManyUnhealthy', `too many machines are unhealthy (${unhealthy}, limit ${max})`, arithmetic);
   }
@@ -187,7 +187,12 @@ function refuseBesideTrial(
  */
 function refuseLastServer(snapshot: ClusterSnapshot, machine: MachineView, no: Say): No | undefined {
   const { replacementAsked, facts } = machine;
-  if (replacementAsked === undefined || facts?.kubernetesReady !== true || !isInService(snapshot)) {
+  if (
+    replacementAsked === undefined ||
+    facts === undefined ||
+    !servesKubernetes(facts) ||
+    !isInService(snapshot)
+  ) {
     return undefined;
   }
   const lacks = stayingControlPlane(snapshot)

@@ -4,7 +4,7 @@ import type { ClusterSnapshot, MachineSetView, MachineView } from '../model/clus
 import { runsUnprovenRelease } from '../observe/changes/observe-release';
 import { isVoter, memberOf } from '../observe/etcd/control-plane-removals';
 import { observeMembership } from '../observe/etcd/observe-membership';
-import { maxUnhealthyWorkers, type HealthProblem } from '../observe/health/unhealthy-machines';
+import { ASKED_FOR, maxUnhealthyWorkers, type HealthProblem } from '../observe/health/unhealthy-machines';
 import { coveredByStandIns } from '../observe/supply/observe-turnover';
 import { isRequested } from './is-requested';
 
@@ -37,8 +37,8 @@ export function countUnhealthy(
   return problems.filter((a) => a.overdue && !a.isTenantControlled && counts(a)).length;
 }
 
-export const isExemptFromLimit = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
-  machine.role === 'worker' ? isExemptWorker(snapshot, machine) : isExemptMember(machine);
+export const isExemptFromLimit = (snapshot: ClusterSnapshot, problem: HealthProblem): boolean =>
+  problem.machine.role === 'worker' ? isExemptWorker(snapshot, problem.machine) : isExemptMember(problem);
 
 /** A user has asked, nothing is left of the worker to lose, or it has never worked and its successor gets another config. */
 function isExemptWorker(snapshot: ClusterSnapshot, machine: MachineView): boolean {
@@ -49,8 +49,8 @@ function isExemptWorker(snapshot: ClusterSnapshot, machine: MachineView): boolea
 }
 
 /**
- * Nothing is left of the member to lose, or a user has asked and it serves nobody. With the limit, two faults that cost
+ * Nothing is left of the member to lose, or a user has asked and it has a fault. With the limit, two faults that cost
  * no quorum would block each other's repair for good. `refuseLoss` still protects quorum.
  */
-const isExemptMember = ({ gone, replacementAsked, facts }: MachineView): boolean =>
-  gone || (replacementAsked !== undefined && facts?.kubernetesReady !== true);
+const isExemptMember = ({ machine, reason }: HealthProblem): boolean =>
+  machine.gone || (machine.replacementAsked !== undefined && reason !== ASKED_FOR);
