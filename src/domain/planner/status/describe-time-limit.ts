@@ -61,10 +61,15 @@ export function describeComponentLimit(snapshot: ClusterSnapshot, machine: Machi
 }
 
 /** For the upgrade of an only machine by a new one, once that has joined etcd and has a lasting fault. */
-export function describeSuccessorLimit(snapshot: ClusterSnapshot): string {
+export function describeSuccessorLimit(snapshot: ClusterSnapshot, hostname: string): string {
   const { old, successor, isRenewal } = runningReplacement(snapshot) ?? {};
   const membership = observeMembership(snapshot);
-  if (successor === undefined || !membership.known || !isVoter(membership, successor.id)) {
+  if (
+    old?.hostname !== hostname ||
+    successor === undefined ||
+    !membership.known ||
+    !isVoter(membership, successor.id)
+  ) {
     return '';
   }
   const defect = findDefect(successor, old);

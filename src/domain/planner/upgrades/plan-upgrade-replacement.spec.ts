@@ -427,6 +427,31 @@ describe('the wait for a successor', () => {
     );
   });
 
+  test('says that after an abort too', () => {
+    const { kubernetesVersion } = A_SPEC;
+    const given = withVoter()
+      .with({
+        upgradeHold: {
+          kind: 'aborted',
+          by: 'ann',
+          at: ago(0),
+          reason: 'sale',
+          talosVersion: TARGET,
+          kubernetesVersion,
+        },
+      })
+      .seen('b', { kubernetesReady: false })
+      .marked('b', { history: { memberId: 'b', unhealthySince: ago(4 * 60_000) } });
+    expect(planCluster(given.build()).explain.waiting).toContainEqual(
+      expect.objectContaining({
+        on: 'a',
+        message: expect.stringMatching(
+          /^upgrades are aborted.*; unless b is ready by 2026-01-01T01:06:00Z, Quorate removes it/,
+        ),
+      }),
+    );
+  });
+
   test('promises no removal of one that has the only working API server', () => {
     const given = withVoter()
       .seen('b', { staticPodSpecs: { 'kube-scheduler': 'spec' }, staticPods: { 'kube-scheduler': false } })

@@ -47,7 +47,7 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   },
   UpgradeByReplacement: {
     summary: 'a new machine brings the Talos release, or renews the control plane',
-    text: (wait, snapshot) => describeReplacement(wait) + describeSuccessorLimit(snapshot),
+    text: (wait, snapshot) => describeReplacement(wait) + describeSuccessorLimit(snapshot, wait.on),
     actor: 'nobody',
   },
   PoolQueue: {
@@ -142,8 +142,10 @@ export const UPGRADE_CAUSES: CauseRules<UpgradeWait> = {
   },
   UpgradesHeld: {
     summary: 'upgrades are paused or aborted',
-    text: ({ hold }) => `upgrades are ${hold.kind} by the tenant`,
-    tenantText: ({ hold }) => `upgrades are ${describeHold(hold)}`,
+    text: ({ hold, on }, snapshot) =>
+      `upgrades are ${hold.kind} by the tenant${describeSuccessorLimit(snapshot, on)}`,
+    tenantText: ({ hold, on }, snapshot) =>
+      `upgrades are ${describeHold(hold)}${describeSuccessorLimit(snapshot, on)}`,
     actor: 'tenant',
     remedy: 'Resume or retry the rollout.',
     stuck: 'never',
