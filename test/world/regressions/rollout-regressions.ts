@@ -461,4 +461,38 @@ export const ROLLOUT_REGRESSIONS: readonly Regression[] = [
       },
     ],
   },
+  {
+    name: 'a resize that was taken back and the renewal of an established member waited for each other',
+    scenarios: [
+      {
+        seed: 1146,
+        lagMs: 30000,
+        clusters: [
+          { size: 'xl', workers: 0 },
+          { size: 'm', workers: 0 },
+        ],
+        incidents: [
+          { at: 3725, kind: 'resize', luck: 0.5319604480173439 },
+          { at: 26083, kind: 'autoscale', luck: 0 },
+          { at: 54805, kind: 'resize', luck: 0.6907399061601609 },
+          { at: 77050, kind: 'resize', luck: 0.09525451995432377 },
+          { at: 304786, kind: 'resize', luck: 0.27994604292325675 },
+          { at: 404119, kind: 'resize', luck: 0.9612439691554755 },
+          { at: 554827, kind: 'ageControlPlane', luck: 0.9083737556356937 },
+          { at: 595428, kind: 'leaderPatch', luck: 0.41416191845200956 },
+          { at: 595429, kind: 'resize', luck: 0.42763520078733563 },
+          { at: 615976, kind: 'staffRestore', luck: 0.09216930880211294 },
+          { at: 645031, kind: 'resize', luck: 0.034624408930540085 },
+          { at: 794659, kind: 'conflicts', luck: 0.7915367209352553 },
+          { at: 837867, kind: 'resize', luck: 0.9337402239907533 },
+          { at: 926043, kind: 'changeConfig', luck: 0.023318265797570348 },
+          { at: 933988, kind: 'hangMachine', luck: 0.6714313228148967 },
+          { at: 1290061, kind: 'resize', luck: 0.9454100590664893 },
+          { at: 1372514, kind: 'cutFromPlatform', luck: 0.8375841213855892 },
+          { at: 1436636, kind: 'resize', luck: 0.4335713195614517 },
+          { at: 1458926, kind: 'conflicts', luck: 0.16373849660158157 },
+        ],
+      },
+    ],
+  },
 ];

@@ -24,7 +24,9 @@ import { servesWorkers } from '../observe/supply/observe-move';
 import { aliveRequests } from '../observe/supply/observe-requests';
 import { whyNotServing } from '../observe/supply/observe-successor';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
-import { whyNeeded } from '../observe/health/needed-machines';
+import { providesComponent, whyNeeded } from '../observe/health/needed-machines';
+import { componentsOf } from '../observe/health/observe-components';
+import { observeSuccession } from '../observe/supply/observe-succession';
 import type { WaitOf } from '../model/wait';
 import { findReleaseReplacement } from '../observe/changes/release-replacement';
 import { discardedByRestore } from '../observe/etcd/unfit-for-restore';
@@ -172,6 +174,23 @@ function planNamed(snapshot: ClusterSnapshot, set: MachineSetView, membership: M
   return removeSurplus(snapshot, membership, pool, pool.length, successors);
 }
 
+/**
+ * After a resize is taken back, an established member is not on trial. With stale pod statuses it can pass no check until
+ * its renewal, which waits for the surplus machines to leave. Its running containers must then be evidence enough.
+ */
+function servesUnverified(
+  snapshot: ClusterSnapshot,
+  membership: Membership,
+  machine: MachineView | undefined,
+): boolean {
+  return (
+    machine?.facts?.podStatusesStale === true &&
+    observeSuccession(snapshot)?.successors.every((one) => one.machine !== machine) === true &&
+    isVoter(membership, machine.id) &&
+    componentsOf(machine).every((name) => providesComponent(machine, name))
+  );
+}
+
 /** Removes surplus control-plane machines, starting with those outside etcd. A healthy voter waits for the successors. */
 function removeSurplus(
   snapshot: ClusterSnapshot,
@@ -195,8 +214,9 @@ function removeSurplus(
     return NOTHING;
   }
 
+  const awaited = successors.filter(({ machine }) => !servesUnverified(snapshot, membership, machine));
   const awaitedBy = ({ machine }: Surplus): WaitOf<'SuccessorNotReady'>['successors'] =>
-    successors.flatMap((successor) => {
+    awaited.flatMap((successor) => {
       const why = whyNotServing(snapshot, successor.machine, machine);
       return why === undefined ? [] : { name: successor.name, why };
     });

@@ -1,5 +1,12 @@
 import { T0, type SnapshotBuilder } from '../../../../test/support/a-cluster';
-import { ago, check, healthy, living, type Row } from '../../../../test/support/a-running-control-plane';
+import {
+  ago,
+  check,
+  healthy,
+  living,
+  stepsOf,
+  type Row,
+} from '../../../../test/support/a-running-control-plane';
 import { WAITING } from '../../../../test/support/probe-history';
 import { MEMBERS_MANIFEST } from '../../konnectivity/agent-manifests';
 import { OUTAGE_LIMIT_MS } from '../../machines/machine-outages';
@@ -245,4 +252,29 @@ describe('a successor of a restored control plane', () => {
       steps,
     },
   ])('$name', check);
+});
+
+describe('after a resize is taken back, beside an established member with stale pod statuses, the new one', () => {
+  const takenBack = (containers: string[], firstSeenAt = T0): SnapshotBuilder =>
+    living(1, 'ab')
+      .marked('a', { firstSeenAt })
+      .seen('a', {
+        staticPodSpecs: { 'kube-scheduler': 'spec' },
+        runningContainers: { 'kube-scheduler': containers },
+        podStatusesStale: true,
+      })
+      .marked('b', { firstSeenAt: ago(60_000) })
+      .requested('b', { outdated: true });
+
+  test('leaves if the components of that member run', () => {
+    expect(stepsOf(takenBack(['1']))).toEqual(['RequestDeprovision b']);
+  });
+
+  test('stays if one of them does not', () => {
+    expect(stepsOf(takenBack([]))).toEqual([]);
+  });
+
+  test('stays if that member is the newer one, and so on trial', () => {
+    expect(stepsOf(takenBack(['1'], ago(0)))).toEqual([]);
+  });
 });

@@ -69,7 +69,7 @@ function whyMemberNeeded(
 }
 
 /** Members with stale pod statuses would otherwise keep each other from being replaced. */
-const providesComponent = (machine: MachineView, name: string): boolean =>
+export const providesComponent = (machine: MachineView, name: string): boolean =>
   isComponentWorking(machine, name) ||
   (isComponentWorking(machine, API_SERVER) && containerDespiteStaleStatus(machine.facts, name) !== undefined);
 
