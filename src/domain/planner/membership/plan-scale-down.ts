@@ -25,6 +25,8 @@ import { aliveRequests } from '../observe/supply/observe-requests';
 import { whyNotServing } from '../observe/supply/observe-successor';
 import { runningReplacement } from '../observe/changes/observe-upgrade-replacement';
 import { providesComponent, whyNeeded } from '../observe/health/needed-machines';
+import { isOverloaded } from '../observe/health/observe-overload';
+import { waitsForExtension } from '../../machines/boot-waits';
 import { componentsOf } from '../observe/health/observe-components';
 import { observeSuccession } from '../observe/supply/observe-succession';
 import type { WaitOf } from '../model/wait';
@@ -183,9 +185,16 @@ function servesUnverified(
   membership: Membership,
   machine: MachineView | undefined,
 ): boolean {
+  if (machine?.facts?.podStatusesStale !== true) {
+    return false;
+  }
+  const succession = observeSuccession(snapshot);
   return (
-    machine?.facts?.podStatusesStale === true &&
-    observeSuccession(snapshot)?.successors.every((one) => one.machine !== machine) === true &&
+    succession?.change === 'resize' &&
+    succession.successors.every((one) => one.machine !== machine) &&
+    !isOverloaded(machine) &&
+    !waitsForExtension(machine.facts) &&
+    machine.facts.lacksAgents !== true &&
     isVoter(membership, machine.id) &&
     componentsOf(machine).every((name) => providesComponent(machine, name))
   );

@@ -274,6 +274,10 @@ describe('after a resize is taken back, beside an established member with stale 
     expect(stepsOf(takenBack([]))).toEqual([]);
   });
 
+  test('stays if that member has no konnectivity agent', () => {
+    expect(stepsOf(takenBack(['1']).seen('a', { lacksAgents: true }))).toEqual([]);
+  });
+
   test('stays if that member is the newer one, and so on trial', () => {
     expect(stepsOf(takenBack(['1'], ago(0)))).toEqual([]);
   });
