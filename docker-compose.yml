@@ -20,7 +20,7 @@ x-extra-ca-environment: &extra-ca-environment
 
 # The migrate service builds the image if it is missing. Its name has the release, so a new release is built once.
 x-server: &server
-  image: &image quorate:0.9.0
+  image: &image quorate:0.10.0
   pull_policy: never
   restart: unless-stopped
   # A server can take 15 seconds to drain and stop.
@@ -406,7 +406,7 @@ services:
   # Build the migrate service first: this image adds the provider to Quorate's.
   bridge: &bridge
     <<: *agent
-    image: quorate-omni:0.9.0
+    image: quorate-omni:0.10.0
     build:
       context: deploy/omni
       tags: ['quorate-omni:local']

@@ -6,8 +6,8 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync } 
 import { homedir } from 'node:os';
 import path from 'node:path';
 
-/** Release 0.8.0. */
-const LAST_RELEASE = 'ab4fd28f';
+/** Release 0.9.0. */
+const LAST_RELEASE = 'a5689998c';
 const COMMIT = process.argv[2] ?? LAST_RELEASE;
 const BUILD_TOOLS = ['@bufbuild/buf', '@swc/core', 'prisma', 'ts-proto', 'typescript', 'vite'];
 const root = path.resolve(import.meta.dirname, '..');

@@ -27,7 +27,6 @@ import { ReconcilePool } from '../infrastructure/prisma/reconcile/reconcile-pool
 import { dueKeys } from '../infrastructure/prisma/reconcile/reconcile-sweep';
 import { WorkerStandby } from '../infrastructure/prisma/reconcile/worker-standby';
 import { PrismaReleaseFeed } from '../infrastructure/prisma/releases/prisma-release-feed';
-import { copyDeletedLabels } from '../infrastructure/prisma/usage/copy-deleted-labels';
 import { recordUsage } from '../infrastructure/prisma/usage/record-usage';
 import { StoredPlatformConfigs } from '../infrastructure/prisma/secrets/stored-platform-configs';
 import { ClientIdentities } from '../infrastructure/talos/connection/client-identities';
@@ -289,10 +288,7 @@ export class WorkerModule implements OnModuleInit {
       this.metrics.hinted('sweep', keys.length);
       await this.queue.enqueue(keys);
     });
-    jobs.register('usage', async () => {
-      await copyDeletedLabels(this.prisma);
-      await recordUsage(this.prisma);
-    });
+    jobs.register('usage', () => recordUsage(this.prisma));
     jobs.register('clockRepair', () => this.clockRepair.run());
     jobs.register('prune', () =>
       this.exclusive.run('prune', async (session) => {

@@ -10,20 +10,31 @@ export const RELEASE_SUFFIX = ` release ${RELEASE}`;
 
 /**
  * The names of a worker's own session, which bypasses a pooler. PostgreSQL ends it 30 seconds after the worker dies or
- * hangs. Every release must keep these beginnings, because other releases look for them.
+ * hangs. Every release must keep these beginnings, and that of `SERVER_SESSION`, because other releases look for them.
  */
 export const WORKER_SESSIONS = {
-  active: `quorate-leader${RELEASE_SUFFIX}`,
-  standby: `quorate-standby${RELEASE_SUFFIX}`,
+  active: `quorate-active${RELEASE_SUFFIX}`,
+  standby: `quorate-passive${RELEASE_SUFFIX}`,
 } as const;
+
+/** The beginning of the name of every process's pooled sessions. */
+export const SERVER_SESSION = 'quorate-server';
+
+/**
+ * Patterns for the sessions of any release. Release 0.9.0 has the second name in each, and must not recognize today's
+ * names: while it sees another release, it issues kubeconfigs that cannot be revoked.
+ */
+const ACTIVE_WORKER = '^quorate-(active|leader)';
+export const ANY_WORKER = `${ACTIVE_WORKER}|^quorate-(passive|standby)`;
+export const ANY_SERVER = `^(?:${SERVER_SESSION}|quorate) [0-9a-f]{8} `;
 
 const hasOtherSession = (pattern: string): string => `EXISTS (
   SELECT FROM pg_stat_activity
   WHERE datname = current_database() AND application_name ~ '${pattern}' AND application_name NOT LIKE '%${RELEASE_SUFFIX}')`;
 
 /** An SQL condition: an active worker of another release has a session. */
-export const OTHER_WORKER_IS_ACTIVE = hasOtherSession('^quorate-leader');
-const OTHER_SERVER_RUNS = hasOtherSession('^quorate( [0-9a-f]{8} |-leader|-standby)');
+export const OTHER_WORKER_IS_ACTIVE = hasOtherSession(ACTIVE_WORKER);
+const OTHER_SERVER_RUNS = hasOtherSession(`${ANY_SERVER}|${ANY_WORKER}`);
 
 @Injectable()
 export class OtherReleases {

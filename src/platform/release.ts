@@ -1,2 +1,2 @@
 /** The version of this release of Quorate. */
-export const RELEASE = '0.9.0';
+export const RELEASE = '0.10.0';

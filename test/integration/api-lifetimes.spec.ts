@@ -1,9 +1,7 @@
 /** Lifetimes and labels, from the API to the job that deletes. The machines are only rows. */
-import { OtherReleases } from '../../src/database/other-releases';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import { deleteClusterRows } from '../../src/database/statements/write-cluster-state';
 import { ACCESS_MATRIX, type AccessRow } from '../../src/domain/access/access-matrix';
-import { copyDeletedLabels } from '../../src/infrastructure/prisma/usage/copy-deleted-labels';
 import { BackupAvailability } from '../../src/modules/clusters/backup-availability';
 import { ClusterExpiries } from '../../src/modules/clusters/expiry/cluster-expiries';
 import { ExpiryRepository } from '../../src/modules/clusters/expiry/expiry.repository';
@@ -117,11 +115,6 @@ describe('the lifetime in a template', () => {
     await post(`clusters/${name}:protect`);
     expect(codes(await sync('ttl: 4h', '?accept=destroy'))).toEqual(['LIFETIME_PROTECTED']);
   });
-
-  test('no cluster gets one while a server of another release runs', async () => {
-    jest.spyOn(api.app.get(OtherReleases), 'areRunning').mockResolvedValue(true);
-    expect((await sync('ttl: 4h')).body.code).toBe('SERVERS_UPGRADING');
-  });
 });
 
 describe('the job', () => {
@@ -178,11 +171,6 @@ describe('the job', () => {
   test.each([
     ...HOLDS,
     ['PlatformRestored', () => set(`recovery = '{}'`), () => set('recovery = NULL')],
-    [
-      'ServersUpgrading',
-      async () => jest.spyOn(api.app.get(OtherReleases), 'areRunning').mockResolvedValue(true),
-      async () => jest.restoreAllMocks(),
-    ],
   ])(
     'reports a cluster that is %s at its end, and notifies again afterwards',
     async (blocker, begin, lift) => {
@@ -308,7 +296,7 @@ describe('labels', () => {
     );
   });
 
-  test('usage is split by the requested labels, also of clusters that this release or 0.8.0 has deleted', async () => {
+  test('usage is split by the requested labels, also of deleted clusters', async () => {
     await api.sql.query(
       `INSERT INTO usage_periods SELECT id, tenant_id, name, 'xs', '2026-03-01', '2026-03-02' FROM clusters WHERE name LIKE 'l-%'`,
     );
@@ -321,8 +309,6 @@ describe('labels', () => {
       const cluster = { id, tenantId: api.tenantIds.acme } as Parameters<typeof deleteClusterRows>[1];
       await prisma.$transaction((tx) => deleteClusterRows(tx, cluster, `cluster:${id}`));
     }
-    await api.sql.query('DELETE FROM deleted_cluster_labels WHERE cluster_id = $1', [ids[1]]);
-    await copyDeletedLabels(prisma);
     const period = 'from=2026-03-01&to=2026-04-01';
     const total = { tenant: 'acme', tier: 'xs' };
     expect((await get(`usage?${period}`)).body.totals).toEqual([{ ...total, hours: 96 }]);

@@ -299,7 +299,7 @@ test.each([
   },
 );
 
-test('only a scheduled backup is stored in chunks, and only once no server of another release runs', async () => {
+test('only a scheduled backup is stored in chunks', async () => {
   const id = await addCluster();
   const markOf = async (reason: string): Promise<string> => {
     await world.prisma.backupSchedule.update({ where: { clusterId: id }, data: { reason } });
@@ -315,8 +315,6 @@ test('only a scheduled backup is stored in chunks, and only once no server of an
   for (const reason of BACKUP_REASONS) {
     expect([reason, await markOf(reason)]).toEqual([reason, reason === 'schedule' ? 'QBK2' : 'QBK1']);
   }
-  await world.sql.query(`SET application_name = 'quorate-leader-8'`);
-  expect(await markOf('schedule').finally(() => world.sql.query('RESET application_name'))).toBe('QBK1');
 });
 
 test("a machine without a config does not give a backup the template's Kubernetes version", async () => {

@@ -134,13 +134,6 @@ test('a conversion of tenants without an exposed cluster names them, because oth
   });
 });
 
-test('a conversion is refused while a worker of 0.8.0 runs, which would convert nothing', async () => {
-  await api.sql.query(`SET application_name = 'quorate-leader-8'`);
-  const { body } = await convert();
-  await api.sql.query('RESET application_name');
-  expect(body.code).toBe('SERVERS_UPGRADING');
-});
-
 test('a second conversion is refused, as its preview warns, and an upgrade is not', async () => {
   expect((await convert('?dryRun=true')).body.warnings).toEqual([]);
   await convert();

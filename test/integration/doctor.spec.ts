@@ -56,7 +56,7 @@ it('warns while a server of another release runs', async () => {
   await older.connect();
   const report = await doctor(env).finally(() => older.end());
   await until('its session has ended', async () => (await doctor(env)) === '');
-  expect(report).toMatch(/^warn {2}upgrade: .*new kubeconfigs cannot be revoked/);
+  expect(report).toMatch(/^warn {2}upgrade: A server of another release still runs/);
 });
 
 it('with a server whose pools exceed max_connections it warns with both numbers', async () => {

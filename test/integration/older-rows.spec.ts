@@ -1,4 +1,4 @@
-/** The migrations that convert the rows of releases up to 0.7.0, on the schema before them and under row-level security. */
+/** The migrations that convert the rows of releases up to 0.8.0, on the schema before them and under row-level security. */
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import {
@@ -52,6 +52,8 @@ const REQUIRED = {
   },
   fleet_upgrade_clusters: { fleet_upgrade_id: A, position: 0, name: 'acme/shop' },
   events: { type: 'Normal' },
+  backup_schedules: { cluster_name: 'shop' },
+  deleted_cluster_labels: {},
 };
 type Table = keyof typeof REQUIRED;
 
@@ -301,4 +303,27 @@ test.each([
       good_config_revision: wantedGood,
     },
   );
+});
+
+test("a deleted cluster's labels are copied from its backups, and an upgrade of Quorate stops blocking an expiry", async () => {
+  const migration = '20270110120000_end_of_release_8';
+  const names = readdirSync(MIGRATIONS_DIR).sort();
+  await applyAsOwner(names.filter((name) => name >= ROWS && name < migration));
+  const deleted = (team: string): Row => ({ spec: { labels: { team } } });
+  await insert('backup_schedules', { cluster_id: A, deleted_cluster: deleted('shop') });
+  await insert('backup_schedules', { cluster_id: B, deleted_cluster: deleted('other') });
+  await insert('deleted_cluster_labels', { cluster_id: B, labels: { team: 'blog' } });
+  await insert('backup_schedules', { deleted_cluster: { spec: {} } });
+  const expiry = { checkedAt: AT, noticeMs: 1 };
+  await insert('clusters', { expires_at: AT, expiry: { ...expiry, blocker: 'ServersUpgrading' } });
+  await database.sql.query('RESET session_replication_role');
+  await database.sql.query(`INSERT INTO tenants (id, name, display_name) VALUES ($1, 'acme', '')`, [TENANT]);
+
+  await applyAsOwner([migration]);
+
+  expect(await read('deleted_cluster_labels')).toEqual([
+    { cluster_id: B, tenant_id: TENANT, labels: { team: 'blog' } },
+    { cluster_id: A, tenant_id: TENANT, labels: { team: 'shop' } },
+  ]);
+  expect((await read('clusters')).map((row) => row['expiry'])).toEqual([expiry]);
 });

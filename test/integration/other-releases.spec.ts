@@ -2,11 +2,13 @@
 import { Client } from 'pg';
 import { OtherReleases, RELEASE_SUFFIX, WORKER_SESSIONS } from '../../src/database/other-releases';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
+import { budgetName } from '../../src/infrastructure/prisma/connection-budget';
 import { ReconcileLeader } from '../../src/infrastructure/prisma/reconcile/reconcile-leader';
 import { WorkerStandby } from '../../src/infrastructure/prisma/reconcile/worker-standby';
+import type { Config } from '../../src/platform/config/config';
 import { createReconcileFixture, eventually, silent } from '../support/reconcile-fixture';
 
-const LATER_WORKER = 'quorate-leader release 99.0.0';
+const LATER_WORKER = 'quorate-active release 99.0.0';
 
 let world: Awaited<ReturnType<typeof createReconcileFixture>>;
 let others: OtherReleases;
@@ -82,12 +84,13 @@ const checksAgain = ({ checks }: Worker, before = checks.length): Promise<unknow
   eventually('it has checked again', () => checks.length > before + 6);
 
 test.each([
-  ['a process that names no release', 'quorate 0123abcd max 23', true, false],
-  ['a process of a later release', 'quorate 0123abcd max 23 release 99.0.0', true, false],
-  ['a worker of 0.8.0', 'quorate-leader-8', true, true],
+  ['a process of 0.9.0', 'quorate 0123abcd max 23 release 0.9.0', true, false],
+  ['a worker of 0.9.0 on standby', 'quorate-standby release 0.9.0', true, false],
+  ['a process of a later release', 'quorate-server 0123abcd max 23 release 99.0.0', true, false],
+  ['a worker of 0.9.0', 'quorate-leader release 0.9.0', true, true],
   ['an active worker of a later release', LATER_WORKER, true, true],
-  ["a later release's worker on standby", 'quorate-standby release 99.0.0', true, false],
-  ['another process of this release', `quorate 0123abcd max 23${RELEASE_SUFFIX}`, false, false],
+  ["a later release's worker on standby", 'quorate-passive release 99.0.0', true, false],
+  ['another process of this release', `quorate-server 0123abcd max 23${RELEASE_SUFFIX}`, false, false],
   ['a worker of this release', WORKER_SESSIONS.active, false, false],
   ['another program', 'psql', false, false],
 ])('%s (%s) counts as another release: %s, and as its active worker: %s', async (_, name, runs, isActive) => {
@@ -95,12 +98,19 @@ test.each([
   expect([await others.areRunning(), await others.haveActiveWorker()]).toEqual([runs, isActive]);
 });
 
+test('release 0.9.0 recognizes no session of this one, or it would issue kubeconfigs that cannot be revoked', () => {
+  const seenByPrevious = /^quorate( [0-9a-f]{8} |-leader|-standby)/;
+  const config = { values: { DATABASE_POOL: 10 }, has: () => true } as unknown as Config;
+  const names = [budgetName(config), ...Object.values(WORKER_SESSIONS)];
+  expect(names.filter((name) => seenByPrevious.test(name))).toEqual([]);
+});
+
 test('a worker that finds no other release starts to reconcile at once', async () => {
   expect((await startWorker()).calls).toEqual([STARTED]);
 });
 
 test('a worker starts on standby, and takes over after five checks in a row without the other release', async () => {
-  let other = await connect('quorate-leader-8');
+  let other = await connect('quorate-leader release 0.9.0');
   const gone = (): Promise<unknown> =>
     eventually('it is gone', async () => !(await others.haveActiveWorker()));
   let beforeLastCheck: string[] = [];
@@ -109,7 +119,7 @@ test('a worker starts on standby, and takes over after five checks in a row with
     if (count === 1 || count === 6) {
       await other.end().then(gone);
     } else if (count === 5) {
-      other = await connect('quorate-leader-8');
+      other = await connect('quorate-leader release 0.9.0');
     } else if (count === 11) {
       beforeLastCheck = await ownSessions();
     }
@@ -126,7 +136,7 @@ test('after a rollback, an active worker gets no lease, goes on standby, and ret
   const { key } = await world.cluster(await world.tenant());
   const worker = await startWorker();
 
-  const other = await connect('quorate-leader-8');
+  const other = await connect('quorate-leader release 0.9.0');
   expect(await world.leases.acquire(key, 'new', 30_000)).toEqual({ is: 'busy' });
   await hasOnly(WORKER_SESSIONS.standby);
   await other.end();

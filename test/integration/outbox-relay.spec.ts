@@ -131,7 +131,7 @@ describe('outbox relay', () => {
     expect([one.leader.leads, two.leader.leads]).toEqual([true, false]);
     await world.change(tenant, null);
     await published(1);
-    await world.sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name LIKE 'quorate-standby%'
+    await world.sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name LIKE 'quorate-passive%'
       AND datname = current_database() AND pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted)`);
     await eventually('one leader again', () => one.leader.leads !== two.leader.leads);
     for (let n = 0; n < 20; n += 1) {

@@ -1,7 +1,6 @@
 /** Tests that a role follows the person and not their address, and how a login ends. The test plays the identity provider. */
 import { createHash } from 'node:crypto';
 import type { AddressInfo } from 'node:net';
-import { Client } from 'pg';
 import { readConfigFile, writeConfigFile } from '../../src/cli/config/config-file';
 import { personOf } from '../../src/infrastructure/oidc/person-of';
 import { repeatRevocations } from '../../src/infrastructure/prisma/platform-backups/repeat-revocations';
@@ -229,32 +228,6 @@ describe('a role with an end', () => {
       body: { ttlSeconds: 600 },
     });
     expect(answer.body.detail).toBe('the token lapsed has expired');
-  });
-
-  test('is refused while a server of another release runs, as are guests and prefixes', async () => {
-    const { id } = (await add('devs')).body;
-    const older = new Client({
-      connectionString: api.database.systemUrl,
-      application_name: 'quorate 0123abcd api',
-    });
-    await older.connect();
-    try {
-      const refused = [await add('temps', { ttlSeconds: 600 }), await setRole(id, { ttlSeconds: 600 })];
-      refused.push(
-        await call('POST', 'invitations', { name: 'early', role: 'viewer', accessTtlSeconds: 600 }),
-      );
-      for (const terms of [{ role: 'guest' }, { role: 'viewer', clusters: ['pr-*'] }]) {
-        refused.push(await add('temps', terms), await setRole(id, terms));
-        refused.push(await call('POST', 'tokens', { name: 'early', ...terms }));
-        refused.push(await call('POST', 'invitations', { name: 'early', ...terms }));
-      }
-      expect(new Set(refused.map(({ body }) => body.code))).toEqual(new Set(['SERVERS_UPGRADING']));
-      expect((await call('POST', 'tokens', { name: 'early', role: 'viewer', ttlSeconds: 600 })).status).toBe(
-        201,
-      );
-    } finally {
-      await older.end();
-    }
   });
 });
 
@@ -695,23 +668,4 @@ describe('a change of a role binding', () => {
     );
     expect(live.rowCount).toBe(0);
   });
-});
-
-// This test is the last, because PostgreSQL lists a closed session for a moment longer.
-test('a role that an older server would give to somebody else waits for the end of the upgrade', async () => {
-  await signIn(verified('1', 'kim@example.com'), { purpose: 'invitation' });
-  const older = new Client({
-    connectionString: api.database.systemUrl,
-    application_name: 'quorate 0123abcd api',
-  });
-  await older.connect();
-  try {
-    expect((await add('user:lee@example.com')).body.code).toBe('SERVERS_UPGRADING');
-    expect((await invite(verified('1', 'kim.new@example.com'), 'viewer')).body.code).toBe(
-      'SERVERS_UPGRADING',
-    );
-    expect((await invite(verified('2', 'lee@example.com'), 'viewer')).body.role).toBe('viewer');
-  } finally {
-    await older.end();
-  }
 });

@@ -279,7 +279,7 @@ describe('the jobs of the worker', () => {
   test('the job `prune` is left to an active worker of another release, and runs once that has stopped', async () => {
     const other = new Client({
       connectionString: world.database.systemUrl,
-      application_name: 'quorate-leader-8',
+      application_name: 'quorate-leader release 0.9.0',
     });
     await other.connect();
     const prune = jest.spyOn(HistoryPruner.prototype, 'prune').mockClear();

@@ -204,10 +204,10 @@ test('a break-glass kubeconfig passes through, and outlasts its token', async ()
   expect(await whoAmI(tls)).toMatchObject({ user: 'token:glass', groups: ['system:masters'] });
 });
 
-test('while a server of another release runs, a kubeconfig passes through, and the audit log says so', async () => {
+test('while a server of another release runs, a kubeconfig is revocable too', async () => {
   const old = new Client({
     connectionString: fixture.api.database.systemUrl,
-    application_name: 'quorate 0123abcd 8',
+    application_name: 'quorate 0123abcd max 23 release 0.9.0',
   });
   await old.connect();
   const { tls } = await newUser().finally(() => old.end());
@@ -215,12 +215,7 @@ test('while a server of another release runs, a kubeconfig passes through, and t
     `SELECT detail FROM audit_events WHERE action = 'kubeconfig.create' AND tenant_id = $1 ORDER BY seq DESC LIMIT 1`,
     [fixture.api.tenantIds.acme],
   );
-  expect([tls.servername, rows[0].detail.revocable]).toEqual([shop.endpointHost, false]);
-  expect(await whoAmI(tls)).toMatchObject(anybody);
-  await eventually(
-    'the old server is gone',
-    async () => (await newUser()).tls.servername !== shop.endpointHost,
-  );
+  expect([tls.servername, rows[0].detail.revocable]).toEqual([`access-${shop.endpointHost}`, true]);
 });
 
 test("behind a load balancer, the client's own address must be in the authorized networks", async () => {

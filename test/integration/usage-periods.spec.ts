@@ -177,7 +177,7 @@ describe('the upgrade', () => {
   });
 });
 
-describe('what 0.8.0 does after the migration, when nothing records usage,', () => {
+describe('what happens while nothing records usage', () => {
   const day = (number: number): string => `2025-03-0${number}T00:00:00Z`;
   const hoursOf = async (name: string): Promise<unknown[]> =>
     (await report('?from=2025-03-01&to=2025-03-09'))
@@ -245,11 +245,6 @@ describe('what 0.8.0 does after the migration, when nothing records usage,', () 
     ["a deletion that the tenant's pause held counts until the resume", 'late-held', [['xs', 192, true]]],
   ])('is made up for: %s', async (_, name, hours) => {
     expect(await hoursOf(name)).toEqual(hours);
-  });
-
-  test("leaves that release's report the function that it calls", async () => {
-    const { rows } = await api.sql.query(`SELECT usage_has_ended(now(), NULL) AS ended`);
-    expect(rows).toEqual([{ ended: true }]);
   });
 });
 

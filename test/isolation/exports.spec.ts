@@ -1,7 +1,6 @@
 /** Who may export a cluster, what the export holds, and what it records. */
 import { createHash, randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { Client } from 'pg';
 import type { AccessRole } from '../../src/domain/access/roles';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { deleteClusterRows } from '../../src/database/statements/write-cluster-state';
@@ -305,27 +304,6 @@ describe('a new cluster from a backup', () => {
     ]);
     expect(await notifications()).toMatchObject([{ type: 'cluster.exported', data: { cluster: 'shop' } }]);
   });
-
-  test.each([
-    ["the tenant's", ownMachines],
-    ['managed', managedTemplate],
-  ])(
-    "on %s machines is refused while a worker of 0.8.0 would hand over the source's tokens",
-    async (_, template) => {
-      const worker = new Client({
-        connectionString: api.database.systemUrl,
-        application_name: 'quorate-leader-8',
-      });
-      await worker.connect();
-      try {
-        expect(outcomeOf(await post('/templates:sync', admin, from(template('early'))))).toBe(
-          'SERVERS_UPGRADING',
-        );
-      } finally {
-        await worker.end();
-      }
-    },
-  );
 
   test.each([
     ['managed', true, managedTemplate],

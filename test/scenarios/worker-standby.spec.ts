@@ -3,16 +3,16 @@ import { Client } from 'pg';
 import { ClusterFixture, LIMIT_MS } from '../support/cluster-fixture';
 import { until } from '../support/simulated-cloud';
 
-test('an active worker reconciles nothing after a rollback to 0.8.0, and goes on when that has stopped', async () => {
+test('an active worker reconciles nothing after a rollback to 0.9.0, and goes on when that has stopped', async () => {
   const world = await ClusterFixture.start();
   const oldWorker = new Client({
     connectionString: world.env['DATABASE_SYSTEM_URL'],
-    application_name: 'quorate-leader-8',
+    application_name: 'quorate-leader release 0.9.0',
   });
   const isOnStandby = async (): Promise<boolean> =>
     (
       await world.sql.query(
-        `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'quorate-standby%'`,
+        `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'quorate-passive%'`,
       )
     ).rowCount === 1;
   try {

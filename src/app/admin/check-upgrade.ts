@@ -8,6 +8,6 @@ export async function checkUpgrade(values: ConfigValues): Promise<string | undef
   const prisma = new SystemPrisma({ url: values.DATABASE_SYSTEM_URL, poolSize: 1 });
   const isMixed = await new OtherReleases(prisma).areRunning().finally(() => prisma.$disconnect());
   return isMixed
-    ? 'A server of another release still runs, so new kubeconfigs cannot be revoked. Finish the upgrade, or stop that server.'
+    ? 'A server of another release still runs. Finish the upgrade, or stop that server.'
     : undefined;
 }

@@ -10,7 +10,6 @@ export const EXPIRY_BLOCKERS = [
   'Suspended',
   'PlatformRestored',
   'Restoring',
-  'ServersUpgrading',
   'BackupMissing',
 ] as const;
 export type ExpiryBlocker = (typeof EXPIRY_BLOCKERS)[number];
@@ -22,6 +21,5 @@ export const EXPIRY_BLOCKER_TEXTS: Readonly<Record<ExpiryBlocker, string>> = {
   Suspended: 'its tenant is suspended',
   PlatformRestored: 'it is on hold after a platform restore',
   Restoring: 'it is being restored from a backup',
-  ServersUpgrading: 'the platform is being upgraded',
   BackupMissing: 'its final backup could not be taken',
 };

@@ -1,6 +1,6 @@
 /** How many PostgreSQL connections the servers can open. Each publishes its own number in `application_name`. */
 import { randomBytes } from 'node:crypto';
-import { RELEASE_SUFFIX } from '../../database/other-releases';
+import { ANY_SERVER, RELEASE_SUFFIX, SERVER_SESSION } from '../../database/other-releases';
 import { withClient } from './database-checks';
 import type { Config, ConfigValues } from '../../platform/config/config';
 
@@ -17,11 +17,11 @@ function connectionBudget(config: Config): number {
 
 /** The `application_name` of one process. */
 export const budgetName = (config: Config): string =>
-  `quorate ${randomBytes(4).toString('hex')} max ${connectionBudget(config)}${RELEASE_SUFFIX}`;
+  `${SERVER_SESSION} ${randomBytes(4).toString('hex')} max ${connectionBudget(config)}${RELEASE_SUFFIX}`;
 
 const BUDGET = `
   WITH processes AS (
-    SELECT DISTINCT application_name, substring(application_name FROM '^quorate \\w{8} max (\\d{1,4})\\M')::int AS budget
+    SELECT DISTINCT application_name, substring(application_name FROM '${ANY_SERVER}max (\\d{1,4})\\M')::int AS budget
     FROM pg_stat_activity WHERE datname = current_database()
   )
   SELECT count(budget)::int AS processes, coalesce(sum(budget), 0)::int AS needed,

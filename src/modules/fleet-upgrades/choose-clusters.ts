@@ -20,7 +20,6 @@ import {
 } from '../../domain/moves/preview-conversion';
 import { skipWithoutBackups } from '../../domain/moves/preview-move';
 import { whyDrainSkips } from '../../domain/moves/preview-provider-action';
-import { OtherReleases } from '../../database/other-releases';
 import { MachineNetworkRepository } from '../providers/machine-network.repository';
 import { PlacementRepository } from '../providers/placement.repository';
 import { UpgradeChoice } from './choose-upgrades';
@@ -50,7 +49,6 @@ export class ClusterChoice {
     private readonly networks: MachineNetworkRepository,
     private readonly work: TenantUnitOfWork,
     private readonly placements: PlacementRepository,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   /** Selects the clusters. Throws FLEET_UPGRADE_EMPTY or FLEET_UPGRADE_REFUSED if the rollout cannot start. */
@@ -104,8 +102,6 @@ export class ClusterChoice {
   }
 
   private async toConvert(tenants: readonly string[]): Promise<ExposedCluster[]> {
-    // A worker of 0.8.0 would report every cluster as done, and convert none.
-    await this.otherReleases.refuse('clusters cannot be converted');
     const exposed = await this.repository.exposed(tenants);
     if (exposed.length === 0) {
       const scope = tenants.length === 0 ? '' : ` of ${firstFew(tenants)}`;

@@ -1,6 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { lockAccess } from '../../database/access-lock';
-import { OtherReleases } from '../../database/other-releases';
 import type { TokenMaker } from '../../domain/access/admit-token';
 import { hasExpired, isSameGrant } from '../../domain/access/change-role';
 import { clusterFlag } from '../../domain/access/cluster-patterns';
@@ -18,7 +17,6 @@ import { existingRoleBinding } from './existing-role-binding';
 import { LoginRoles } from './login-roles';
 import { memberOf, type Member } from './member';
 import { MemberIssuers, type AdmittedMember } from './member-issuers';
-import { refuseDuringUpgrade } from './refuse-during-upgrade';
 import { RoleBindingRepository, type RoleBindingRow } from './role-binding.repository';
 
 export interface RoleBindingRequest extends GrantRequest {
@@ -43,7 +41,6 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     private readonly bindings: RoleBindingRepository,
     private readonly roles: RoleChanges,
     private readonly issuers: MemberIssuers,
-    private readonly otherReleases: OtherReleases,
     private readonly audit: AuditLog,
   ) {}
 
@@ -52,9 +49,6 @@ export class CreateRoleBindingHandler implements ICommandHandler<CreateRoleBindi
     const { issuer: found, person } = this.issuers.admit(inPlatform ? 'platform' : 'tenants', request);
     const maker = inPlatform ? 'platform' : 'tenant';
     const grantee = granteeOf({ group, personal: person !== undefined }, found);
-    if (person !== undefined) {
-      await refuseDuringUpgrade(this.otherReleases);
-    }
     return this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const { clusters, expiresAt, preview = false } = await this.roles.grant(tx, maker, 'member', request);

@@ -60,7 +60,7 @@ export interface Granted extends Expiring {
   readonly groups: readonly string[];
   readonly cluster?: string | undefined;
   readonly subject: string;
-  /** The person's verified address. Absent in a code that a server of 0.8.0 issued during the upgrade. */
+  /** The person's verified address. Absent for a job. */
   readonly address?: string | null;
 }
 

@@ -1,15 +1,13 @@
 import { Command, CommandBus, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { OtherReleases } from '../../database/other-releases';
 import { endAfter } from '../../domain/access/change-role';
 import { freeTokenName } from '../../domain/access/invitation';
-import { isAddress, sameAddress, subjectOf } from '../../domain/access/person';
+import { subjectOf } from '../../domain/access/person';
 import { personalGroup } from '../../domain/access/personal-role';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { CreateLogin } from '../identity/create-login.command';
-import { refuseDuringUpgrade } from '../identity/refuse-during-upgrade';
 import { RoleBindingRepository } from '../identity/role-binding.repository';
 import type { Granted, Identified } from '../identity/sign-in';
 import { QuotaRepository } from '../quota/quota.repository';
@@ -47,7 +45,6 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
     private readonly commands: CommandBus,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute({ code, user, requestId }: AcceptInvitation): Promise<AcceptedInvitation> {
@@ -120,16 +117,11 @@ export class AcceptInvitationHandler implements ICommandHandler<AcceptInvitation
     } = user;
     const { role, clusters, accessSeconds, createdBy } = invitation;
     const subject = subjectOf(issuer, name);
-    const isFormerAddress = address !== undefined && isAddress(name) && !sameAddress(name, address);
-    if (isFormerAddress) {
-      await refuseDuringUpgrade(this.otherReleases);
-    }
     const binding = await this.bindings.create(tx, {
       issuer,
       group: personalGroup(name),
       personal: true,
-      // A code from a server of 0.8.0 does not identify the person, so the next login binds the role.
-      subject: address === undefined ? null : subject,
+      subject,
       address: address ?? null,
       role,
       clusters,

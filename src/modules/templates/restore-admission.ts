@@ -3,7 +3,6 @@ import { decideAccess } from '../../domain/access/decide-access';
 import type { AccessRole } from '../../domain/access/roles';
 import { isExport } from '../../domain/exports/restore-as-export';
 import { DomainError } from '../../domain/shared/errors';
-import { OtherReleases } from '../../database/other-releases';
 import type { BackupRow } from '../backups/backup.repository';
 import { ExportGate } from '../backups/export-gate';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
@@ -16,18 +15,12 @@ const EXPORT = { resource: 'cluster', verb: 'export' } as const;
 export class RestoreAdmission {
   constructor(
     private readonly gate: ExportGate,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   async admit(tx: TenantTx, { source, spec }: SyncPlan, role: AccessRole | undefined): Promise<void> {
-    if (source === undefined) {
-      return;
-    }
-    if (isExport(source, spec)) {
+    if (source !== undefined && isExport(source, spec)) {
       await this.admitExport(tx, source, role);
     }
-    // A worker of 0.8.0 would give the new cluster the source's tokens and signing key.
-    await this.otherReleases.refuse('a cluster cannot be created from a backup');
   }
 
   private async admitExport(tx: TenantTx, source: BackupRow, role: AccessRole | undefined): Promise<void> {

@@ -1,10 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { markDeletedClusters } from '../../database/deleted-clusters';
-import { OtherReleases } from '../../database/other-releases';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 import { admitPreview, admitTokenRole, type TokenMaker } from '../../domain/access/admit-token';
 import { endAfter, neededAdmin, type GrantTerms, type ScopedRole } from '../../domain/access/change-role';
-import { isPattern, isPrefix, patternOf } from '../../domain/access/cluster-patterns';
+import { isPrefix, patternOf } from '../../domain/access/cluster-patterns';
 import type { NamedCluster } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
@@ -38,10 +37,9 @@ export class RoleChanges {
   constructor(
     private readonly tokens: TokenRepository,
     private readonly clusters: ClusterRepository,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
-  /** The terms of a new grant. Throws TOKEN_ROLE_INVALID, CLUSTER_NOT_FOUND or SERVERS_UPGRADING. */
+  /** The terms of a new grant. Throws TOKEN_ROLE_INVALID or CLUSTER_NOT_FOUND. */
   grant(tx: TenantTx, maker: TokenMaker, holder: GrantHolder, request: GrantRequest): Promise<GrantTerms> {
     return this.resolve(tx, maker, holder, { role: request.role, clusters: null, expiresAt: null }, request);
   }
@@ -59,14 +57,12 @@ export class RoleChanges {
     if (names === undefined) {
       await refuseDeadScope(tx, from);
     }
-    const terms = {
+    return {
       role,
       clusters: names === undefined ? from.clusters : names && (await this.findNamed(tx, names)),
       expiresAt: ttlSeconds === undefined ? from.expiresAt : endAfter(ttlSeconds, new Date()),
       preview,
     };
-    await this.refuseDuringUpgrade(holder, terms);
-    return terms;
   }
 
   /** Call it after the write, which the error rolls back. Throws LAST_ADMIN. */
@@ -89,22 +85,6 @@ export class RoleChanges {
       found.push({ id, name });
     }
     return found;
-  }
-
-  /** Release 0.8.0 knows no guests and no prefixes, no end but a token's, and no limit of an invitation. */
-  private async refuseDuringUpgrade(
-    holder: GrantHolder,
-    { role, clusters, expiresAt }: GrantTerms,
-  ): Promise<void> {
-    if (role === 'guest') {
-      await this.otherReleases.refuse('the role guest cannot be granted');
-    } else if (clusters?.some(isPattern) === true) {
-      await this.otherReleases.refuse('a role cannot be granted on a prefix');
-    } else if (holder !== 'token' && expiresAt !== null) {
-      await this.otherReleases.refuse('a role with an end cannot be granted');
-    } else if (holder === 'invitation' && clusters !== null) {
-      await this.otherReleases.refuse('an invitation cannot be limited to clusters');
-    }
   }
 }
 

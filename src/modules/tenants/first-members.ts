@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { OtherReleases } from '../../database/other-releases';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { isPrefix } from '../../domain/access/cluster-patterns';
 import { isAddress } from '../../domain/access/person';
@@ -8,7 +7,6 @@ import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
 import type { FirstBinding } from '../access/tenant.repository';
 import { MemberIssuers } from '../identity/member-issuers';
-import { refuseDuringUpgrade } from '../identity/refuse-during-upgrade';
 import type { RoleBindingRequest } from '../identity/role-bindings.command';
 import { RoleChanges } from '../tenancy/role-changes';
 
@@ -19,7 +17,6 @@ export class FirstMembers {
     private readonly work: TenantUnitOfWork,
     private readonly issuers: MemberIssuers,
     private readonly roles: RoleChanges,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   async admit(
@@ -35,9 +32,6 @@ export class FirstMembers {
       const grantee = granteeOf({ group, personal: person !== undefined }, rules);
       if (grantee !== undefined) {
         admitGrantee(issuer, grantee, []);
-      }
-      if (person !== undefined) {
-        await refuseDuringUpgrade(this.otherReleases);
       }
       const key = JSON.stringify([issuer, grantee?.toLowerCase() ?? group]);
       if (bindings.has(key)) {

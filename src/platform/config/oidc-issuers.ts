@@ -26,7 +26,6 @@ const OidcPeopleIssuer = z.strictObject({
 });
 export type OidcPeopleIssuer = z.output<typeof OidcPeopleIssuer>;
 
-/** Release 0.8.0 refuses such an entry at its start, because it knows no `kind` and needs a `clientId`. */
 const OidcWorkloadIssuer = z.strictObject({
   ...common,
   kind: z.literal('workload'),

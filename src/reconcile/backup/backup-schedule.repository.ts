@@ -28,8 +28,6 @@ export interface BackupTask {
   /** A fencing token. It changes with each claim, so the previous holder cannot write. */
   readonly claim: string;
   readonly reason: BackupReason;
-  /** A server of another release runs, which may not know the newest format. */
-  readonly isBesideOtherRelease: boolean;
   readonly failures: number;
   /** 0 disables scheduled backups. */
   readonly wantedSeconds: number;

@@ -83,7 +83,7 @@ const ASKED_AGAIN_MS = 3_600_000;
 /** Tries members in order until one delivers a full snapshot, then verifies the stored copy. */
 async function store(
   { archive, keys, secrets, snapshots }: BackupTools,
-  { clusterId, machines, managed, reason, isBesideOtherRelease }: BackupTask,
+  { clusterId, machines, managed, reason }: BackupTask,
   id: string,
   signal: AbortSignal,
 ): Promise<StoredSnapshot> {
@@ -92,7 +92,7 @@ async function store(
   const name = { clusterId, id };
   // Any other backup is about to be relied on, or goes to a store that the platform does not control.
   const isRoutine = async (): Promise<boolean> =>
-    reason === 'schedule' && !isBesideOtherRelease && (managed || (await archive.goesToPlatform(name)));
+    reason === 'schedule' && (managed || (await archive.goesToPlatform(name)));
   let failure: unknown = new DomainError('unavailable', 'NO_HEALTHY_MEMBER', 'no etcd member is healthy');
   for await (const target of backupSources(snapshots, machines, bundle)) {
     try {

@@ -1,5 +1,4 @@
 /** Runs the server's job that deletes expired clusters, with a database clock that an incident can step. */
-import type { OtherReleases } from '../../../src/database/other-releases';
 import { TenantUnitOfWork } from '../../../src/database/tenant-unit-of-work';
 import { BackupRepository } from '../../../src/modules/backups/backup.repository';
 import type { BackupAvailability } from '../../../src/modules/clusters/backup-availability';
@@ -49,7 +48,6 @@ export function runExpiries(world: World, name: string, databaseClock: DatabaseC
     handlers.get(EventRepository),
     handlers.get(BackupRepository),
     { hasStore: async () => true } as BackupAvailability,
-    { areRunning: async () => false } as OtherReleases,
   );
   const schedule = (): void => {
     if (list().length > 0) {

@@ -36,7 +36,6 @@ import { recordDrill } from './record-drill';
 import { recordUndeleted } from './record-undeleted';
 import { readColumn } from '../../../database/statements/json-columns';
 import { recordEvent } from '../../../database/statements/write-cluster-state';
-import { OtherReleases } from '../../../database/other-releases';
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { clusterChanged, writeOutbox } from '../../../database/statements/write-outbox';
 import type { MachineKubernetes } from '../../../domain/planner/model/stored/machine-upgrade';
@@ -125,7 +124,6 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       managed: sets.some(({ sourceKind }) => sourceKind === 'managed'),
       claim,
       reason: schedule.reason as BackupReason,
-      isBesideOtherRelease: await new OtherReleases(this.prisma).areRunning(),
       failures: schedule.failures,
       wantedSeconds: wantedBackupSeconds(spec, history),
       minIntervalSeconds: history.minIntervalSeconds ?? 0,

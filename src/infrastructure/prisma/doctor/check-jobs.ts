@@ -1,4 +1,5 @@
 /** The `doctor` check that workers run their periodic jobs, and keep up with the journal and the outbox. */
+import { ANY_WORKER } from '../../../database/other-releases';
 import { findStalledJobs } from '../../bullmq/periodic-jobs';
 import { connectQueues } from '../../bullmq/queue-connection';
 import { findFutureSchedules } from '../clock/future-schedules';
@@ -16,7 +17,7 @@ interface Progress {
 
 const minutesSince = (column: string): string => `(abs(extract(epoch FROM now() - ${column})) / 60)::int`;
 const PROGRESS = `
-  SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name ~ '^quorate-(leader|standby)') AS "hasWorker",
+  SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name ~ '${ANY_WORKER}') AS "hasWorker",
          (SELECT ${minutesSince('changed_at')} FROM journal_outbox ORDER BY id LIMIT 1) AS journal,
          (SELECT ${minutesSince('created_at')} FROM outbox WHERE seq IS NULL ORDER BY id LIMIT 1) AS outbox`;
 

@@ -6,7 +6,6 @@ import { lifetimeFor, type Principal } from '../../../domain/access/principal';
 import { DomainError } from '../../../domain/shared/errors';
 import { Config } from '../../../platform/config/config';
 import { AuditLog } from '../../../database/audit-log';
-import { OtherReleases } from '../../../database/other-releases';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import { ClusterRepository } from '../cluster.repository';
@@ -33,23 +32,20 @@ export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> 
     private readonly clusters: ClusterRepository,
     private readonly issuer: KubeconfigIssuer,
     private readonly audit: AuditLog,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute(command: IssueKubeconfig): Promise<IssuedKubeconfig> {
     if (command.terms.breakGlass && command.principal.role !== 'admin') {
       throw new DomainError('forbidden', 'FORBIDDEN', 'only an admin may get a break-glass kubeconfig');
     }
-    // A gateway of 0.8.0 does not know the access name. Only an upgrade from that release needs this check.
-    const isRevocable = !command.terms.breakGlass && !(await this.otherReleases.areRunning());
-    return this.issuer.issue(await this.admit(command, isRevocable));
+    return this.issuer.issue(await this.admit(command));
   }
 
   /** Writes the audit row before the credential is created, so that every kubeconfig is audited. */
   private admit(
     { invocation, principal, cluster: name, terms }: IssueKubeconfig,
-    isRevocable: boolean,
   ): Promise<KubeconfigRequest> {
+    const isRevocable = !terms.breakGlass;
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.find(tx, name), name);
       refuse(refuseKubeconfig(cluster));

@@ -3,7 +3,6 @@ import type { OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../../database/audit-log';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
-import { OtherReleases } from '../../../database/other-releases';
 import { ClusterOperations } from '../cluster-operations';
 import { ClusterRepository } from '../cluster.repository';
 import { refuse, refuseCaRotation, refuseRotationOptions } from '../evaluate-cluster-actions';
@@ -34,15 +33,10 @@ export class RotateCaHandler implements ICommandHandler<RotateCa> {
     private readonly operations: ClusterOperations,
     private readonly audit: AuditLog,
     private readonly inspector: ClusterInspector,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute({ invocation, cluster: name, input }: RotateCa): Promise<OperationRow> {
     const { reason, graceSeconds, replaceDiscoveryIdentity, replaceSigningKey } = input;
-    if (replaceSigningKey) {
-      // A worker of another release would keep the key, and its API would not publish the new one.
-      await this.otherReleases.refuse('the signing key cannot be replaced');
-    }
     if (replaceDiscoveryIdentity || replaceSigningKey) {
       // The planner checks this again before it begins, so it needs no lock.
       const { id } = existing(

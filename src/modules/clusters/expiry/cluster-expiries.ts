@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { OtherReleases } from '../../../database/other-releases';
 import { TenantUnitOfWork, type TenantTx } from '../../../database/tenant-unit-of-work';
 import { asStaff } from '../../../domain/access/staff-actor';
 import { lifetimeOf, type LifetimeColumns } from '../../../domain/clusters/lifetime';
@@ -16,12 +15,6 @@ import type { ClusterRow } from '../cluster-rows';
 import { ClusterRepository } from '../cluster.repository';
 import { ExpiryRepository, type ExpiringCluster, type ExpirySurroundings } from './expiry.repository';
 
-interface Installation {
-  readonly hasBackupStore: boolean;
-  /** A server of another release runs, through which a tenant can neither see nor extend a lifetime. */
-  readonly isUpgrading: boolean;
-}
-
 /** A run leaves the rest to the next one, in which every tenant has a turn again. */
 const LONGEST_RUN_MS = 10 * SECOND_MS;
 
@@ -37,7 +30,6 @@ export class ClusterExpiries {
     private readonly events: EventRepository,
     private readonly backups: BackupRepository,
     private readonly availability: BackupAvailability,
-    private readonly releases: OtherReleases,
   ) {}
 
   /** One cluster's error blocks no other. The first is thrown at the end, so that the job shows as failing. */
@@ -46,10 +38,7 @@ export class ClusterExpiries {
     if (due.length === 0) {
       return;
     }
-    const installation = {
-      hasBackupStore: await this.availability.hasStore(),
-      isUpgrading: await this.releases.areRunning(),
-    };
+    const hasBackupStore = await this.availability.hasStore();
     const errors: unknown[] = [];
     const until = performance.now() + LONGEST_RUN_MS;
     for (const { tenantId, name } of alternateTenants(due)) {
@@ -57,7 +46,7 @@ export class ClusterExpiries {
         break;
       }
       await this.work
-        .run(tenantId, (tx) => this.check(tx, name, installation))
+        .run(tenantId, (tx) => this.check(tx, name, hasBackupStore))
         .catch((error: unknown) => errors.push(error));
     }
     if (errors.length > 0) {
@@ -65,7 +54,7 @@ export class ClusterExpiries {
     }
   }
 
-  private async check(tx: TenantTx, name: string, installation: Installation): Promise<void> {
+  private async check(tx: TenantTx, name: string, hasBackupStore: boolean): Promise<void> {
     const cluster = await this.clusters.lock(tx, name);
     const lifetime = cluster && lifetimeOf(cluster);
     if (cluster === undefined || lifetime === undefined || cluster.deleteRequestedAt !== null) {
@@ -76,8 +65,8 @@ export class ClusterExpiries {
       name,
       lifetime,
       isInTemplate: cluster.spec.ttlSeconds !== undefined,
-      hold: holdOf(cluster, surroundings, installation),
-      backups: backupsOf(cluster, installation),
+      hold: holdOf(cluster, surroundings),
+      backups: backupsOf(cluster, hasBackupStore),
       now: surroundings.now,
     });
     await this.store(tx, cluster, plan.lifetime);
@@ -120,7 +109,6 @@ function alternateTenants(clusters: readonly ExpiringCluster[]): ExpiringCluster
 function holdOf(
   { pause, recovery, restore }: ClusterRow,
   { isFrozen, isSuspended }: ExpirySurroundings,
-  { isUpgrading }: Installation,
 ): ExpiryFacts['hold'] {
   const holds = [
     ['PlatformRestored', Boolean(recovery)],
@@ -128,12 +116,11 @@ function holdOf(
     ['Suspended', isSuspended],
     ['Frozen', isFrozen],
     ['Restoring', restore !== null],
-    ['ServersUpgrading', isUpgrading],
   ] as const;
   return holds.find(([, isInForce]) => isInForce)?.[0];
 }
 
-function backupsOf(cluster: ClusterRow, { hasBackupStore }: Installation): ExpiryFacts['backups'] {
+function backupsOf(cluster: ClusterRow, hasBackupStore: boolean): ExpiryFacts['backups'] {
   const { spec, bootstrappedAt, backup } = cluster;
   return hasBackupStore && spec.features.backupIntervalSeconds > 0 && bootstrappedAt !== null
     ? { newestAt: backup?.newest?.takenAt ?? null, areFailing: areBackupsFailing(cluster) }

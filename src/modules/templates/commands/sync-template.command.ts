@@ -37,7 +37,6 @@ import { ClusterRevisionRepository } from '../cluster-revision.repository';
 import { CreationDefaults } from '../creation-defaults';
 import { newEndpointHost } from '../new-endpoint-host';
 import { SyncPlanner } from '../plan-sync';
-import { OtherReleases } from '../../../database/other-releases';
 import { PlatformResets } from '../platform-resets';
 import type { ChangeTerms, CompiledTemplate, TemplateSource } from '../ports/template-compiler';
 import { refuseStalePreview } from '../preview-token';
@@ -97,7 +96,6 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
     private readonly facts: ChangeFacts,
     private readonly waivers: BackupWaivers,
     private readonly resets: PlatformResets,
-    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute({ invocation, source, terms }: SyncTemplate): Promise<SyncedTemplate> {
@@ -135,14 +133,6 @@ export class SyncTemplateHandler implements ICommandHandler<SyncTemplate> {
 
   private async admit(tx: TenantTx, plan: SyncPlan, { role, platform }: SyncTerms): Promise<void> {
     await this.restores.admit(tx, plan, role);
-    // A worker of 0.8.0 would ignore the order, and its API would drop it with the next change.
-    if (plan.spec.upgradeOrder !== undefined && plan.spec.upgradeOrder !== plan.existing?.spec.upgradeOrder) {
-      await this.otherReleases.refuse('a cluster cannot get an upgrade order');
-    }
-    // Any change through a server of 0.8.0 would drop the lifetime.
-    if (plan.spec.ttlSeconds !== undefined && plan.spec.ttlSeconds !== plan.existing?.spec.ttlSeconds) {
-      await this.otherReleases.refuse('a cluster cannot get a lifetime');
-    }
     if (platform?.isReset === true && plan.existing !== undefined) {
       await this.resets.admit(tx, plan.existing, plan);
     }
