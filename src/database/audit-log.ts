@@ -15,6 +15,7 @@ export interface AuditEntry {
 
 /** Append-only, hash-chained per tenant: each row's hash covers the one before it. */
 export abstract class AuditLog {
+  /** The same transaction copies an operator's entry to the platform's log. */
   abstract append(tx: TenantTx, entry: AuditEntry): Promise<void>;
 
   /** Records an action that was carried out. */

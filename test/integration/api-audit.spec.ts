@@ -177,13 +177,48 @@ describe('the audit log', () => {
     for (let n = 0; n < 40; n += 1) {
       denied.note({ ...NOTED, tenantId: api.tenantIds.acme, action: `cluster.flood-${n}` });
     }
+    await api.send('POST', 'tenants/acme/tokens', { token: robot, body: { name: 'mine', role: 'admin' } });
     await denied.write();
-    const flood = (await get('audit?actor=several')).body.items as object[];
-    expect(flood).toEqual([expect.objectContaining({ detail: { code: 'SEVERAL', count: 30 } })]);
-    expect((await objects('outcome=denied&pageSize=500')).length).toBe(before + 3 + 11);
+    expect((await get('audit?action=several')).body.items).toMatchObject([
+      { actor: NOTED.actor, detail: { code: 'SEVERAL', count: 30 } },
+    ]);
+    expect((await get('audit?action=token.create&outcome=denied')).body.items).toMatchObject([
+      { actor: (rows[0] as { actor: string }).actor, detail: { code: 'FORBIDDEN', count: 1 } },
+    ]);
+    expect((await objects('outcome=denied&pageSize=500')).length).toBe(before + 3 + 11 + 1);
     const globex = await api.token('globex', 'admin');
     const theirs = await api.send('GET', 'tenants/globex/audit?outcome=denied', { token: globex });
     expect(theirs.text).not.toContain('cluster.get');
+  });
+
+  test("an operator's change is in the platform's log too, without the tenant's names, and only if it commits", async () => {
+    const requestId = newId();
+    const record = (actor: string, action: string, fails = false): Promise<void> =>
+      api.app.get(TenantUnitOfWork).run(api.tenantIds.acme, async (tx) => {
+        const detail = { changed: ['patches.secret-name'] };
+        await api.app.get(AuditLog).allowed(tx, { actor, requestId }, action, 'cluster/copied', detail);
+        if (fails) {
+          throw new Error('rolled back');
+        }
+      });
+    await record('platform:olga', 'machine.power-cycle');
+    await record('platform:olga', 'cluster.explain');
+    await record('token:olga', 'cluster.update');
+    await expect(record('platform:olga', 'cluster.terminate', true)).rejects.toThrow('rolled back');
+    await record('quorate-admin', 'cluster.release');
+
+    const read = (path: string): Promise<Answered> =>
+      api.send('GET', `tenants/platform/${path}`, { token: staff });
+    const detail = { changed: ['patches'], tenant: api.tenantIds.acme };
+    expect((await read('audit?object=tenant/acme/cluster/copied')).body.items).toMatchObject([
+      { actor: 'quorate-admin', action: 'cluster.release', detail },
+      { actor: 'platform:olga', action: 'machine.power-cycle', requestId, detail },
+    ]);
+    expect(await objects('object=cluster/copied')).toHaveLength(4);
+    expect([(await read('audit:verify')).body, (await get('audit:verify')).body]).toMatchObject([
+      { intact: true },
+      { intact: true },
+    ]);
   });
 
   test("a denial names its cluster only if that exists, and only in the caller's own log", async () => {

@@ -81,7 +81,7 @@ test('stuck objects are listed for the tenant and the platform, and only the own
   const trail = await api.sql.query(
     `SELECT detail->>'reason' AS reason FROM audit_events WHERE action = 'machine.force-end'`,
   );
-  expect(trail.rows).toEqual([{ reason: 'fire' }]);
+  expect(trail.rows).toEqual([{ reason: 'fire' }, { reason: 'fire' }]); // in the tenant's log and the platform's
 });
 
 test('forcing a removal that waits for the Kubernetes API skips only the drain', async () => {

@@ -241,6 +241,15 @@ describe('suspension', () => {
     expect(
       (await admin('GET', 'tenants/unpaid/audit?action=cluster.terminate&outcome=allowed')).body.items,
     ).toMatchObject([{ object: 'cluster/shop', detail: { reason: 'the contract ended' } }]);
+    expect(
+      (await staff('GET', 'tenants/platform/audit?object=tenant/unpaid/cluster/shop')).body.items,
+    ).toContainEqual(
+      expect.objectContaining({
+        action: 'cluster.terminate',
+        outcome: 'allowed',
+        detail: expect.objectContaining({ reason: 'the contract ended' }),
+      }),
+    );
     expect((await admin('GET', 'tenants/unpaid/events')).text).toContain(
       'a platform operator requested the deletion of the cluster: the contract ended',
     );

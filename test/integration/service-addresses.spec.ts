@@ -3,7 +3,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Client } from 'pg';
 import { v7 } from 'uuid';
 import { makePlatformArchive } from '../../src/app/backup-parts';
-import { PrismaAuditLog } from '../../src/database/prisma/prisma-audit-log';
+import { AuditLog } from '../../src/database/audit-log';
 import { SystemPrisma } from '../../src/database/prisma/prisma-clients';
 import type { Holding } from '../../src/domain/service-addresses/assignment';
 import { PgPlatformRecords } from '../../src/infrastructure/prisma/platform-backups/export-platform-records';
@@ -67,7 +67,7 @@ class Agent {
       tenantId: api.tenantIds.platform,
       ofPlatform: true,
     };
-    const addresses = new AgentAddresses(ranges, new PrismaAuditLog(), async () => ['192.0.2.1']);
+    const addresses = new AgentAddresses(ranges, api.app.get(AuditLog), async () => ['192.0.2.1']);
     return addresses.sync({ agent: caller, callId: newId() }, this.range, { revision, held });
   }
 

@@ -152,7 +152,7 @@ export async function createProviderFixture(options: { renewMs?: number } = {}) 
   const work = new PrismaTenantUnitOfWork(app);
   const requests = new MachineRequestRepository();
   const outbox = new PrismaOutbox();
-  const audit = new PrismaAuditLog();
+  const audit = new PrismaAuditLog(system);
   const directory = new ProviderRepository(system);
   const secrets = new PrismaSecretRepository(system, new WrappingKey(randomBytes(32)));
   /** The provider CA, signing at the time `now`. */

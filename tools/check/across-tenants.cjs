@@ -26,6 +26,7 @@ module.exports = [
   'app/seed-installation.ts',
   'app/worker.module.ts',
   'database/other-releases.ts',
+  'database/prisma/prisma-audit-log.ts',
   'database/prisma/detect-drill.ts',
   'database/prisma/end-silent-connections.ts',
   'database/prisma/pipelined-read.ts',

@@ -3,7 +3,6 @@
  * that have those changes then expire as usual.
  */
 import { describeLoss } from '../../domain/backups/database-loss';
-import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { ConfigError } from '../../platform/config/config';
 import { newId } from '../../platform/ids';
 import { backUpPlatform } from '../../reconcile/backup/platform-backups';
@@ -41,7 +40,7 @@ export async function acceptLoss(
   await findEtcdBackups(open.etcdBackups(), say);
   const detail = { reason, since: loss.since.toISOString(), until: loss.until.toISOString() };
   await open.inPlatformTenant((tx) =>
-    new PrismaAuditLog().allowed(
+    open.audit.allowed(
       tx,
       { actor: 'quorate-admin', requestId: newId() },
       'platform.accept-loss',

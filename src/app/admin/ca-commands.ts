@@ -1,7 +1,6 @@
 /** `quorate-admin ca`: creates a local CA for HTTPS, and replaces a CA of the installation that expires or has leaked. */
 import { X509Certificate } from 'node:crypto';
 import { Argument, type Command } from 'commander';
-import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { createLocalCa } from '../../infrastructure/pki/local-ca';
 import { newId } from '../../platform/ids';
 import { INSTALLATION_CAS } from './installation-cas';
@@ -39,7 +38,7 @@ export function declareCa(program: Command, env: NodeJS.ProcessEnv, say: (line: 
 
 /** The audit entry comes first, so that no CA is replaced without one. */
 async function replace(
-  { secrets, inPlatformTenant }: OpenPlatform,
+  { secrets, audit, inPlatformTenant }: OpenPlatform,
   ca: CaName,
   reason: string,
 ): Promise<string> {
@@ -47,9 +46,7 @@ async function replace(
   // This fails under a wrong SECRETS_KEY, with which no server could read the new CA.
   const former = fingerprintOf(await authority.pem());
   const invocation = { actor: 'quorate-admin', requestId: newId() };
-  await inPlatformTenant((tx) =>
-    new PrismaAuditLog().allowed(tx, invocation, 'ca.replace', `ca/${ca}`, { reason, former }),
-  );
+  await inPlatformTenant((tx) => audit.allowed(tx, invocation, 'ca.replace', `ca/${ca}`, { reason, former }));
   return fingerprintOf(await authority.replace());
 }
 

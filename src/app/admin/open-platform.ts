@@ -45,6 +45,7 @@ export interface OpenPlatform {
   readonly recovered: PrismaRecoveredClusters;
   readonly etcdBackups: () => EtcdBackupTools;
   readonly adoption: () => AdoptionTools;
+  readonly audit: PrismaAuditLog;
   readonly inPlatformTenant: <T>(work: (tx: TenantTx) => Promise<T>) => Promise<T>;
   readonly close: () => Promise<void>;
 }
@@ -57,6 +58,7 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
     poolSize: 1,
     applicationName: ADMIN_SESSION,
   });
+  const audit = new PrismaAuditLog(system);
   const app = new AppPrisma({ url: values.DATABASE_URL, poolSize: 1, applicationName: ADMIN_SESSION });
   const talos = new GrpcTalosMachines({ identities: new ClientIdentities(now) });
   const secrets = (): PrismaSecretRepository => {
@@ -77,7 +79,7 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
     recovered: new PrismaRecoveredClusters(
       system,
       new PrismaTenantUnitOfWork(app),
-      new PrismaAuditLog(),
+      audit,
       new PrismaOutbox(),
     ),
     etcdBackups: () => ({
@@ -90,6 +92,7 @@ export function openPlatform(env: NodeJS.ProcessEnv): OpenPlatform {
       talos,
       secrets: new StoredClusterSecrets({ store: secrets(), serviceAccountKeys, now }),
     }),
+    audit,
     inPlatformTenant: async (work) => {
       const platform = await new TenantRepository(system).find(PLATFORM_TENANT);
       if (platform === undefined) {

@@ -1,6 +1,5 @@
 /** `quorate-admin token`: restores access when no operator token works. */
 import type { Command } from 'commander';
-import { PrismaAuditLog } from '../../database/prisma/prisma-audit-log';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { TokenRepository } from '../../modules/tenancy/token.repository';
 import { newId } from '../../platform/ids';
@@ -25,7 +24,7 @@ export function declareToken(program: Command, env: NodeJS.ProcessEnv, say: (lin
 }
 
 /** Creates a new token, because reactivating a revoked one would also revive its browser and support sessions. */
-function recover({ inPlatformTenant }: OpenPlatform, reason: string): Promise<string> {
+function recover({ audit, inPlatformTenant }: OpenPlatform, reason: string): Promise<string> {
   const token = newApiToken();
   const requestId = newId();
   const name = `recovery-${requestId.slice(-8)}`;
@@ -39,7 +38,7 @@ function recover({ inPlatformTenant }: OpenPlatform, reason: string): Promise<st
     });
     const by = { actor: 'quorate-admin', requestId };
     const detail = { reason, expiresAt: expiresAt.toISOString() };
-    await new PrismaAuditLog().allowed(tx, by, 'token.recover', `token/${name}`, detail);
+    await audit.allowed(tx, by, 'token.recover', `token/${name}`, detail);
     return token;
   });
 }

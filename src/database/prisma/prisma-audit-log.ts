@@ -1,12 +1,36 @@
+import { Injectable } from '@nestjs/common';
+import { belongsInPlatformLog, platformCopy } from '../../domain/audit/platform-copy';
 import type { Prisma } from '../../generated/prisma/client';
 import { chainHash, NO_ROWS, type AuditFacts, type AuditHead } from '../audit-chain';
 import { AuditLog, type AuditEntry } from '../audit-log';
 import type { TenantTx } from '../tenant-unit-of-work';
 import { newId } from '../../platform/ids';
-import { clientOf } from './prisma-tenant-unit-of-work';
+import { SystemPrisma } from './prisma-clients';
+import { asTenant, clientOf } from './prisma-tenant-unit-of-work';
 
+@Injectable()
 export class PrismaAuditLog extends AuditLog {
+  constructor(private readonly system: SystemPrisma) {
+    super();
+  }
+
   async append(tx: TenantTx, entry: AuditEntry): Promise<void> {
+    await this.extendChain(tx, entry);
+    if (!belongsInPlatformLog(entry)) {
+      return;
+    }
+    const tenants = await this.system.tenant.findMany({
+      where: { OR: [{ id: tx.tenantId }, { kind: 'platform' }] },
+      select: { id: true, name: true, kind: true },
+    });
+    const platform = tenants.find(({ kind }) => kind === 'platform');
+    const tenant = tenants.find(({ kind }) => kind !== 'platform');
+    if (platform !== undefined && tenant !== undefined) {
+      await asTenant(tx, platform.id, (home) => this.extendChain(home, platformCopy(entry, tenant)));
+    }
+  }
+
+  private async extendChain(tx: TenantTx, entry: AuditEntry): Promise<void> {
     const client = clientOf(tx);
     const { tenantId } = tx;
     // Lock the head of the audit hash chain until commit, or two rows would claim the same predecessor.

@@ -151,3 +151,17 @@ export async function acrossTenant<T>(tx: TenantTx, work: () => Promise<T>): Pro
   await client.$executeRaw`SELECT set_config('role', ${CONFINED[reach.of].role}, true)`;
   return done;
 }
+
+/** Runs `work` as another tenant, within the same transaction. Only the audit log may use it. */
+export async function asTenant(
+  tx: TenantTx,
+  tenantId: string,
+  work: (other: TenantTx) => Promise<void>,
+): Promise<void> {
+  const client = clientOf(tx);
+  await acrossTenant(tx, async () => {
+    await client.$executeRaw`SELECT set_config('app.tenant_id', ${tenantId}, true)`;
+    await work(txOf(client, tenantId));
+    await client.$executeRaw`SELECT set_config('app.tenant_id', ${tx.tenantId}, true)`;
+  });
+}

@@ -12,7 +12,6 @@ export interface SupportGrant {
   readonly sessionId: string;
   /** The name of the operator's token. */
   readonly staff: string;
-  readonly staffTenantId: string;
   readonly reason: string;
   readonly expiresAt: Date;
   readonly clusters: readonly SupportCluster[];

@@ -82,7 +82,6 @@ describe('a support session', () => {
   const grant: SupportGrant = {
     sessionId: 's',
     staff: 'alice',
-    staffTenantId: 'p',
     reason: 'etcd is slow',
     expiresAt: later,
     clusters: [

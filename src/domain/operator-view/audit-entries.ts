@@ -11,7 +11,7 @@ type Detail = Readonly<Record<string, unknown>>;
 const HIDDEN = 'details need a support session';
 
 /** Staff wrote their reasons themselves, also in a support session and with `quorate-admin`. */
-const isOfPlatform = (actor: string): boolean =>
+export const isOfPlatform = (actor: string): boolean =>
   isStaff(actor) || actor.startsWith('support:') || actor === 'quorate-admin';
 
 /** In the path of a changed field, a name that the tenant chose follows each of these. */

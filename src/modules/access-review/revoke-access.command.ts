@@ -1,12 +1,11 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { AuditLog } from '../../database/audit-log';
 import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { admitKept, type RevocationTerms } from '../../domain/access/plan-revocation';
 import { resolvePerson, type Mention, type Person } from '../../domain/access/resolve-person';
 import { DomainError } from '../../domain/shared/errors';
 import { MentionRepository, type MentionSource } from './mention.repository';
 import { invocationIn, type Reviewer } from './reviewer';
-import { auditedRevocation, endingOf, TenantRevocations, type TenantRevocation } from './tenant-revocations';
+import { TenantRevocations, type TenantRevocation } from './tenant-revocations';
 
 export interface RevocationRequest extends RevocationTerms {
   readonly person: string;
@@ -34,7 +33,6 @@ export class RevokeAccessHandler implements ICommandHandler<RevokeAccess> {
     private readonly work: TenantUnitOfWork,
     private readonly mentions: MentionRepository,
     private readonly revocations: TenantRevocations,
-    private readonly audit: AuditLog,
   ) {}
 
   async execute({ reviewer, request }: RevokeAccess): Promise<Revocation> {
@@ -52,17 +50,9 @@ export class RevokeAccessHandler implements ICommandHandler<RevokeAccess> {
     if (request.dryRun) {
       return { person, tenants: previews };
     }
-    const { home } = reviewer;
     const tenants: TenantRevocation[] = [];
     for (const invocation of invocations) {
-      const done = await this.revocations.revoke(invocation, person, request);
-      tenants.push(done);
-      if (invocation.tenantId !== home.tenantId && endingOf(done).length > 0) {
-        const detail = { ...auditedRevocation(person, done), tenant: invocation.tenantId };
-        await this.work.run(home.tenantId, (tx) =>
-          this.audit.allowed(tx, home, 'access.revoke', 'access', detail),
-        );
-      }
+      tenants.push(await this.revocations.revoke(invocation, person, request));
     }
     return { person, tenants };
   }

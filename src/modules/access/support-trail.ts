@@ -37,8 +37,6 @@ export class SupportTrail {
       requestId,
       detail: { session: support.sessionId },
     };
-    for (const trail of [tenantId, support.staffTenantId]) {
-      await this.work.run(trail, (tx) => this.audit.append(tx, entry));
-    }
+    await this.work.run(tenantId, (tx) => this.audit.append(tx, entry));
   }
 }

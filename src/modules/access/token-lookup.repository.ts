@@ -30,7 +30,6 @@ export interface StoredBrowserSession {
 interface SupportRow {
   readonly id: string;
   readonly staff: string;
-  readonly staff_tenant_id: string;
   readonly reason: string;
   readonly hash: Uint8Array;
   readonly clusters: readonly { readonly id: string; readonly name: string }[];
@@ -156,7 +155,7 @@ export class TokenLookupRepository {
 
   private async supportWhere(condition: Prisma.Sql): Promise<StoredToken | undefined> {
     const [row] = await this.read<SupportRow>(Prisma.sql`
-      SELECT s.id, s.staff, s.staff_tenant_id, s.reason, s.hash, s.clusters, s.elevation->'clusters' AS elevated,
+      SELECT s.id, s.staff, s.reason, s.hash, s.clusters, s.elevation->'clusters' AS elevated,
              least(s.expires_at, k.expires_at) AS expires_at, coalesce(s.ended_at, k.revoked_at) AS over_at,
              t.id AS tenant_id, t.name AS tenant_name, ${UNCHECKED}
       FROM support_sessions s JOIN tenants t ON t.id = s.tenant_id JOIN api_tokens k ON k.id = s.staff_token_id
@@ -236,7 +235,7 @@ function supportTokenOf(row: SupportRow): StoredToken {
       tenantId: row.tenant_id,
       tenantName: row.tenant_name,
       isPlatform: false,
-      support: { sessionId: id, staff, staffTenantId: row.staff_tenant_id, reason, expiresAt, clusters },
+      support: { sessionId: id, staff, reason, expiresAt, clusters },
     },
     hash: row.hash,
     validFrom: null,

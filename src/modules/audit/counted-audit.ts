@@ -5,9 +5,13 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { nameUnwritableDatabase } from '../../platform/unwritable-database';
 
 const WRITE_EVERY_MS = 10_000;
-/** Rows per tenant and outcome in each flush, so that reads cannot hide denials. The rest are merged into one row. */
-const ROWS_AT_ONCE = 10;
-const GROUPS_AT_ONCE = 1000;
+/** Each flush has up to this many rows for an actor and outcome, and one more into which the actor's others are merged. */
+const ROWS_PER_ACTOR = 10;
+/** Further actors of a tenant and outcome have only their merged row. */
+const DETAILED_ACTORS = 20;
+/** Further actors share one row. */
+const NAMED_ACTORS = 500;
+const SEVERAL = 'several';
 
 export interface CountedEntry extends AuditEntry {
   readonly tenantId: string;
@@ -15,12 +19,13 @@ export interface CountedEntry extends AuditEntry {
 }
 
 type Counted = CountedEntry & { readonly count: number };
+type RowsByActor = Map<string, Map<string, Counted>>;
 
 /** Aggregates high-volume audit entries and writes them asynchronously, with a bounded number of rows per tenant. */
 @Injectable()
 export class CountedAudit {
   private readonly logger = new Logger('audit');
-  private readonly counted = new Map<string, Map<string, Counted>>();
+  private readonly counted = new Map<string, RowsByActor>();
   private timer: NodeJS.Timeout | undefined;
   private isStopped = false;
 
@@ -41,24 +46,29 @@ export class CountedAudit {
   }
 
   count(entry: CountedEntry, times = 1): void {
-    const { tenantId, actor, action, object, outcome, detail } = entry;
+    const { tenantId, action, object, outcome, detail } = entry;
+    // Outcomes are counted apart, so that reads cannot hide denials.
     const group = `${tenantId} ${outcome}`;
-    const rows = this.counted.get(group) ?? new Map<string, Counted>();
-    if (rows.size === 0 && this.counted.size >= GROUPS_AT_ONCE) {
-      return;
-    }
-    this.counted.set(group, rows);
-    const key = JSON.stringify([actor, action, object, detail]);
-    const fits = rows.has(key) || rows.size < ROWS_AT_ONCE;
-    const at = fits ? key : 'rest';
-    const rest = { ...entry, actor: 'several', action: 'several', object: 'several' };
-    const kept = fits ? entry : { ...rest, detail: { code: 'SEVERAL' } };
+    const actors: RowsByActor = this.counted.get(group) ?? new Map();
+    this.counted.set(group, actors);
+    const actor = actors.has(entry.actor) || actors.size < NAMED_ACTORS ? entry.actor : SEVERAL;
+    const rows = actors.get(actor) ?? new Map<string, Counted>();
+    const isDetailed = actors.has(actor) ? !rows.has(SEVERAL) : actors.size < DETAILED_ACTORS;
+    actors.set(actor, rows);
+    const key = JSON.stringify([action, object, detail]);
+    const fits = rows.has(key) || (isDetailed && rows.size < ROWS_PER_ACTOR && action !== SEVERAL);
+    const at = fits ? key : SEVERAL;
+    const kept = fits
+      ? entry
+      : { ...entry, actor, action: SEVERAL, object: SEVERAL, detail: { code: 'SEVERAL' } };
     rows.set(at, { ...kept, count: (rows.get(at)?.count ?? 0) + times });
   }
 
   /** Flushes the aggregated entries. Failures are logged, not thrown. */
   async write(): Promise<void> {
-    const all = [...this.counted.values()].map((rows) => [...rows.values()]);
+    const all = [...this.counted.values()].map((actors) =>
+      [...actors.values()].flatMap((rows) => [...rows.values()]),
+    );
     this.counted.clear();
     for (const rows of all) {
       const tenantId = rows[0]?.tenantId ?? '';

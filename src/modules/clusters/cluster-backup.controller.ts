@@ -36,13 +36,12 @@ export class ClusterBackupController {
   async restore(
     @Checked() call: Call<typeof restoreCluster>,
   ): Promise<HttpResponse<ResponseOf<typeof restoreCluster> | ReturnType<typeof presentDryRun>>> {
-    const { tenant, principal, params, body } = call;
+    const { tenant, params, body } = call;
     if (call.query.dryRun === 'true') {
       const query = new PreviewRestore(tenant.id, callerOf(call), params.cluster, body.backup);
       return new HttpResponse(presentDryRun(await this.queries.execute(query)), { status: 200 });
     }
-    const target = { tenant: tenant.name, cluster: params.cluster };
-    const command = new RestoreCluster(invocationOf(call), callerOf(call), principal.tenantId, target, body);
+    const command = new RestoreCluster(invocationOf(call), callerOf(call), params.cluster, body);
     return operationResponse(await this.commands.execute(command), call);
   }
 
@@ -50,15 +49,8 @@ export class ClusterBackupController {
   async cancelRestore(
     @Checked() call: Call<typeof cancelRestore>,
   ): Promise<ResponseOf<typeof cancelRestore>> {
-    const { tenant, principal, params, body } = call;
-    const target = { tenant: tenant.name, cluster: params.cluster };
-    const command = new CancelRestore(
-      invocationOf(call),
-      callerOf(call),
-      principal.tenantId,
-      target,
-      body.reason,
-    );
+    const { params, body } = call;
+    const command = new CancelRestore(invocationOf(call), callerOf(call), params.cluster, body.reason);
     return presentCluster(await this.commands.execute(command), call);
   }
 }

@@ -143,7 +143,6 @@ test('an elevated support session may act on its cluster, but not fetch a kubeco
   const support = {
     sessionId: 's',
     staff: 'alice',
-    staffTenantId: 'p',
     reason: 'etcd is slow',
     expiresAt: new Date(),
     clusters: [

@@ -91,7 +91,7 @@ export class FleetUpgradeRunner {
       return clusterIds.map((clusterId) => ({ clusterId, state: 'Upgrading', message: '' }));
     }
     const changes: MemberChange[] = [];
-    for (const { clusterId, tenantId, tenant, cluster } of await this.repository.locate(clusterIds)) {
+    for (const { clusterId, tenantId, cluster } of await this.repository.locate(clusterIds)) {
       if (signal?.aborted === true) {
         break;
       }
@@ -103,7 +103,7 @@ export class FleetUpgradeRunner {
       const invocation = { tenantId, actor: asStaff(run.by), requestId: run.id };
       try {
         await this.repository.markBegun(run.id, clusterId, now);
-        await this.execute(start(current), run, invocation, { cluster, tenant });
+        await this.execute(start(current), run, invocation, cluster);
         changes.push({ clusterId, state: 'Upgrading', message: '' });
       } catch (error) {
         if (error instanceof DomainError) {
@@ -127,9 +127,8 @@ export class FleetUpgradeRunner {
     start: ClusterStart,
     { tenantId: platformId, reason }: ClaimedFleetUpgrade,
     invocation: Invocation,
-    target: { readonly tenant: string; readonly cluster: string },
+    cluster: string,
   ): Promise<unknown> {
-    const { cluster } = target;
     switch (start.type) {
       case 'upgrade': {
         const { versions, isPatch, overridesWindow: isImmediate } = start;
@@ -157,7 +156,7 @@ export class FleetUpgradeRunner {
       case 'restore': {
         await this.targets.admit(invocation.tenantId, cluster, start.to);
         const input = { backup: start.backupId, reason: start.reason };
-        return this.commands.execute(new RestoreCluster(invocation, OPERATOR, platformId, target, input));
+        return this.commands.execute(new RestoreCluster(invocation, OPERATOR, cluster, input));
       }
     }
   }

@@ -41,8 +41,6 @@ export class CreateInvitation extends Command<CreatedInvitation> {
   constructor(
     readonly invocation: Invocation,
     readonly maker: TokenMaker,
-    /** The caller's own tenant, whose audit log also records the action. */
-    readonly home: string,
     readonly request: InvitationRequest,
   ) {
     super();
@@ -61,7 +59,7 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, maker, home, request }: CreateInvitation): Promise<CreatedInvitation> {
+  async execute({ invocation, maker, request }: CreateInvitation): Promise<CreatedInvitation> {
     const { role, clusters: names, accessTtlSeconds } = request;
     admitTokenRole({ maker, role, forClusters: names !== undefined });
     const method = chooseMethod(
@@ -112,15 +110,6 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
       });
       return created;
     });
-    if (firstAdmin) {
-      await this.work.run(home, (tx) =>
-        this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${row.id}`, {
-          name: row.name,
-          ...detail,
-          tenant: invocation.tenantId,
-        }),
-      );
-    }
     // A URL fragment stays out of server logs and Referer headers.
     return { row, url: new URL(`/#invitation=${code}`, this.publicUrl.href).href };
   }

@@ -26,14 +26,9 @@ export class ElevateSupportSessionHandler implements ICommandHandler<ElevateSupp
     private readonly record: SupportRecord,
   ) {}
 
-  async execute({
-    invocation,
-    session,
-    clusters,
-    reason,
-  }: ElevateSupportSession): Promise<SupportSessionRow> {
+  execute({ invocation, session, clusters, reason }: ElevateSupportSession): Promise<SupportSessionRow> {
     const now = new Date();
-    const row = await this.work.run(invocation.tenantId, async (tx) => {
+    return this.work.run(invocation.tenantId, async (tx) => {
       const found = await findSession(this.sessions, tx, session);
       const ids = admitElevation(found, [...new Set(clusters)], now);
       const elevation = { clusters: ids, by: invocation.actor, at: now.toISOString(), reason };
@@ -41,7 +36,5 @@ export class ElevateSupportSessionHandler implements ICommandHandler<ElevateSupp
       await this.record.inTenant(tx, invocation, 'elevate', elevated);
       return elevated;
     });
-    await this.record.inPlatform(invocation, 'elevate', row);
-    return row;
   }
 }

@@ -24,16 +24,12 @@ export class EndSupportSessionHandler implements ICommandHandler<EndSupportSessi
   ) {}
 
   async execute({ invocation, session }: EndSupportSession): Promise<void> {
-    const ended = await this.work.run(invocation.tenantId, async (tx) => {
+    await this.work.run(invocation.tenantId, async (tx) => {
       const { id } = await findSession(this.sessions, tx, session);
       const rows = await this.sessions.end(tx, { by: invocation.actor, at: new Date() }, id);
       for (const row of rows) {
         await this.record.inTenant(tx, invocation, 'end', row);
       }
-      return rows;
     });
-    for (const row of ended) {
-      await this.record.inPlatform(invocation, 'end', row);
-    }
   }
 }

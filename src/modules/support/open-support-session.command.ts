@@ -68,7 +68,6 @@ export class OpenSupportSessionHandler implements ICommandHandler<OpenSupportSes
       await this.record.inTenant(tx, invocation, 'open', opened);
       return opened;
     });
-    await this.record.inPlatform(invocation, 'open', row);
     return { row, token };
   }
 

@@ -29,7 +29,7 @@ export class SetSupportConsentHandler implements ICommandHandler<SetSupportConse
   async execute({ invocation, consent }: SetSupportConsent): Promise<void> {
     const by = invocation.actor;
     const at = new Date();
-    const ended = await this.work.run(invocation.tenantId, async (tx) => {
+    await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       await this.sessions.writeConsent(tx, consent === undefined ? undefined : { ...consent, by, at });
       const rows = consent === undefined ? await this.sessions.end(tx, { by, at }) : [];
@@ -43,10 +43,6 @@ export class SetSupportConsentHandler implements ICommandHandler<SetSupportConse
         'support-consent',
         consent === undefined ? {} : { until: consent.until?.toISOString() ?? null },
       );
-      return rows;
     });
-    for (const row of ended) {
-      await this.record.inPlatform(invocation, 'end', row);
-    }
   }
 }

@@ -2,16 +2,15 @@ import { Injectable } from '@nestjs/common';
 import { AuditLog, type AuditEntry } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+import type { TenantTx } from '../../database/tenant-unit-of-work';
 import type { SupportSessionRow } from './support-session.repository';
 
 type Change = 'open' | 'elevate' | 'end';
 
-/** Audits session changes in the tenant's log, in the same transaction, and in the platform's. */
+/** Audits session changes in the same transaction. */
 @Injectable()
 export class SupportRecord {
   constructor(
-    private readonly work: TenantUnitOfWork,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
   ) {}
@@ -29,21 +28,8 @@ export class SupportRecord {
       objectId: row.id,
       change: isNew ? 'created' : 'updated',
     });
-    await this.record(tx, invocation, change, row);
-  }
-
-  async inPlatform(invocation: Invocation, change: Change, row: SupportSessionRow): Promise<void> {
-    await this.work.run(row.staffTenantId, (tx) => this.record(tx, invocation, change, row));
-  }
-
-  private record(
-    tx: TenantTx,
-    invocation: Invocation,
-    change: Change,
-    row: SupportSessionRow,
-  ): Promise<void> {
     const object = `support-session/${row.id}`;
-    return this.audit.allowed(tx, invocation, `support-session.${change}`, object, detailOf(change, row));
+    await this.audit.allowed(tx, invocation, `support-session.${change}`, object, detailOf(change, row));
   }
 }
 

@@ -72,16 +72,9 @@ export class TalosAdmission extends CountedAudit {
     requireSameToken(tokenId, (await this.callers.find(credential)).principal);
   }
 
-  /** A support session's calls name the session, and also appear in the platform's audit log. */
+  /** A support session's calls name the session. */
   private countFor({ support }: Principal, entry: CountedEntry): void {
-    if (support === undefined) {
-      this.count(entry);
-      return;
-    }
-    const detail = { ...entry.detail, session: support.sessionId };
-    for (const tenantId of [entry.tenantId, support.staffTenantId]) {
-      this.count({ ...entry, tenantId, detail });
-    }
+    this.count({ ...entry, detail: { ...entry.detail, ...(support && { session: support.sessionId }) } });
   }
 
   private evaluate(

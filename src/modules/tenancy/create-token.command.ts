@@ -22,8 +22,6 @@ export class CreateToken extends Command<{ readonly row: TokenRow; readonly toke
   constructor(
     readonly invocation: Invocation,
     readonly maker: TokenMaker,
-    /** The caller's own tenant, whose audit log also records the action. */
-    readonly home: string,
     readonly request: TokenRequest,
   ) {
     super();
@@ -41,12 +39,7 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({
-    invocation,
-    maker,
-    home,
-    request,
-  }: CreateToken): Promise<{ row: TokenRow; token: string }> {
+  async execute({ invocation, maker, request }: CreateToken): Promise<{ row: TokenRow; token: string }> {
     const { name, role, recovery } = request;
     const input = { maker, role, forClusters: request.clusters !== undefined, recovery };
     admitTokenRole(input);
@@ -79,14 +72,8 @@ export class CreateTokenHandler implements ICommandHandler<CreateToken> {
         ...(validFrom && { recovery, validFrom: validFrom.toISOString() }),
       };
       await this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail);
-      return { row, detail };
+      return row;
     });
-    if (maker === 'visitor') {
-      const detail = { ...made.detail, tenant: invocation.tenantId };
-      await this.work.run(home, (tx) =>
-        this.audit.allowed(tx, invocation, 'token.create', `token/${name}`, detail),
-      );
-    }
-    return { row: made.row, token };
+    return { row: made, token };
   }
 }

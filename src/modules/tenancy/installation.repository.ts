@@ -110,9 +110,15 @@ export class InstallationRepository {
       const { provider, providerJoinToken: tokens } = clientOf(tx);
       const { name } = await provider.findUniqueOrThrow({ where: { id: providerId } });
       const audit = (action: string, id: string): Promise<void> =>
-        new PrismaAuditLog().allowed(tx, { actor: 'seed', requestId: newId() }, action, `provider/${name}`, {
-          id,
-        });
+        new PrismaAuditLog(this.prisma).allowed(
+          tx,
+          { actor: 'seed', requestId: newId() },
+          action,
+          `provider/${name}`,
+          {
+            id,
+          },
+        );
       // Join tokens created through the API always expire, so one without an expiry came from the server's settings.
       const earlier = { providerId, expiresAt: null, hash: { not: hash } };
       const id = newId();

@@ -54,12 +54,7 @@ export class TokensController {
   @Route(createToken)
   async create(@Checked() call: Call<typeof createToken>): Promise<ResponseOf<typeof createToken>> {
     const created = await this.commands.execute(
-      new CreateToken(
-        invocationOf(call),
-        makerOf(call.principal, call.tenant),
-        call.principal.tenantId,
-        call.body,
-      ),
+      new CreateToken(invocationOf(call), makerOf(call.principal, call.tenant), call.body),
     );
     return { ...presentToken(created.row), token: created.token };
   }

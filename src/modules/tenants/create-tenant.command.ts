@@ -44,14 +44,8 @@ export class CreateTenantHandler implements ICommandHandler<CreateTenant> {
       ...(quota && { quota }),
       ...(granted.length > 0 && { members: granted }),
     };
-    // Audit the creation in both the platform's log and the new tenant's.
-    for (const tenantId of [invocation.tenantId, id]) {
-      const by = tenantId === id ? staff : invocation;
-      await this.work.run(tenantId, (tx) =>
-        this.audit.allowed(tx, by, 'tenant.create', `tenant/${name}`, detail),
-      );
-    }
     await this.work.run(id, async (tx) => {
+      await this.audit.allowed(tx, staff, 'tenant.create', `tenant/${name}`, detail);
       for (const [at, binding] of bindings.entries()) {
         await this.audit.allowed(tx, staff, 'role-binding.create', `role-binding/${binding.id}`, granted[at]);
       }

@@ -55,20 +55,13 @@ export class ChangeTenantHandler implements ICommandHandler<ChangeTenant> {
       );
     }
     const { verb, ...detail } = change;
-    const record = (tx: TenantTx, { name }: TenantRow): Promise<void> =>
-      this.audit.allowed(tx, invocation, `tenant.${verb}`, `tenant/${name}`, detail);
-    const changed = await this.work.run(invocation.tenantId, async (tx) => {
+    await this.work.run(invocation.tenantId, async (tx) => {
       await lockAccess(tx);
       const tenant = await this.tenants.lock(tx);
-      if (!(await this.apply(tx, tenant, change, invocation.actor))) {
-        return undefined;
+      if (await this.apply(tx, tenant, change, invocation.actor)) {
+        await this.audit.allowed(tx, invocation, `tenant.${verb}`, `tenant/${tenant.name}`, detail);
       }
-      await record(tx, tenant);
-      return tenant;
     });
-    if (changed !== undefined) {
-      await this.work.run(home, (tx) => record(tx, changed));
-    }
   }
 
   /** Returns false if the tenant is already in that state. */

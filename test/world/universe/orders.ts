@@ -213,9 +213,7 @@ export class Orders {
     return this.send(tenant, name, by, 'restore', async (invocation, cluster) => {
       const backup = chosen ?? cluster.backup?.newest?.id;
       if (backup !== undefined) {
-        const target = { tenant: tenant.name, cluster: name };
-        const home = by === 'tenant' ? tenant.id : this.world.platformId;
-        const command = new RestoreCluster(invocation, CALLERS[by], home, target, { backup, reason: 'lost' });
+        const command = new RestoreCluster(invocation, CALLERS[by], name, { backup, reason: 'lost' });
         await this.handlers.get(RestoreClusterHandler).execute(command);
       }
     });
@@ -223,8 +221,7 @@ export class Orders {
 
   async cancelRestore(tenant: Tenant, name: string): Promise<void> {
     await this.send(tenant, name, 'tenant', 'cancel-restore', async (invocation) => {
-      const target = { tenant: tenant.name, cluster: name };
-      const command = new CancelRestore(invocation, CALLERS.tenant, tenant.id, target, 'wrong backup');
+      const command = new CancelRestore(invocation, CALLERS.tenant, name, 'wrong backup');
       await this.handlers.get(CancelRestoreHandler).execute(command);
     });
   }

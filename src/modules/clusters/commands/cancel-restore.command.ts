@@ -18,9 +18,7 @@ export class CancelRestore extends Command<ClusterRow> {
   constructor(
     readonly invocation: Invocation,
     readonly caller: Caller,
-    /** The ID of the caller's own tenant, whose audit log also records an operator's cancellation. */
-    readonly home: string,
-    readonly target: { readonly tenant: string; readonly cluster: string },
+    readonly name: string,
     readonly reason: string,
   ) {
     super();
@@ -38,9 +36,8 @@ export class CancelRestoreHandler implements ICommandHandler<CancelRestore> {
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, caller, home, target, reason }: CancelRestore): Promise<ClusterRow> {
-    const { tenant, cluster: name } = target;
-    const { cancelled, detail } = await this.work.run(invocation.tenantId, async (tx) => {
+  execute({ invocation, caller, name, reason }: CancelRestore): Promise<ClusterRow> {
+    return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       admitToCluster(caller, ACCESS, cluster);
       const refusal = refuseRestoreCancel(cluster, caller.role);
@@ -56,14 +53,7 @@ export class CancelRestoreHandler implements ICommandHandler<CancelRestore> {
       await this.operations.announce(tx, cluster.id);
       const facts = { backup: cluster.restore?.backupId, reason };
       await this.audit.allowed(tx, invocation, 'cluster.cancel-restore', `cluster/${name}`, facts);
-      return { cancelled: await this.clusters.withCurrentVerdict(tx, row), detail: facts };
+      return this.clusters.withCurrentVerdict(tx, row);
     });
-    if (home !== invocation.tenantId) {
-      const object = `tenant/${tenant}/cluster/${name}`;
-      await this.work.run(home, (tx) =>
-        this.audit.allowed(tx, invocation, 'cluster.cancel-restore', object, detail),
-      );
-    }
-    return cancelled;
   }
 }

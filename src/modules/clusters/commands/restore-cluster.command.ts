@@ -17,9 +17,7 @@ export class RestoreCluster extends Command<OperationRow> {
   constructor(
     readonly invocation: Invocation,
     readonly caller: Caller,
-    /** The ID of the caller's own tenant, whose audit log also records an operator's restore. */
-    readonly home: string,
-    readonly target: { readonly tenant: string; readonly cluster: string },
+    readonly name: string,
     readonly input: { readonly backup: string; readonly reason: string },
   ) {
     super();
@@ -38,13 +36,12 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, caller, home, target, input }: RestoreCluster): Promise<OperationRow> {
-    const { tenant, cluster: name } = target;
+  async execute({ invocation, caller, name, input }: RestoreCluster): Promise<OperationRow> {
     const isOperator = isPlatformRole(caller.role);
     if (isOperator) {
       await this.checks.withProbes(invocation.tenantId, caller, name, input.backup);
     }
-    const { operation, detail } = await this.work.run(invocation.tenantId, async (tx) => {
+    return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       const backup = await this.checks.ofRecords(tx, caller, cluster, input.backup);
       await this.clusters.restore(tx, cluster.id, {
@@ -59,13 +56,7 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
       }
       const facts = { backup: backup.id, reason: input.reason, operation: started.id };
       await this.audit.allowed(tx, invocation, 'cluster.restore', `cluster/${name}`, facts);
-      return { operation: started, detail: facts };
+      return started;
     });
-    if (home !== invocation.tenantId) {
-      await this.work.run(home, (tx) =>
-        this.audit.allowed(tx, invocation, 'cluster.restore', `tenant/${tenant}/cluster/${name}`, detail),
-      );
-    }
-    return operation;
   }
 }
