@@ -127,6 +127,16 @@ test('only one of two concurrent downloads of a link succeeds', async () => {
   ]);
 });
 
+test('a link ends with the secret that asked for it', async () => {
+  const created = await api.send('POST', 'tenants/acme/tokens', {
+    token: admin,
+    body: { name: 'rotated', role: 'admin' },
+  });
+  const link = await linkTo(await stored(), created.body.token);
+  await api.send('POST', 'tenants/acme/tokens/rotated:rotate', { token: admin, body: {} });
+  expect(await followed(link)).toBe('BACKUP_DOWNLOAD_OVER');
+});
+
 test('a HEAD request does not use up a link', async () => {
   const link = await linkTo(await stored());
   await api.app.inject({ method: 'HEAD', url: link });

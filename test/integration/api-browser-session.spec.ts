@@ -57,6 +57,14 @@ describe('a browser session', () => {
     expect((await api.send('GET', 'session', { headers })).body).toEqual(answer.body);
   });
 
+  test('is not opened by the sign-in link of a secret that was rotated since', async () => {
+    const body = { name: 'rotated', role: 'viewer' };
+    const { token } = (await api.send('POST', 'tenants/acme/tokens', { token: admin, body })).body;
+    const { url } = (await api.send('POST', 'sign-in-links', { token })).body;
+    await api.send('POST', 'tenants/acme/tokens/rotated:rotate', { token: admin, body: {} });
+    expect((await signIn({ code: url.split('=')[1] })).status).toBe(401);
+  });
+
   test('uses a Secure __Host- cookie over HTTPS', () => {
     expect(new SessionCookie('https://quorate.example.com').write('x')).toBe(
       '__Host-quorate=x; Path=/; HttpOnly; SameSite=Strict; Secure',

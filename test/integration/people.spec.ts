@@ -599,7 +599,9 @@ describe('a change of a role binding', () => {
     await setRole(id, { role: 'viewer', clusters: ['red'] });
     expect(await grantOf(token)).toBe('cluster-viewer on red');
     expect((await stored(token))?.expiresAt).toEqual(former?.expiresAt);
-    expect(await api.app.get(TokenLookupRepository).findById(former!.principal.tokenId)).toBeUndefined();
+    expect(
+      await api.app.get(TokenLookupRepository).findById(former!.principal.tokenId, { openedAt: 0 }),
+    ).toBeUndefined();
     await setRole(id, { role: 'admin', clusters: null });
     expect(await grantOf(token)).toBe('admin on all');
   });

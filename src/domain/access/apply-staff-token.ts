@@ -8,7 +8,7 @@ export interface SessionTimes {
 
 export interface StaffToken {
   readonly expiresAt: Date | null;
-  /** When it was revoked, reissued or given another role. */
+  /** When it was revoked, rotated, reissued or given another role. */
   readonly endedAt: Date | null;
 }
 

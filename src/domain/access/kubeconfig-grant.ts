@@ -1,11 +1,9 @@
 /** What a kubeconfig's certificate depends on, and whether that still holds. Times are milliseconds since the epoch. */
-import type { Principal } from './principal';
+import { openerOf, type Opener, type Principal } from './principal';
+import { validSecret, type Origin, type TokenSecrets } from './token-secrets';
 
-export interface KubeconfigGrant {
+export interface KubeconfigGrant extends Opener {
   readonly clusterId: string;
-  readonly tokenId: string;
-  /** Which of the token's secrets got the certificate. */
-  readonly secretId: string;
   readonly browserSessionId?: string;
   /** When the token or the browser session expires; absent if it never does. */
   readonly endsAt?: number;
@@ -14,25 +12,17 @@ export interface KubeconfigGrant {
 /** A token that is not revoked, in a tenant that is neither suspended nor deleted. A new role gives a token a new ID. */
 export interface TokenStanding {
   readonly expiresAt: number | null;
-  readonly secretId: string;
-  /** The secret before the last rotation, and the end of its grace period. */
-  readonly former: { readonly secretId: string; readonly until: number } | null;
-  readonly browserSessionIds: readonly string[];
+  readonly secrets: TokenSecrets;
+  readonly browserSessions: readonly { readonly id: string; readonly origin: Origin }[];
 }
 
-export function kubeconfigGrant(
-  { tokenId, secretId, browserSession, expiresAt }: Principal,
-  clusterId: string,
-): KubeconfigGrant {
-  if (secretId === undefined) {
-    throw new Error('a kubeconfig needs a caller with an API token or a login');
-  }
+export function kubeconfigGrant(principal: Principal, clusterId: string): KubeconfigGrant {
+  const { browserSession, expiresAt } = principal;
   // A browser session never outlasts its token.
   const endsAt = (browserSession?.expiresAt ?? expiresAt)?.getTime();
   return {
     clusterId,
-    tokenId,
-    secretId,
+    ...openerOf(principal),
     ...(browserSession !== undefined && { browserSessionId: browserSession.id }),
     ...(endsAt !== undefined && { endsAt }),
   };
@@ -44,9 +34,9 @@ export function tokenUpholds(token: TokenStanding | undefined, grant: Kubeconfig
   if (token === undefined || now >= (token.expiresAt ?? Infinity)) {
     return false;
   }
-  const { former } = token;
-  const isInGrace = former !== null && former.secretId === grant.secretId && now < former.until;
+  const isValid = (origin: Origin): boolean => validSecret(token.secrets, origin, now) !== undefined;
   const isSignedIn =
-    grant.browserSessionId === undefined || token.browserSessionIds.includes(grant.browserSessionId);
-  return (token.secretId === grant.secretId || isInGrace) && isSignedIn;
+    grant.browserSessionId === undefined ||
+    token.browserSessions.some(({ id, origin }) => id === grant.browserSessionId && isValid(origin));
+  return isValid(grant) && isSignedIn;
 }

@@ -15,9 +15,9 @@ export interface Principal {
   readonly isPlatform: boolean;
   /** Set while the token's tenant is suspended. */
   readonly suspension?: Suspension;
-  /** When the token expires; absent if it never does. */
+  /** When the token expires, or the grace period of the caller's secret ends; absent for never. */
   readonly expiresAt?: Date;
-  /** Which of the token's secrets the caller has. A browser session has the current one. Absent for support sessions. */
+  /** Which of the token's secrets the caller has, or opened its session with. Absent for support sessions. */
   readonly secretId?: string;
   /** Set if the caller uses the console. */
   readonly browserSession?: { readonly id: string; readonly expiresAt: Date };
@@ -33,6 +33,19 @@ export interface NamedCluster {
   /** The cluster ID, which distinguishes clusters that reuse a name. In a grant, see also cluster-patterns.ts. */
   readonly id: string;
   readonly name: string;
+}
+
+/** What a credential records of the caller who opens it. */
+export interface Opener {
+  readonly tokenId: string;
+  readonly secretId: string;
+}
+
+export function openerOf({ tokenId, secretId }: Principal): Opener {
+  if (secretId === undefined) {
+    throw new Error('only a caller with an API token or a login can open a credential');
+  }
+  return { tokenId, secretId };
 }
 
 /** Shortens a credential's lifetime so that it does not outlive the caller's token. */

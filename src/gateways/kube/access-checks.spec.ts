@@ -9,7 +9,11 @@ import type { Claim } from './known-standings';
 useIdleClock();
 
 const HOST = 'shop.test';
-const VALID: TokenStanding = { expiresAt: null, secretId: 's', former: null, browserSessionIds: [] };
+const VALID: TokenStanding = {
+  expiresAt: null,
+  secrets: { secretId: 's', since: null, former: null },
+  browserSessions: [],
+};
 
 class FakeDatabase implements AccessRepository {
   readonly tokens = new Map<string, TokenStanding>();

@@ -2,12 +2,21 @@
 import { X509Certificate } from 'node:crypto';
 import type { IncomingHttpHeaders, ServerHttp2Session } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
+import { originOf, type Origin } from '../../domain/access/token-secrets';
 import { bearerToken } from '../../platform/api-token';
 import type { TalosCredential } from '../../modules/talos-access/talos-callers';
-import { readCallerUri, type TalosCallerId } from '../../modules/talos-access/talos-proxy-ca';
+import {
+  readCallerSecret,
+  readCallerUri,
+  type TalosCallerId,
+} from '../../modules/talos-access/talos-proxy-ca';
+
+/** How long before its issue a certificate without a secret begins. Only releases up to 0.9.0 gave those to tokens. */
+const BACKDATED_MS = 3_600_000;
 
 export interface Visitor {
   readonly id: TalosCallerId;
+  readonly origin: Origin;
   /** The certificate's expiry, which a connection may outlive. */
   readonly expiresAt: number;
 }
@@ -19,9 +28,10 @@ export function readVisitor(session: ServerHttp2Session): Visitor | undefined {
   if (!socket.authorized || raw === undefined) {
     return undefined;
   }
-  const { subjectAltName = '', validTo } = new X509Certificate(raw);
+  const { subject, subjectAltName = '', validFrom, validTo } = new X509Certificate(raw);
   const id = subjectAltName.startsWith('URI:') ? readCallerUri(subjectAltName.slice(4)) : undefined;
-  return id && { id, expiresAt: Date.parse(validTo) };
+  const origin = originOf(readCallerSecret(subject), new Date(Date.parse(validFrom) + BACKDATED_MS));
+  return id && { id, origin, expiresAt: Date.parse(validTo) };
 }
 
 /** Extracts the token from `Bearer`, or from the `Basic` password that a talosconfig sends. */
@@ -45,7 +55,7 @@ export function readCredential(
   }
   return visitor === undefined || visitor.expiresAt <= now
     ? undefined
-    : { kind: 'certificate', id: visitor.id };
+    : { kind: 'certificate', id: visitor.id, origin: visitor.origin };
 }
 
 /** Node joins the values of a repeated header with a comma. */

@@ -1,5 +1,10 @@
 import type { CertificateWithKey } from '../../modules/providers/agents/provider-ca';
-import { callerUri, TalosProxyCa, type TalosCallerId } from '../../modules/talos-access/talos-proxy-ca';
+import {
+  callerName,
+  callerUri,
+  TalosProxyCa,
+  type TalosCallerId,
+} from '../../modules/talos-access/talos-proxy-ca';
 import type { SecretRepository } from '../../reconcile/ports/secret.repository';
 import { StoredCa } from './stored-ca';
 
@@ -28,7 +33,7 @@ export class StoredTalosProxyCa extends TalosProxyCa {
   async issueCallerCertificate(caller: TalosCallerId, ttlSeconds: number): Promise<CertificateWithKey> {
     const authority = await this.ca.authority();
     const { crt, key } = await authority.issue({
-      commonName: `token ${caller.tokenId}`,
+      commonName: callerName(caller),
       uris: [callerUri(caller)],
       usage: 'client',
       now: this.now(),

@@ -7,6 +7,7 @@ import type { Page, PageRequest } from '../../platform/http/paging';
 import { SupportSessionRepository } from '../support/support-session.repository';
 import type { MarkedEntry } from '../tenancy/access-changes';
 import { AccessEntryRepository } from '../tenancy/access-entry.repository';
+import { InviterRepository } from '../tenancy/inviter.repository';
 import { invocationIn, type Reviewer } from './reviewer';
 
 /** Half of the default database pool, so that other requests still get a connection. */
@@ -28,6 +29,7 @@ export class ListAccessHandler implements IQueryHandler<ListAccess> {
     private readonly work: TenantUnitOfWork,
     private readonly entries: AccessEntryRepository,
     private readonly sessions: SupportSessionRepository,
+    private readonly inviters: InviterRepository,
     private readonly audit: AuditLog,
   ) {}
 
@@ -40,10 +42,13 @@ export class ListAccessHandler implements IQueryHandler<ListAccess> {
     const tenantIds = [
       ...new Set(tenantId === undefined ? found.items.map((one) => one.tenantId) : [tenantId]),
     ];
+    const invitations = found.items.filter(({ kind }) => kind === 'invitation');
+    const voided = await this.inviters.voidAmong(invitations.map(({ id }) => id));
+    const working = found.items.filter(({ kind, id }) => kind !== 'invitation' || !voided.has(id));
     const items: MarkedEntry[] = [];
     for (let first = 0; first < tenantIds.length; first += TENANTS_AT_ONCE) {
       const batch = tenantIds.slice(first, first + TENANTS_AT_ONCE);
-      const parts = await Promise.all(batch.map((id) => this.readTenant(reviewer, id, found.items)));
+      const parts = await Promise.all(batch.map((id) => this.readTenant(reviewer, id, working)));
       items.push(...parts.flat());
     }
     return { ...found, items };

@@ -1,9 +1,10 @@
 import { timingSafeEqual } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Principal } from '../../domain/access/principal';
+import type { Origin } from '../../domain/access/token-secrets';
 import { DomainError } from '../../domain/shared/errors';
 import { isUuid } from '../../platform/http/names';
-import { hashToken, isSupportToken, secretIdOf } from '../../platform/api-token';
+import { hashToken, isSupportToken } from '../../platform/api-token';
 import type { BrowserCredential, Credential } from './credential';
 import { TokenLookupRepository, type StoredToken } from './token-lookup.repository';
 
@@ -34,7 +35,7 @@ export class Authenticator {
     return this.admit(stored !== undefined && timingSafeEqual(stored.hash, hash) ? stored : undefined);
   }
 
-  /** A browser session has its token's permissions, and ends with it. */
+  /** A browser session has its token's permissions, and ends with the secret that opened it. */
   async enter({ secret, support }: BrowserCredential): Promise<BrowserEntry> {
     const now = Date.now();
     const session = await this.tokens.findBrowser(hashToken(secret), new Date(now - IDLE_MS));
@@ -69,7 +70,7 @@ export class Authenticator {
     return this.admit(stored);
   }
 
-  /** Resolves a download link to its creator, whose token must still be valid. */
+  /** Resolves a download link to its creator, whose token and secret must still be valid. */
   async followDownload(hash: Uint8Array<ArrayBuffer>): Promise<Principal> {
     const stored = await this.tokens.findDownload(hash);
     if (stored === undefined || !isUsable(stored)) {
@@ -78,9 +79,9 @@ export class Authenticator {
     return stored.principal;
   }
 
-  /** Authenticates a client certificate as the token that it was issued to, which must still be valid. */
-  async confirm(tokenId: string): Promise<Principal> {
-    return this.admit(await this.tokens.findById(tokenId));
+  /** Authenticates a client certificate as the token that it was issued to. The token and the secret must still be valid. */
+  async confirm(tokenId: string, origin: Origin): Promise<Principal> {
+    return this.admit(await this.tokens.findById(tokenId, origin));
   }
 
   private async admit(stored: StoredToken | undefined): Promise<Principal> {
@@ -98,7 +99,6 @@ export class Authenticator {
     }
     return {
       ...stored.principal,
-      secretId: secretIdOf(stored.hash),
       ...(stored.expiresAt !== null && { expiresAt: stored.expiresAt }),
     };
   }

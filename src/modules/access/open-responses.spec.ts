@@ -33,7 +33,7 @@ test('the streams of a revoked, demoted or linked caller close within five secon
   const streams = {
     revoked: stream({ tokenId: 'revoked', credential: 'revoked' }),
     demoted: stream({ tokenId: 'demoted', credential: 'demoted' }),
-    link: stream({ tokenId: 'link' }),
+    link: stream({ tokenId: 'link', secretId: 's' }),
     valid: stream({ tokenId: 'valid', credential: 'valid' }),
     inOutage: stream({ tokenId: 'in-outage', credential: 'in-outage' }),
   };

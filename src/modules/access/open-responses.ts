@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { ServerResponse } from 'node:http';
 import { requireSameToken } from '../../domain/access/change-role';
+import type { Opener } from '../../domain/access/principal';
 import { Authenticator } from './authenticator';
 import type { Credential } from './credential';
 import { CONFIRM_MS, isRefusal } from './lost-access';
@@ -11,11 +12,8 @@ export const ACCESS_ENDED = 'access-ended';
 /** The time between that event and closing the connection. */
 const LAST_WORDS_MS = 1_000;
 
-export interface Caller {
-  readonly tokenId: string;
-  /** Absent for a link, which is used up when its response begins. */
-  readonly credential?: Credential | undefined;
-}
+/** A link is used up when its response begins, so its creator stands in for a credential. */
+export type Caller = { readonly tokenId: string; readonly credential: Credential | undefined } | Opener;
 
 /** Ends the streamed responses, such as watches and downloads, of callers who have lost access. */
 @Injectable()
@@ -34,11 +32,13 @@ export class OpenResponses {
   }
 
   /** Throws once the caller has lost access, or is no longer the token that was admitted. */
-  async confirm({ tokenId, credential }: Caller): Promise<void> {
+  async confirm(caller: Caller): Promise<void> {
     const { authenticator } = this;
     const current =
-      credential === undefined ? authenticator.confirm(tokenId) : authenticator.authenticate(credential);
-    requireSameToken(tokenId, await current);
+      'credential' in caller
+        ? authenticator.authenticate(caller.credential)
+        : authenticator.confirm(caller.tokenId, caller);
+    requireSameToken(caller.tokenId, await current);
   }
 
   /** All lookups start in one turn of the event loop, so the authenticator merges them into few queries. */

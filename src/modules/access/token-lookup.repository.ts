@@ -2,14 +2,24 @@ import { Injectable } from '@nestjs/common';
 import type { NamedCluster, Principal, Suspension } from '../../domain/access/principal';
 import { roleOf } from '../../domain/access/effective-role';
 import type { TokenRole } from '../../domain/access/roles';
+import {
+  endWithSecret,
+  originOf,
+  validSecret,
+  type Origin,
+  type TokenSecrets,
+} from '../../domain/access/token-secrets';
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
 import { startOf } from '../../database/token-start';
+import { TOKEN_SECRETS } from '../../database/token-secrets';
+import { secretIdOf } from '../../platform/api-token';
 import { batched } from '../../platform/batching';
 import { skipIfUnwritable } from '../../platform/unwritable-database';
 import { UncheckedCredentials } from './unchecked-credentials';
 
+/** A token, as one of its credentials finds it. It counts as revoked if the secret behind that credential has ended. */
 export interface StoredToken {
   readonly principal: Principal;
   readonly hash: Uint8Array;
@@ -21,13 +31,20 @@ export interface StoredToken {
 
 export interface StoredBrowserSession {
   readonly id: string;
-  /** When the session or its token expires, whichever is first. */
+  /** When the session, its token or its secret expires, whichever is first. */
   readonly expiresAt: Date;
   readonly seenAt: Date;
   readonly token: StoredToken;
 }
 
-interface SupportRow {
+/** The secret that opened a stored credential. */
+interface Opened {
+  readonly secret_id: string | null;
+  readonly opened_at: Date;
+}
+
+interface SupportRow extends Opened {
+  readonly secrets: TokenSecrets;
   readonly id: string;
   readonly staff: string;
   readonly reason: string;
@@ -41,6 +58,7 @@ interface SupportRow {
 }
 
 interface Row {
+  readonly secrets: TokenSecrets;
   readonly id: string;
   readonly name: string;
   readonly role: TokenRole;
@@ -59,7 +77,7 @@ interface Row {
   readonly groups: readonly string[] | null;
 }
 
-interface BrowserRow extends Row {
+interface BrowserRow extends Row, Opened {
   readonly session_id: string;
   readonly seen_at: Date;
   readonly session_expires_at: Date;
@@ -68,7 +86,7 @@ interface BrowserRow extends Row {
 const UNCHECKED = Prisma.sql`(SELECT incarnation FROM unchecked_database) AS unchecked`;
 const TOKEN_COLUMNS = Prisma.sql`k.id, k.name, k.role, k.clusters, k.preview, k.hash, k.valid_from, k.expires_at,
   coalesce(k.revoked_at, t.deleted_at) AS revoked_at, k.last_used_at, k.subject, k.groups, t.suspension,
-  t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind, ${UNCHECKED}`;
+  t.id AS tenant_id, t.name AS tenant_name, t.kind AS tenant_kind, ${TOKEN_SECRETS} AS secrets, ${UNCHECKED}`;
 
 /** Finds a token before its tenant is known. This is the only cross-tenant lookup in authentication. */
 @Injectable()
@@ -81,7 +99,7 @@ export class TokenLookupRepository {
 
   private readonly browserByHash = batched((hashes) =>
     this.readByKey<BrowserRow>(Prisma.sql`
-      SELECT key, b.id AS session_id, b.seen_at, least(b.expires_at, k.expires_at) AS session_expires_at, ${TOKEN_COLUMNS}
+      SELECT key, b.id AS session_id, b.seen_at, b.expires_at AS session_expires_at, b.secret_id, b.opened_at, ${TOKEN_COLUMNS}
       FROM unnest(${hashes}::text[]) key JOIN browser_sessions b ON b.hash = decode(key, 'hex')
       JOIN api_tokens k ON k.id = b.token_id JOIN tenants t ON t.id = k.tenant_id
       WHERE b.opened_at IS NOT NULL`),
@@ -93,22 +111,22 @@ export class TokenLookupRepository {
   ) {}
 
   async find(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
-    const row = await this.tokenByHash(hex(hash));
-    return row === undefined ? this.findFormer(hash) : storedToken(row);
+    const row = (await this.tokenByHash(hex(hash))) ?? (await this.findFormer(hash));
+    return row && storedToken(row, { secretId: secretIdOf(hash) });
   }
 
   /** Finds a token by its previous secret, during the grace period of a rotation. */
-  private async findFormer(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
-    const found = await this.where(Prisma.sql`k.former_hash = ${hash} AND k.former_until > now()`);
-    return found && { ...found, hash };
+  private async findFormer(hash: Uint8Array<ArrayBuffer>): Promise<Row | undefined> {
+    const row = await this.where(Prisma.sql`k.former_hash = ${hash} AND k.former_until > now()`);
+    return row && { ...row, hash };
   }
 
-  /** Finds a token by ID. A support session's token has the session's ID. */
-  async findById(tokenId: string): Promise<StoredToken | undefined> {
-    return (
-      (await this.where(Prisma.sql`k.id = ${tokenId}::uuid`)) ??
-      this.supportWhere(Prisma.sql`s.id = ${tokenId}::uuid`)
-    );
+  /** Finds the token of a certificate or a download. A support session's token has the session's ID. */
+  async findById(tokenId: string, origin: Origin): Promise<StoredToken | undefined> {
+    const row = await this.where(Prisma.sql`k.id = ${tokenId}::uuid`);
+    return row === undefined
+      ? this.supportWhere(Prisma.sql`s.id = ${tokenId}::uuid`)
+      : storedToken(row, origin);
   }
 
   private async read<T>(query: Prisma.Sql): Promise<T[]> {
@@ -135,13 +153,21 @@ export class TokenLookupRepository {
     return new Map((await this.read<T & { key: string }>(query)).map((row) => [row.key, row]));
   }
 
-  private async where(condition: Prisma.Sql): Promise<StoredToken | undefined> {
+  private async where(condition: Prisma.Sql): Promise<Row | undefined> {
     const [row] = await this.read<Row>(Prisma.sql`
       SELECT ${TOKEN_COLUMNS} FROM api_tokens k JOIN tenants t ON t.id = k.tenant_id WHERE ${condition}`);
-    return row === undefined ? undefined : storedToken(row);
+    return row;
   }
 
-  /** Finds a support session's token. It ends with the session, or with the operator's token. */
+  /** @param link selects a link's `token_id` and the columns of `Opened`. */
+  private async creatorOf(link: Prisma.Sql): Promise<StoredToken | undefined> {
+    const [row] = await this.read<Row & Opened>(Prisma.sql`
+      SELECT l.secret_id, l.opened_at, ${TOKEN_COLUMNS}
+      FROM (${link}) l JOIN api_tokens k ON k.id = l.token_id JOIN tenants t ON t.id = k.tenant_id`);
+    return row && storedToken(row, originOf(row.secret_id, row.opened_at));
+  }
+
+  /** Finds a support session's token. It ends with the session, or with the operator's secret. */
   findSupport(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
     return this.supportWhere(Prisma.sql`s.hash = ${hash}`);
   }
@@ -157,6 +183,7 @@ export class TokenLookupRepository {
     const [row] = await this.read<SupportRow>(Prisma.sql`
       SELECT s.id, s.staff, s.reason, s.hash, s.clusters, s.elevation->'clusters' AS elevated,
              least(s.expires_at, k.expires_at) AS expires_at, coalesce(s.ended_at, k.revoked_at) AS over_at,
+             s.staff_secret_id AS secret_id, s.opened_at, ${TOKEN_SECRETS} AS secrets,
              t.id AS tenant_id, t.name AS tenant_name, ${UNCHECKED}
       FROM support_sessions s JOIN tenants t ON t.id = s.tenant_id JOIN api_tokens k ON k.id = s.staff_token_id
       WHERE ${condition}`);
@@ -172,20 +199,23 @@ export class TokenLookupRepository {
     if (row === undefined || row.seen_at <= seenSince) {
       return undefined;
     }
-    const { session_id: id, seen_at: seenAt, session_expires_at: expiresAt } = row;
-    return { id, seenAt, expiresAt, token: storedToken(row) };
+    const token = storedToken(row, originOf(row.secret_id, row.opened_at));
+    const expiresAt = new Date(
+      Math.min(row.session_expires_at.getTime(), token.expiresAt?.getTime() ?? Infinity),
+    );
+    return { id: row.session_id, seenAt: row.seen_at, expiresAt, token };
   }
 
   /** Finds the user of an unused sign-in link. */
   findLink(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
-    return this.where(
-      Prisma.sql`k.id = (SELECT token_id FROM browser_sessions WHERE hash = ${hash} AND opened_at IS NULL)`,
-    );
+    return this.creatorOf(Prisma.sql`
+      SELECT token_id, secret_id, seen_at AS opened_at FROM browser_sessions WHERE hash = ${hash} AND opened_at IS NULL`);
   }
 
-  /** Finds the creator of an unused download link. */
+  /** Finds the creator of an unused download link. A link without a secret is from a release whose links last five minutes. */
   findDownload(hash: Uint8Array<ArrayBuffer>): Promise<StoredToken | undefined> {
-    return this.where(Prisma.sql`k.id = (SELECT token_id FROM backup_downloads WHERE hash = ${hash})`);
+    return this.creatorOf(Prisma.sql`
+      SELECT token_id, secret_id, expires_at - interval '5 minutes' AS opened_at FROM backup_downloads WHERE hash = ${hash}`);
   }
 
   async touchBrowser(sessionId: string, at: Date): Promise<void> {
@@ -204,28 +234,38 @@ export class TokenLookupRepository {
 
 const hex = (hash: Uint8Array): string => Buffer.from(hash).toString('hex');
 
-const storedToken = (row: Row): StoredToken => ({
-  principal: {
-    tokenId: row.id,
-    name: row.subject ?? row.name,
-    isPerson: row.subject !== null,
-    ...(row.subject !== null && row.groups !== null && { groups: row.groups }),
-    role: roleOf(row),
-    ...(row.clusters && { clusters: row.clusters }),
-    ...(row.preview && { mayPreview: true }),
-    tenantId: row.tenant_id,
-    tenantName: row.tenant_name,
-    isPlatform: row.tenant_kind === 'platform',
-    ...(row.suspension && { suspension: row.suspension }),
-  },
-  hash: row.hash,
-  validFrom: startOf({ role: row.role, validFrom: row.valid_from }),
-  expiresAt: row.expires_at,
-  revokedAt: row.revoked_at,
-  lastUsedAt: row.last_used_at,
+const principalOf = (row: Row): Principal => ({
+  tokenId: row.id,
+  name: row.subject ?? row.name,
+  isPerson: row.subject !== null,
+  ...(row.subject !== null && row.groups !== null && { groups: row.groups }),
+  role: roleOf(row),
+  ...(row.clusters && { clusters: row.clusters }),
+  ...(row.preview && { mayPreview: true }),
+  tenantId: row.tenant_id,
+  tenantName: row.tenant_name,
+  isPlatform: row.tenant_kind === 'platform',
+  ...(row.suspension && { suspension: row.suspension }),
 });
+
+function storedToken(row: Row, origin: Origin): StoredToken {
+  const now = new Date();
+  const secret = validSecret(row.secrets, origin, now.getTime());
+  return {
+    principal: { ...principalOf(row), ...(secret && { secretId: secret.secretId }) },
+    hash: row.hash,
+    validFrom: startOf({ role: row.role, validFrom: row.valid_from }),
+    expiresAt: secret === undefined ? row.expires_at : endWithSecret(row.expires_at, secret),
+    revokedAt: secret === undefined ? now : row.revoked_at,
+    lastUsedAt: row.last_used_at,
+  };
+}
+
 function supportTokenOf(row: SupportRow): StoredToken {
-  const { id, staff, reason, expires_at: expiresAt, elevated } = row;
+  const { id, staff, reason, elevated } = row;
+  const now = new Date();
+  const secret = validSecret(row.secrets, originOf(row.secret_id, row.opened_at), now.getTime());
+  const expiresAt = secret === undefined ? row.expires_at : endWithSecret(row.expires_at, secret);
   const clusters = row.clusters.map((one) => ({ ...one, elevated: elevated?.includes(one.id) === true }));
   return {
     principal: {
@@ -240,7 +280,7 @@ function supportTokenOf(row: SupportRow): StoredToken {
     hash: row.hash,
     validFrom: null,
     expiresAt,
-    revokedAt: row.over_at,
+    revokedAt: secret === undefined ? now : row.over_at,
     lastUsedAt: null,
   };
 }

@@ -68,6 +68,7 @@ export interface NewDownload {
   readonly id: string;
   readonly backupId: string;
   readonly tokenId: string;
+  readonly secretId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
   readonly expiresAt: Date;
 }

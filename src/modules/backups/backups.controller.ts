@@ -66,10 +66,10 @@ export class BackupsController {
       return;
     }
     const { code } = parsePart('params', followBackupDownload.params, request.params) as { code: string };
-    const { backup, content, tokenId } = await this.commands.execute(
+    const { backup, content, creator } = await this.commands.execute(
       new FollowBackupDownload(code, request.id),
     );
-    this.responses.track(reply.raw, { tokenId });
+    this.responses.track(reply.raw, creator);
     await reply
       .header('content-type', followBackupDownload.contentType)
       .header('content-length', String(backup.snapshotBytes))

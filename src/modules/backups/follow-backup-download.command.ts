@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { openerOf, type Opener } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { actorOf } from '../../platform/http/request-context';
 import { hashToken } from '../../platform/api-token';
@@ -12,8 +13,7 @@ import { BackupRepository, type BackupRow } from './backup.repository';
 export interface OpenedBackup {
   readonly backup: BackupRow;
   readonly content: AsyncIterable<Uint8Array>;
-  /** The token of the link's creator. */
-  readonly tokenId: string;
+  readonly creator: Opener;
 }
 
 export class FollowBackupDownload extends Command<OpenedBackup> {
@@ -40,7 +40,7 @@ export class FollowBackupDownloadHandler implements ICommandHandler<FollowBackup
   async execute({ code, requestId }: FollowBackupDownload): Promise<OpenedBackup> {
     const hash = hashToken(code);
     const principal = await this.authenticator.followDownload(hash);
-    const { tenantId, tokenId } = principal;
+    const { tenantId } = principal;
     const backup = await this.work.run(tenantId, async (tx) => {
       const found = await this.backups.followDownload(tx, hash, new Date());
       if (found === undefined) {
@@ -59,6 +59,6 @@ export class FollowBackupDownloadHandler implements ICommandHandler<FollowBackup
       );
       return found;
     });
-    return { backup, content: await this.contents.open(backup), tokenId };
+    return { backup, content: await this.contents.open(backup), creator: openerOf(principal) };
   }
 }

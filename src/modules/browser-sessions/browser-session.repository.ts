@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
+import type { Opener } from '../../domain/access/principal';
 import { acrossTenant, clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
 
-export interface NewBrowserSession {
+export interface NewBrowserSession extends Opener {
   readonly id: string;
-  readonly tokenId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
   /** When the session was opened; null while its sign-in link is unused. */
   readonly openedAt: Date | null;

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import type { Opener } from '../../domain/access/principal';
 import { newId } from '../../platform/ids';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
@@ -17,7 +18,7 @@ export interface SignInLink {
 export class CreateSignInLink extends Command<SignInLink> {
   constructor(
     readonly invocation: Invocation,
-    readonly tokenId: string,
+    readonly opener: Opener,
   ) {
     super();
   }
@@ -31,7 +32,7 @@ export class CreateSignInLinkHandler implements ICommandHandler<CreateSignInLink
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, tokenId }: CreateSignInLink): Promise<SignInLink> {
+  async execute({ invocation, opener }: CreateSignInLink): Promise<SignInLink> {
     const code = newApiToken('link');
     const id = newId();
     const seenAt = new Date();
@@ -39,7 +40,7 @@ export class CreateSignInLinkHandler implements ICommandHandler<CreateSignInLink
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.sessions.create(tx, {
         id,
-        tokenId,
+        ...opener,
         hash: hashToken(code),
         openedAt: null,
         seenAt,

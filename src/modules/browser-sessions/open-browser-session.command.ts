@@ -1,5 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import type { Principal } from '../../domain/access/principal';
+import { openerOf, type Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { actorOf } from '../../platform/http/request-context';
 import { newId } from '../../platform/ids';
@@ -41,7 +41,7 @@ export class OpenBrowserSessionHandler implements ICommandHandler<OpenBrowserSes
   /** Always generates a new secret, to prevent session fixation. */
   async execute({ principal, requestId, by }: OpenBrowserSession): Promise<OpenedBrowserSession> {
     const secret = newApiToken('browser');
-    const { tokenId, tenantId } = principal;
+    const { tenantId } = principal;
     const id = by.id ?? newId();
     const now = new Date();
     await this.work.run(tenantId, async (tx) => {
@@ -50,7 +50,7 @@ export class OpenBrowserSessionHandler implements ICommandHandler<OpenBrowserSes
       }
       const expiresAt = new Date(now.getTime() + LONGEST_MS);
       const times = { openedAt: now, seenAt: now, expiresAt };
-      await this.sessions.create(tx, { id, tokenId, hash: hashToken(secret), ...times });
+      await this.sessions.create(tx, { id, ...openerOf(principal), hash: hashToken(secret), ...times });
       const caller = { actor: actorOf(principal), requestId };
       const detail = { by: by.link !== undefined ? 'link' : by.id !== undefined ? 'login' : 'token' };
       await this.audit.allowed(tx, caller, 'browser-session.open', `browser-session/${id}`, detail);

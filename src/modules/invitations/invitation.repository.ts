@@ -26,6 +26,8 @@ export interface NewInvitation extends Pick<
   'name' | 'role' | 'clusters' | 'accessSeconds' | 'method' | 'firstAdmin' | 'createdBy' | 'expiresAt'
 > {
   readonly hash: Uint8Array<ArrayBuffer>;
+  /** Which secret of the creator's token asked for it. */
+  readonly secretId: string;
 }
 
 const omit = { hash: true } as const;

@@ -8,6 +8,7 @@ import {
   freeTokenName,
   type InvitationMethod,
 } from '../../domain/access/invitation';
+import { openerOf, type Principal } from '../../domain/access/principal';
 import type { TokenRole } from '../../domain/access/roles';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
@@ -16,6 +17,7 @@ import { hasIssuer, IdentityProviders } from '../access/identity-providers';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+import { InviterRepository } from '../tenancy/inviter.repository';
 import { RoleChanges } from '../tenancy/role-changes';
 import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
@@ -41,6 +43,7 @@ export class CreateInvitation extends Command<CreatedInvitation> {
   constructor(
     readonly invocation: Invocation,
     readonly maker: TokenMaker,
+    readonly caller: Principal,
     readonly request: InvitationRequest,
   ) {
     super();
@@ -53,13 +56,14 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
     private readonly work: TenantUnitOfWork,
     private readonly invitations: InvitationRepository,
     private readonly tokens: TokenRepository,
+    private readonly inviters: InviterRepository,
     private readonly roles: RoleChanges,
     private readonly identity: IdentityProviders,
     private readonly publicUrl: PublicUrl,
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, maker, request }: CreateInvitation): Promise<CreatedInvitation> {
+  async execute({ invocation, maker, caller, request }: CreateInvitation): Promise<CreatedInvitation> {
     const { role, clusters: names, accessTtlSeconds } = request;
     admitTokenRole({ maker, role, forClusters: names !== undefined });
     const method = chooseMethod(
@@ -103,12 +107,14 @@ export class CreateInvitationHandler implements ICommandHandler<CreateInvitation
         expiresAt,
         hash: hashToken(code),
         createdBy: invocation.actor,
+        secretId: openerOf(caller).secretId,
       });
       await this.audit.allowed(tx, invocation, 'invitation.create', `invitation/${created.id}`, {
         name,
         ...detail,
       });
-      return created;
+      await this.inviters.limitToSecrets(tx);
+      return (await this.invitations.find(tx, created.id)) ?? created;
     });
     // A URL fragment stays out of server logs and Referer headers.
     return { row, url: new URL(`/#invitation=${code}`, this.publicUrl.href).href };

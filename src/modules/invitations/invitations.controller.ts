@@ -45,7 +45,7 @@ export class InvitationsController {
   @Route(createInvitation)
   async create(@Checked() call: Call<typeof createInvitation>): Promise<ResponseOf<typeof createInvitation>> {
     const { principal, tenant, body } = call;
-    const command = new CreateInvitation(invocationOf(call), makerOf(principal, tenant), body);
+    const command = new CreateInvitation(invocationOf(call), makerOf(principal, tenant), principal, body);
     return presentCreatedInvitation(await this.commands.execute(command));
   }
 

@@ -6,7 +6,6 @@ import { hashToken } from '../../platform/api-token';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
 import { InviterRepository } from '../tenancy/inviter.repository';
 import { TenantRepository, type TenantRow } from '../access/tenant.repository';
-import { TokenRepository } from '../tenancy/token.repository';
 import { InvitationRepository, type InvitationRow } from './invitation.repository';
 
 export interface OpenInvitation {
@@ -24,7 +23,6 @@ export class OpenInvitations {
     private readonly work: TenantUnitOfWork,
     private readonly invitations: InvitationRepository,
     private readonly tenants: TenantRepository,
-    private readonly tokens: TokenRepository,
     private readonly inviters: InviterRepository,
   ) {}
 
@@ -44,12 +42,7 @@ export class OpenInvitations {
       ) {
         throw invitationInvalid();
       }
-      // Otherwise an operator could keep a link, and enter the tenant later without a support session.
-      if (invitation.firstAdmin && (await this.tokens.hasAdmin(tx))) {
-        throw invitationInvalid();
-      }
-      // No command has ended it if the identity provider demoted its creator, or a server of an older release did.
-      if (await this.inviters.isOrphan(invitation.id)) {
+      if ((await this.inviters.voidAmong([invitation.id])).size > 0) {
         throw invitationInvalid();
       }
       const suspended = suspensionOf(tenant);

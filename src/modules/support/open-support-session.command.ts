@@ -1,5 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import type { Principal } from '../../domain/access/principal';
+import { openerOf, type Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { admitSupport, endOfSupport } from '../../domain/access/check-support';
 import { hashToken, newApiToken } from '../../platform/api-token';
@@ -58,6 +58,7 @@ export class OpenSupportSessionHandler implements ICommandHandler<OpenSupportSes
       const opened = await this.sessions.open(tx, {
         staff: staff.name,
         staffTokenId: staff.tokenId,
+        staffSecretId: openerOf(staff).secretId,
         staffTenantId: staff.tenantId,
         reason: request.reason,
         clusters,

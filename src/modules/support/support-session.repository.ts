@@ -1,5 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { applyStaffToken, type StaffToken } from '../../domain/access/apply-staff-token';
+import { endWithSecret, originOf, validSecret, type TokenSecrets } from '../../domain/access/token-secrets';
+import { TOKEN_SECRETS } from '../../database/token-secrets';
 import type { SupportSession } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
@@ -34,6 +36,7 @@ export interface NewSupportSession extends Pick<
   'staff' | 'staffTenantId' | 'reason' | 'clusters' | 'openedAt' | 'expiresAt'
 > {
   readonly staffTokenId: string;
+  readonly staffSecretId: string;
   readonly hash: Uint8Array<ArrayBuffer>;
 }
 
@@ -41,6 +44,28 @@ export interface ConsentRow {
   readonly until: Date | null;
   readonly by: string;
   readonly at: Date;
+}
+
+interface StaffTokenRow {
+  readonly id: string;
+  readonly name: string;
+  readonly expiresAt: Date | null;
+  readonly revokedAt: Date | null;
+  readonly rotatedAt: Date | null;
+  readonly secrets: TokenSecrets;
+}
+
+function staffTokenOf(session: SupportSession, tokens: readonly StaffTokenRow[]): StaffToken {
+  const own = tokens.find(({ id }) => id === session.staffTokenId);
+  if (own === undefined) {
+    return { expiresAt: null, endedAt: tokens.find(({ name }) => name === session.staff)?.rotatedAt ?? null };
+  }
+  // As of the session's start, so that a grace period that is over shows as the session's expiry.
+  const { staffSecretId, openedAt } = session;
+  const secret = validSecret(own.secrets, originOf(staffSecretId, openedAt), openedAt.getTime());
+  return secret === undefined
+    ? { expiresAt: own.expiresAt, endedAt: own.rotatedAt }
+    : { expiresAt: endWithSecret(own.expiresAt, secret), endedAt: own.revokedAt };
 }
 
 const rowOf = (row: SupportSession): SupportSessionRow => row as unknown as SupportSessionRow;
@@ -116,22 +141,15 @@ export class SupportSessionRepository {
    * its latest change is then the best that is known. A login that expired long ago has no record.
    */
   private async withStaffTokens(sessions: readonly SupportSession[]): Promise<SupportSessionRow[]> {
-    const tokens = await this.system.apiToken.findMany({
-      where: {
-        OR: sessions.flatMap(({ staffTokenId: id, staffTenantId: tenantId, staff: name }) => [
-          { id },
-          { tenantId, name },
-        ]),
-      },
-      select: { id: true, name: true, expiresAt: true, revokedAt: true, rotatedAt: true },
-    });
-    return sessions.map((session) => {
-      const own = tokens.find(({ id }) => id === session.staffTokenId);
-      const token: StaffToken =
-        own === undefined
-          ? { expiresAt: null, endedAt: tokens.find(({ name }) => name === session.staff)?.rotatedAt ?? null }
-          : { expiresAt: own.expiresAt, endedAt: own.revokedAt };
-      return { ...rowOf(session), ...applyStaffToken(session, token) };
-    });
+    const tokens = await this.system.$queryRaw<StaffTokenRow[]>`
+      SELECT id::text, name, expires_at AS "expiresAt", revoked_at AS "revokedAt", rotated_at AS "rotatedAt",
+             ${TOKEN_SECRETS} AS secrets
+      FROM api_tokens k WHERE id = ANY (${sessions.map((one) => one.staffTokenId)}::uuid[])
+        OR (tenant_id = ANY (${sessions.map((one) => one.staffTenantId)}::uuid[])
+            AND name = ANY (${sessions.map((one) => one.staff)}::text[]))`;
+    return sessions.map((session) => ({
+      ...rowOf(session),
+      ...applyStaffToken(session, staffTokenOf(session, tokens)),
+    }));
   }
 }

@@ -1,4 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
+import { lifetimeFor, openerOf, type Principal } from '../../domain/access/principal';
 import { Config } from '../../platform/config/config';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
@@ -16,8 +17,8 @@ export interface IssuedTalosconfig {
 export class IssueTalosconfig extends Command<IssuedTalosconfig> {
   constructor(
     readonly invocation: Invocation,
-    /** The certificate is bound to this token, and ends with it. */
-    readonly tokenId: string,
+    /** The certificate is bound to this caller's secret, and ends with it. */
+    readonly principal: Principal,
     readonly cluster: string,
     readonly ttlSeconds: number,
   ) {
@@ -37,18 +38,19 @@ export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig
 
   async execute({
     invocation,
-    tokenId,
+    principal,
     cluster: name,
-    ttlSeconds,
+    ttlSeconds: wanted,
   }: IssueTalosconfig): Promise<IssuedTalosconfig> {
     const { tenantId } = invocation;
+    const ttlSeconds = lifetimeFor(principal, wanted, new Date());
     const cluster = await this.work.run(tenantId, async (tx) => {
       const found = existing(await this.clusters.find(tx, name), name);
       await this.audit.allowed(tx, invocation, 'talosconfig.create', `cluster/${name}`, { ttlSeconds });
       return found;
     });
     const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
-    const id = { tenantId, clusterId: cluster.id, tokenId };
+    const id = { tenantId, clusterId: cluster.id, ...openerOf(principal) };
     const talosconfig = proxyTalosconfig({
       ...(await this.ca.issueCallerCertificate(id, ttlSeconds)),
       cluster: name,

@@ -5,6 +5,7 @@ import type { Principal } from '../../domain/access/principal';
 import { talosHas } from '../../domain/versions/talos-capabilities';
 import { clusterNotFound } from '../../domain/access/cluster-not-found';
 import type { ClusterRef, SupportGrant } from '../../domain/access/support-grant';
+import type { Origin } from '../../domain/access/token-secrets';
 import { Authenticator } from '../access/authenticator';
 import { existing } from '../clusters/existing-cluster';
 import { ControlPlaneRepository } from '../monitoring/control-plane.repository';
@@ -20,7 +21,7 @@ import {
 import type { TalosCallerId } from './talos-proxy-ca';
 
 export type TalosCredential =
-  | { readonly kind: 'certificate'; readonly id: TalosCallerId }
+  | { readonly kind: 'certificate'; readonly id: TalosCallerId; readonly origin: Origin }
   | { readonly kind: 'token'; readonly token: string; readonly cluster: string | undefined };
 
 export interface TalosCaller {
@@ -65,7 +66,7 @@ export class TalosCallers {
   private async lookUp(credential: TalosCredential): Promise<TalosCaller> {
     if (credential.kind === 'certificate') {
       const { tokenId, tenantId, clusterId } = credential.id;
-      const principal = await this.authenticator.confirm(tokenId);
+      const principal = await this.authenticator.confirm(tokenId, credential.origin);
       // Reject a certificate whose tenant differs from its token's.
       return this.enter(principal, principal.tenantId === tenantId ? { id: clusterId } : { id: '' });
     }

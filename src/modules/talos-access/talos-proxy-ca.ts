@@ -5,6 +5,8 @@ export interface TalosCallerId {
   readonly tenantId: string;
   readonly clusterId: string;
   readonly tokenId: string;
+  /** Which of the token's secrets got the certificate. A support session has only one. */
+  readonly secretId?: string;
 }
 
 /**
@@ -31,3 +33,11 @@ export function readCallerUri(uri: string): TalosCallerId | undefined {
     ? undefined
     : { tenantId, clusterId, tokenId };
 }
+
+/** The secret is not in the URI, because a proxy of release 0.9.0 accepts only the one form of it. */
+export const callerName = ({ tokenId, secretId }: TalosCallerId): string =>
+  secretId === undefined ? `token ${tokenId}` : `token ${tokenId} ${secretId}`;
+
+/** @param subject a certificate's subject, with one attribute on each line */
+export const readCallerSecret = (subject: string): string | null =>
+  /^CN=token \S+ ([0-9a-f]+)$/m.exec(subject)?.[1] ?? null;

@@ -13,10 +13,9 @@ export class TalosconfigController {
   async create(
     @Checked() call: Call<typeof createTalosconfig>,
   ): Promise<ResponseOf<typeof createTalosconfig>> {
-    const { tokenId } = call.principal;
     const { cluster } = call.params;
     const { talosconfig, expiresAt } = await this.commands.execute(
-      new IssueTalosconfig(invocationOf(call), tokenId, cluster, call.body.ttlSeconds),
+      new IssueTalosconfig(invocationOf(call), call.principal, cluster, call.body.ttlSeconds),
     );
     return { talosconfig, expiresAt: expiresAt.toISOString() };
   }

@@ -10,7 +10,7 @@ export const createTalosconfig = declareRoute({
   tag: 'Clusters',
   summary: "Issues a talosconfig for the tenant's own machines in a cluster",
   description:
-    'Valid for the Talos API proxy, not for direct machine access. The certificate is rejected as soon as the requesting token is revoked.',
+    'Valid for the Talos API proxy, not for direct machine access. The certificate ends with the secret that requested it, so expiresAt may be earlier than ttlSeconds asks.',
   access: { resource: 'talosconfig', verb: 'create' },
   params: ClusterParams,
   body: z.strictObject({ ttlSeconds: z.int().min(60).max(86_400).default(28_800) }),

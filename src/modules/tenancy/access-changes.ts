@@ -45,7 +45,7 @@ export class AccessChanges {
     private readonly audit: AuditLog,
   ) {}
 
-  /** Runs a change that may demote somebody. */
+  /** Runs a change that may demote somebody, or end a secret. */
   async run<T>(invocation: Invocation, change: (tx: TenantTx) => Promise<T>): Promise<T> {
     return (await this.apply(invocation, async (tx) => ({ result: await change(tx) }))).result;
   }

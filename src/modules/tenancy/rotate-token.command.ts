@@ -1,15 +1,14 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lockAccess } from '../../database/access-lock';
 import { rotatorsAfter } from '../../domain/access/created-by';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
 import { Outbox } from '../../database/outbox';
-import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
+import { AccessChanges } from './access-changes';
 import { TokenRepository, type TokenRow } from './token.repository';
 
-/** Replaces a token's secret. Its name, role and expiry stay. */
+/** Replaces a token's secret. Its name, role and expiry stay. Whatever the previous secret has opened ends with it. */
 export class RotateToken extends Command<{ readonly row: TokenRow; readonly token: string }> {
   constructor(
     readonly invocation: Invocation,
@@ -24,7 +23,7 @@ export class RotateToken extends Command<{ readonly row: TokenRow; readonly toke
 @CommandHandler(RotateToken)
 export class RotateTokenHandler implements ICommandHandler<RotateToken> {
   constructor(
-    private readonly work: TenantUnitOfWork,
+    private readonly changes: AccessChanges,
     private readonly tokens: TokenRepository,
     private readonly outbox: Outbox,
     private readonly audit: AuditLog,
@@ -36,10 +35,9 @@ export class RotateTokenHandler implements ICommandHandler<RotateToken> {
     keepFormerSeconds,
   }: RotateToken): Promise<{ row: TokenRow; token: string }> {
     const token = newApiToken();
-    const now = new Date();
-    const formerUntil = keepFormerSeconds === 0 ? null : new Date(now.getTime() + keepFormerSeconds * 1000);
-    const row = await this.work.run(invocation.tenantId, async (tx) => {
-      await lockAccess(tx);
+    const row = await this.changes.run(invocation, async (tx) => {
+      const now = new Date();
+      const formerUntil = keepFormerSeconds === 0 ? null : new Date(now.getTime() + keepFormerSeconds * 1000);
       const rotatedBy = rotatorsAfter(invocation.actor, name, await this.tokens.origins(tx));
       const secret = { hash: hashToken(token), formerUntil, rotatedBy };
       const rotated = await this.tokens.rotate(tx, name, secret, now);

@@ -56,6 +56,17 @@ export interface NewSecret {
   readonly rotatedBy: readonly string[];
 }
 
+/**
+ * Whether a tenant has a valid admin token or an admin role binding. An admin whom the platform has revoked counts forever,
+ * or the platform could remove the admins and then create a first one.
+ */
+export function hasAdmin(tenantId: Prisma.Sql): Prisma.Sql {
+  const isAdmin = Prisma.sql`a.tenant_id = ${tenantId} AND a.role = 'admin' AND (a.expires_at IS NULL OR a.expires_at > now())`;
+  return Prisma.sql`(EXISTS (SELECT FROM api_tokens a WHERE ${isAdmin} AND a.revoked_at IS NULL)
+    OR EXISTS (SELECT FROM role_bindings a WHERE ${isAdmin})
+    OR EXISTS (SELECT FROM tenants a WHERE a.id = ${tenantId} AND a.admin_revoked_at IS NOT NULL))`;
+}
+
 @Injectable()
 export class TokenRepository {
   async list(tx: TenantTx, { size, after }: PageRequest): Promise<Page<TokenRow>> {
@@ -91,18 +102,10 @@ export class TokenRepository {
       FROM api_tokens WHERE subject IS NULL`;
   }
 
-  /**
-   * Whether a valid admin token or an admin role binding exists. An admin whom the platform has revoked counts forever, or
-   * the platform could remove the admins and then create a first one.
-   */
   async hasAdmin(tx: TenantTx): Promise<boolean> {
-    const { apiToken, roleBinding, tenant } = clientOf(tx);
-    const where = { role: 'admin', OR: [{ expiresAt: null }, { expiresAt: { gt: new Date() } }] };
-    return (
-      (await apiToken.count({ where: { ...where, revokedAt: null } })) > 0 ||
-      (await roleBinding.count({ where })) > 0 ||
-      (await tenant.count({ where: { id: tx.tenantId, adminRevokedAt: { not: null } } })) > 0
-    );
+    const [{ found }] = await clientOf(tx).$queryRaw<[{ found: boolean }]>`
+      SELECT ${hasAdmin(Prisma.sql`${tx.tenantId}::uuid`)} AS found`;
+    return found;
   }
 
   /** Whether a role binding or an API token that works now has the role. A login does not count, because it soon ends. */

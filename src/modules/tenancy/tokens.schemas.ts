@@ -165,6 +165,8 @@ export const rotateToken = declareRoute({
   path: 'tenants/{tenant}/tokens/{name}:rotate',
   tag: 'Tenancy',
   summary: "Rotates a token's secret; the new secret is shown once",
+  description:
+    "What the previous secret has opened ends with it: browser sessions, kubeconfigs, talosconfigs, support sessions, links and open invitations. An operator's invitation for a tenant's first admin stays.",
   access: { resource: 'token', verb: 'rotate' },
   params: TokenParams,
   body: z.strictObject({
@@ -186,7 +188,7 @@ export const reissueToken = declareRoute({
   tag: 'Tenancy',
   summary: 'Gives a token a new role, scope, expiry and secret; the secret is shown once',
   description:
-    'The token keeps only its name. The previous secret ends at once, with its browser sessions, kubeconfigs and talosconfigs. A revoked token cannot be reissued, and the last admin cannot be demoted.',
+    'The token keeps only its name. The previous secret ends at once, with whatever it has opened, as in a rotation. A revoked token cannot be reissued, and the last admin cannot be demoted.',
   access: { resource: 'token', verb: 'reissue' },
   params: TokenParams,
   body: z.strictObject(GrantTerms),

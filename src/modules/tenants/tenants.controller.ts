@@ -61,7 +61,7 @@ export class TenantsController {
     const invited = members.some(({ role }) => role === 'admin')
       ? null
       : await this.commands.execute(
-          new CreateInvitation(invocationOf({ ...call, tenant: { id } }), 'visitor', {
+          new CreateInvitation(invocationOf({ ...call, tenant: { id } }), 'visitor', call.principal, {
             ...firstAdmin,
             method,
             role: 'admin',

@@ -1,4 +1,5 @@
 import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
+import { millis, TOKEN_SECRETS } from '../../../database/token-secrets';
 import type { TokenStanding } from '../../../domain/access/kubeconfig-grant';
 import { trustedBundle } from '../../../domain/machine-config/secrets/rotate-cas';
 import {
@@ -9,7 +10,6 @@ import {
 } from '../../../gateways/kube/access.repository';
 import { Prisma } from '../../../generated/prisma/client';
 import type { UncheckedCredentials } from '../../../modules/access/unchecked-credentials';
-import { SECRET_ID_BYTES } from '../../../platform/api-token';
 import type { SecretRepository } from '../../../reconcile/ports/secret.repository';
 import { readClusterSecrets } from '../../secrets/stored-cluster-secrets';
 
@@ -21,10 +21,6 @@ interface Row {
 
 /** A kubeconfig lasts a day at most, and issuing it counts as a use of its token. */
 const MAY_HAVE_KUBECONFIG = Prisma.sql`k.last_used_at > now() - interval '25 hours'`;
-
-const secretId = (column: string): Prisma.Sql =>
-  Prisma.raw(`encode(substring(${column} FOR ${SECRET_ID_BYTES}), 'hex')`);
-const millis = (column: string): Prisma.Sql => Prisma.raw(`floor(extract(epoch FROM ${column}) * 1000)`);
 
 export class PrismaAccessRepository extends AccessRepository {
   private confirmed: string | undefined;
@@ -62,7 +58,7 @@ export class PrismaAccessRepository extends AccessRepository {
     const clusters = all ? Prisma.empty : Prisma.sql`WHERE c.endpoint_host = ANY(${endpointHosts}::text[])`;
     const [row] = await this.prisma.$queryRaw<[Row]>`
       WITH tokens AS (
-        SELECT k.id, k.tenant_id, k.expires_at, k.hash, k.former_hash, k.former_until
+        SELECT k.id, k.tenant_id, k.expires_at, ${TOKEN_SECRETS} AS secrets
         FROM api_tokens k JOIN tenants t ON t.id = k.tenant_id
         WHERE ${tokens} AND k.revoked_at IS NULL AND t.deleted_at IS NULL
           AND coalesce(t.suspension, 'null') = 'null'
@@ -70,11 +66,12 @@ export class PrismaAccessRepository extends AccessRepository {
       SELECT (SELECT incarnation FROM unchecked_database) AS unchecked,
         (SELECT json_object_agg(k.id, json_build_object(
            'expiresAt', ${millis('k.expires_at')},
-           'secretId', ${secretId('k.hash')},
-           'former', CASE WHEN k.former_until IS NOT NULL THEN
-             json_build_object('secretId', ${secretId('k.former_hash')}, 'until', ${millis('k.former_until')}) END,
-           'browserSessionIds', ARRAY(
-             SELECT b.id FROM browser_sessions b
+           'secrets', k.secrets,
+           'browserSessions', ARRAY(
+             SELECT json_build_object('id', b.id, 'origin', CASE WHEN b.secret_id IS NULL
+               THEN json_build_object('openedAt', ${millis('b.opened_at')})
+               ELSE json_build_object('secretId', b.secret_id) END)
+             FROM browser_sessions b
              WHERE b.tenant_id = k.tenant_id AND b.token_id = k.id AND b.expires_at > now())))
          FROM tokens k) AS tokens,
         (SELECT json_object_agg(c.endpoint_host, json_build_object(
