@@ -63,6 +63,22 @@ test('a cluster is backed up on request, and restores only its own valid backups
   expect(taken.rows).toEqual([{ own: null, former: 'lost' }]);
 });
 
+test('a restore with allowUnprotected stores its waiver, and its preview says that it may not be undone', async () => {
+  await post('templates:sync', { template: template('waived') });
+  const { rows } = await api.sql.query<{ id: string }>(
+    `UPDATE clusters SET bootstrapped_at = now() WHERE name = 'waived' RETURNING id`,
+  );
+  const input = { backup: await stored(rows[0]?.id ?? ''), reason: 'etcd is damaged' };
+  const preview = async (allowUnprotected: boolean): Promise<string> =>
+    JSON.stringify((await post('clusters/waived:restore?dryRun=true', { ...input, allowUnprotected })).body);
+  expect(await preview(false)).toContain('the restore fails and changes nothing');
+  expect(await preview(true)).toContain('cannot be undone');
+
+  expect((await post('clusters/waived:restore', { ...input, allowUnprotected: true })).status).toBe(202);
+  const found = await api.sql.query(`SELECT restore FROM clusters WHERE name = 'waived'`);
+  expect(found.rows).toMatchObject([{ restore: { allowUnprotected: true } }]);
+});
+
 test('a requested backup must be newer than one from a server whose clock is ahead', async () => {
   await post('templates:sync', { template: template('skewed') });
   const newest = { id: newId(), takenAt: new Date(Date.now() + 50_000).toISOString() };

@@ -18,7 +18,7 @@ export const SIMULATED_COMMANDS: Readonly<Record<string, readonly IncidentKind[]
   MarkMachine: ['protectMachine', 'protectWorker', 'lockWorker'],
   ForceEnd: ['forceDeleteWorker'],
   DefragmentEtcd: ['defragment'],
-  RestoreCluster: ['restore', 'staffRestore', 'restoreOldThenLose'],
+  RestoreCluster: ['restore', 'staffRestore', 'restoreOldThenLose', 'restoreWithFullStore'],
   CancelRestore: ['cancelRestore'],
   RotateCa: ['rotateCa', 'rotateIdentity', 'rotateKeys'],
   DeleteCluster: ['delete'],

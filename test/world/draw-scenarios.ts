@@ -29,6 +29,7 @@ const EPISODES: readonly (readonly [IncidentKind, chance: number, from: number, 
   ['protectMachine', 0.06, 2, 15],
   ['loseRestoredEtcd', 0.02, 6, 15],
   ['cancelRestore', 0.04, 6, 15],
+  ['restoreWithFullStore', 0.03, 6, 15],
 ];
 
 /** Adds an operator's requests, the platform's maintenance and discovery outages to some scenarios. */

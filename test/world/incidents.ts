@@ -22,7 +22,7 @@ import { convertClusters, drainProvider } from './placement/rollouts';
 import { moveControlPlane } from './placement/move-control-plane';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
-import { cancelRestore, loseRestoredEtcd, restoreOldThenLose } from './restore-history';
+import { cancelRestore, loseRestoredEtcd, restoreOldThenLose, restoreWithFullStore } from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { interruptUpgrade } from './upgrades/interrupt-upgrade';
@@ -146,6 +146,7 @@ const EPISODES = {
   loseSite: toCluster(loseSite),
   loseRestoredEtcd: toCluster(loseRestoredEtcd),
   cancelRestore: toCluster(cancelRestore),
+  restoreWithFullStore: toCluster(restoreWithFullStore),
   rollHungPool: toCluster(rollHungPool),
   rollAtQuota: toCluster(rollAtQuota),
   pause: toCluster(HOLDS.pause),

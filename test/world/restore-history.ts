@@ -12,7 +12,7 @@ const MINUTE = 60_000;
 
 const restoreOf = ({ database }: World, clusterId: string) =>
   database.table('cluster').rows.find((row) => row['id'] === clusterId)?.['restore'] as
-    | { readonly by: string; readonly at: string; readonly begunAt?: string; readonly isFromSurvivor?: true }
+    | { readonly by: string; readonly at: string; readonly begunAt?: string; readonly isFromSurvivor?: true; readonly allowUnprotected?: true }
     | null
     | undefined;
 
@@ -89,6 +89,18 @@ export function cancelRestore(
   return orders.restore(tenant, name);
 }
 
+/** A tenant restores a backup while the store accepts no new one for 15 minutes. Half of them waive the safety backup. */
+export function restoreWithFullStore(
+  simulation: IncidentTarget,
+  { tenant, name }: LivingCluster,
+  luck: number,
+): Promise<void> {
+  const { world, orders } = simulation;
+  const clusterId = world.clusterNamed(name)?.['id'] as string;
+  world.backups.fullUntil.set(clusterId, lasting(simulation, 15 * MINUTE));
+  return orders.restore(tenant, name, { allowUnprotected: luck >= 0.5 });
+}
+
 export const RESTORE_INVARIANTS = {
   /** An automatic rebuild never brings back writes that a restore discarded. */
   rebuildsFromCurrentHistory: (world: World, { kind, machine }: Action): string | undefined => {
@@ -120,7 +132,7 @@ export const RESTORE_INVARIANTS = {
       : undefined;
   },
 
-  /** A requested restore wipes an undisturbed etcd only after a backup of it, taken once its own backup could be read. */
+  /** Without the waiver, a requested restore wipes an undisturbed etcd only after a backup of it, taken once its own backup could be read. */
   backsUpBeforeRestore: (
     world: World,
     { kind, machine }: Action,
@@ -137,9 +149,10 @@ export const RESTORE_INVARIANTS = {
     return kind === 'Reset' &&
       restore?.by === 'tenant' &&
       restore.begunAt !== undefined &&
+      restore.allowUnprotected !== true &&
       wasVoter &&
       wasAvailable &&
-      !world.backups.wasTriedSince(
+      !world.backups.wasTakenSince(
         machine.clusterId,
         readableAt <= begunAt ? Math.max(since, readableAt) : since,
       ) &&

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type * as actions from '../commands/backups/backup-actions';
 import type * as buckets from '../commands/backups/bucket-actions';
-import { DRY_RUN, REASON } from './cluster-control-commands';
+import { DRY_RUN, REASON, UNPROTECTED_RESTORE } from './cluster-control-commands';
 import { group, leaf, option, required, WATCH } from './declare-leaf';
 import { CONFIRM, WAIT } from './template-commands';
 
@@ -38,7 +38,7 @@ export function declareBackupCommands(program: Command): void {
     examples: [
       'quorate backup restore shop 01930b6e-7c00-7000-8000-000000000000 --reason "bad migration" --wait',
     ],
-    options: [REASON(), DRY_RUN(), ...CONFIRM(), ...WAIT()],
+    options: [REASON(), UNPROTECTED_RESTORE(), DRY_RUN(), ...CONFIRM(), ...WAIT()],
     run: () => load().restore,
   });
   leaf(backup, {

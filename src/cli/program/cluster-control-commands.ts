@@ -17,6 +17,8 @@ const loadMaintenance = (): typeof maintenance =>
 export const REASON = (): Option =>
   required('--reason <text>', 'reason, shown by explain and in the audit log');
 
+export const UNPROTECTED_RESTORE = (): Option =>
+  option('--allow-unprotected', 'go on if the current etcd cannot be backed up first');
 export const DRY_RUN = (): Option => option('--dry-run', 'show what would happen without changing anything');
 
 export function declareClusterControlCommands(cluster: Command): void {
@@ -128,7 +130,7 @@ export function declareOperatorActions(cluster: Command): void {
     usage: 'restore <cluster>',
     about: 'Restore the newest backup of a managed cluster that is down. Later changes are lost.',
     examples: ['quorate cluster platform restore shop --tenant acme --reason "two disks failed" --wait'],
-    options: [REASON(), DRY_RUN(), ...CONFIRM(), ...WAIT()],
+    options: [REASON(), UNPROTECTED_RESTORE(), DRY_RUN(), ...CONFIRM(), ...WAIT()],
     asOperator: true,
     run: () => loadBackups().restoreNewest,
   });

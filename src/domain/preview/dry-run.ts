@@ -133,6 +133,9 @@ export interface RestorePreview {
   /** Machines that are unreachable, but may still have their data. */
   readonly unreachable: readonly string[];
   readonly onlyIfDown: boolean;
+  /** The restore fails if a healthy etcd cannot be backed up first. */
+  readonly needsBackup: boolean;
+  readonly managed: boolean;
   /** What the machines of a self-hosted control plane hold. */
   readonly storage?: readonly MachineStorage[];
 }
@@ -142,6 +145,8 @@ export function previewRestore({
   lostAt,
   unreachable,
   onlyIfDown,
+  needsBackup,
+  managed,
   storage = [],
 }: RestorePreview): Consequence[] {
   const wiped = volumeConsequences(storage, () => ', except on user volumes');
@@ -153,7 +158,7 @@ export function previewRestore({
   return [
     onlyIfDown
       ? harmless('the restore is withdrawn if the cluster recovers before the wipe')
-      : harmless('etcd is backed up first, if it is healthy'),
+      : describeSafetyBackup(needsBackup),
     {
       what: 'every control-plane machine is wiped, and the Kubernetes API is down until the restore ends',
       destructive: true,
@@ -161,9 +166,23 @@ export function previewRestore({
     ...(unreachable.length === 0 ? [] : [{ what: replaced, destructive: true }]),
     { what: `changes to Kubernetes objects from ${formatTime(takenAt)}${until} are lost`, destructive: true },
     ...wiped,
-    harmless(`workers and the data in ${wiped.length > 0 ? 'other ' : ''}volumes are not wiped`),
+    ...(managed ? [] : [SYSTEM_DISKS]),
+    harmless(managed ? 'workers and the data in volumes are not wiped' : 'workers are not wiped'),
   ];
 }
+
+const SYSTEM_DISKS: Consequence = {
+  what: "all data on the control-plane machines' system disks is wiped, such as Longhorn's replicas",
+  destructive: true,
+};
+
+const describeSafetyBackup = (isNeeded: boolean): Consequence =>
+  isNeeded
+    ? harmless('etcd is backed up first, if it is healthy; if that fails, the restore fails and changes nothing')
+    : {
+        what: 'etcd is backed up first, if it is healthy; if that fails, the restore goes on and cannot be undone',
+        destructive: true,
+      };
 
 export function previewDefragmentation(no: Objection | undefined, members: number): Consequence[] {
   return no === undefined

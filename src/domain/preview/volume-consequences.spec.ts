@@ -53,15 +53,23 @@ test('a removal names volumes, claims and data disks, and says which machines it
   );
 });
 
-test('a restore names the local volumes of a self-hosted control plane', () => {
+const RESTORE = { takenAt: new Date(0), lostAt: undefined, unreachable: [], onlyIfDown: false, needsBackup: true };
+
+test('only the restore of a managed control plane promises to keep the data in volumes', () => {
+  const promises = (managed: boolean): boolean =>
+    previewRestore({ ...RESTORE, managed }).some(({ what }) => what.includes('volumes are not wiped'));
+  expect([promises(true), promises(false)]).toEqual([true, false]);
+});
+
+test('a restore names the local volumes and system disks of a self-hosted control plane', () => {
   const storage = [{ hostname: 'a', hasDataDisk: false, volumes }];
-  const terms = { takenAt: new Date(0), lostAt: undefined, unreachable: [], onlyIfDown: false, storage };
   expect(
-    previewRestore(terms)
-      .slice(-2)
+    previewRestore({ ...RESTORE, managed: false, storage })
+      .slice(-3)
       .map(({ what }) => what),
   ).toEqual([
     'Local volumes on a are wiped, except on user volumes: pv-1 (claim shop/orders)',
-    'workers and the data in other volumes are not wiped',
+    "all data on the control-plane machines' system disks is wiped, such as Longhorn's replicas",
+    'workers are not wiped',
   ]);
 });

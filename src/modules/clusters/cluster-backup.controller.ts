@@ -38,7 +38,7 @@ export class ClusterBackupController {
   ): Promise<HttpResponse<ResponseOf<typeof restoreCluster> | ReturnType<typeof presentDryRun>>> {
     const { tenant, params, body } = call;
     if (call.query.dryRun === 'true') {
-      const query = new PreviewRestore(tenant.id, callerOf(call), params.cluster, body.backup);
+      const query = new PreviewRestore(tenant.id, callerOf(call), params.cluster, body);
       return new HttpResponse(presentDryRun(await this.queries.execute(query)), { status: 200 });
     }
     const command = new RestoreCluster(invocationOf(call), callerOf(call), params.cluster, body);

@@ -90,6 +90,7 @@ export interface StoredRestore extends StoredHold {
   readonly superseded?: object;
   /** A platform operator requested it. */
   readonly onlyIfDown?: true;
+  readonly allowUnprotected?: true;
 }
 
 /** A pause or lock as it is stored in JSON, with `at` in ISO 8601. */

@@ -155,7 +155,7 @@ export class FleetUpgradeRunner {
       }
       case 'restore': {
         await this.targets.admit(invocation.tenantId, cluster, start.to);
-        const input = { backup: start.backupId, reason: start.reason };
+        const input = { backup: start.backupId, reason: start.reason, allowUnprotected: false };
         return this.commands.execute(new RestoreCluster(invocation, OPERATOR, cluster, input));
       }
     }

@@ -55,6 +55,8 @@ export interface FailedBackup {
   readonly error: string;
   /** When the attempt began, and why it failed in words for tenants. Absent if it was only interrupted. */
   readonly cause?: { readonly at: Date; readonly message: string };
+  /** When the attempt ended. */
+  readonly failedAt: Date;
   /** Consecutive failures, including this one. Interruptions do not count. */
   readonly failures: number;
   readonly dueAt: Date;

@@ -70,7 +70,7 @@ export async function takeBackup(
       // If this delete fails, the next attempt cleans up: the schedule holds the backup's ID.
       await archive.delete(name).catch(() => undefined);
     }
-    const failure = { error: reasonOf(error), failures, dueAt: next ?? now() };
+    const failure = { error: reasonOf(error), failures, failedAt: now(), dueAt: next ?? now() };
     const message = signal.aborted ? TIMED_OUT : describeBackupFailure(error);
     tools.log?.warn({ cluster: task.clusterId, error: failure.error }, 'etcd backup failed');
     await repository.fail(task, isInterrupted ? failure : { ...failure, cause: { at: takenAt, message } });

@@ -40,6 +40,16 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
     ],
   },
   {
+    name: 'A restore wiped a healthy etcd after its safety backup had failed',
+    // It fails, and it goes on with the waiver.
+    scenarios: [0.25, 0.75].map((luck) => ({
+      seed: 1,
+      lagMs: 30_000,
+      clusters: [{ size: 'xs', workers: 0 }],
+      incidents: [{ at: 960_000, kind: 'restoreWithFullStore', luck: luck / 997 }],
+    })),
+  },
+  {
     name: 'A restore that could not read its backup could not be cancelled, never failed, and then used a stale safety backup',
     // It is cancelled, it fails, and it goes on once the store is back.
     scenarios: [0.5016, 0.9508, 0.4012].map((luck) => ({

@@ -28,7 +28,9 @@ export class Backups {
   private readonly kept: Backup[] = [];
   /** By cluster, the latest backup of the history that its etcd continues. */
   private readonly tips = new Map<string, Backup>();
-  private readonly triedAt = new Map<string, number>();
+  private readonly takenAt = new Map<string, number>();
+  /** By cluster, until when the store refuses to write its backups. */
+  readonly fullUntil = new Map<string, number>();
   /** By cluster, until when the store refuses to read its backups. */
   readonly unreadableUntil = new Map<string, number>();
   private readonly uploads = new Map<Machine, Backup>();
@@ -54,8 +56,8 @@ export class Backups {
     return this.find(id).revision;
   }
 
-  wasTriedSince(clusterId: string, time: number): boolean {
-    return (this.triedAt.get(clusterId) ?? 0) >= time;
+  wasTakenSince(clusterId: string, time: number): boolean {
+    return (this.takenAt.get(clusterId) ?? 0) >= time;
   }
 
   /** Notes that a machine has restored its snapshot. @returns whether that was from an abandoned history. */
@@ -108,13 +110,16 @@ export class Backups {
     const clusterId = row['id'] as string;
     const etcd = this.center.etcds.get(identityOf(clusterId));
     const hasBegun = (row['restore'] as { begunAt?: string } | null)?.begunAt !== undefined;
-    this.triedAt.set(clusterId, this.clock.now);
+    if (this.clock.now < (this.fullUntil.get(clusterId) ?? 0)) {
+      return this.fail(row);
+    }
     const revision = etcd?.isAvailable === true ? etcd.revision : this.survivorOf(row, etcd)?.revision;
     if (revision !== undefined && !hasBegun && row['teardownStartedAt'] === null) {
       const id = `00000000-0000-7000-9000-${String(this.kept.length).padStart(12, '0')}`;
       const taken = { id, clusterId, revision, parent: this.tips.get(clusterId) };
       this.kept.push(taken);
       this.tips.set(clusterId, taken);
+      this.takenAt.set(clusterId, this.clock.now);
       const newest = { id, takenAt: new Date(this.clock.now) };
       this.database.table('etcdBackup').insert({
         ...newest,
@@ -129,12 +134,21 @@ export class Backups {
         talosVersion: '',
         kubernetesVersion: this.kubernetesVersionOf(clusterId),
       });
-      const backup = { ...(row['backup'] as object), newest, failures: 0 };
+      const { lastFailure: _, ...before } = backupOf({ backup: row['backup'] });
+      const backup = { ...before, newest, failures: 0 };
       this.database.table('cluster').change({ id: clusterId }, { backup });
     } else if (row['deleteRequestedAt'] !== null && row['backup'] !== null) {
       const backup = { ...(row['backup'] as object), failures: 1 };
       this.database.table('cluster').change({ id: clusterId }, { backup });
     }
+  }
+
+  private fail(row: Row): void {
+    const before = backupOf({ backup: row['backup'] });
+    const at = new Date(this.clock.now);
+    const lastFailure = { at, message: 'the backup store is full' };
+    const backup = { ...before, failures: before.failures + 1, lastFailure, failedAt: at };
+    this.database.table('cluster').change({ id: row['id'] }, { backup });
   }
 
   /** etcd gives a snapshot without a leader, and so does a learner. */

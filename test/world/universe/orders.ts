@@ -208,12 +208,13 @@ export class Orders {
   restore(
     tenant: Tenant,
     name: string,
-    { chosen, by = 'tenant' }: { chosen?: string; by?: Sender } = {},
+    { chosen, by = 'tenant', allowUnprotected = false }: { chosen?: string; by?: Sender; allowUnprotected?: boolean } = {},
   ): Promise<void> {
     return this.send(tenant, name, by, 'restore', async (invocation, cluster) => {
       const backup = chosen ?? cluster.backup?.newest?.id;
       if (backup !== undefined) {
-        const command = new RestoreCluster(invocation, CALLERS[by], name, { backup, reason: 'lost' });
+        const input = { backup, reason: 'lost', allowUnprotected };
+        const command = new RestoreCluster(invocation, CALLERS[by], name, input);
         await this.handlers.get(RestoreClusterHandler).execute(command);
       }
     });

@@ -3,6 +3,7 @@ import type { ClusterRef } from '../../api/cluster';
 import type { ButtonChoices } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
 import { DRY_RUN, DryRun } from '../../ui/forms/dry-run';
+import { PROTECTED, RestoreWaiver } from './restore-waiver';
 
 const RESTORE = '/api/v1/tenants/{tenant}/clusters/{cluster}:restore';
 
@@ -15,7 +16,7 @@ export function RestoreNewest({
   ...button
 }: ClusterRef & ButtonChoices & { backup: string; isOperator?: boolean }) {
   const path = { tenant, cluster };
-  const dryRun = { params: { path, query: DRY_RUN.query }, body: { ...DRY_RUN.body, backup } };
+  const params = { path, query: DRY_RUN.query };
   return (
     <ConfirmButton
       // A newer backup needs its own preview.
@@ -27,10 +28,14 @@ export function RestoreNewest({
       isDanger
       needsReason
       name={cluster}
-      act={({ reason }) => api.POST(RESTORE, { params: { path }, body: { backup, reason } })}
+      initial={PROTECTED}
+      act={({ reason, values }) => api.POST(RESTORE, { params: { path }, body: { backup, reason, ...values } })}
     >
-      <DryRun run={() => unwrap(api.POST(RESTORE, dryRun))} />
+      {({ field, values: { allowUnprotected } }) => (<>
+      <DryRun key={String(allowUnprotected)} run={() => unwrap(api.POST(RESTORE, { params, body: { ...DRY_RUN.body, backup, allowUnprotected } }))} />
+      <RestoreWaiver {...field('allowUnprotected')} />
       {isOperator && <p className="q-dim">The tenant is notified, and sees your reason.</p>}
+      </>)}
     </ConfirmButton>
   );
 }

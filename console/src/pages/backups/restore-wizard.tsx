@@ -10,6 +10,7 @@ import { Notice } from '../../ui/notice';
 import { Moment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { minorOf } from '../releases/support-ends';
+import { PROTECTED, RestoreWaiver, type RestoreTerms } from './restore-waiver';
 import classes from './restore-wizard.module.css';
 
 export function RestoreButton({ backup }: { backup: Backup }) {
@@ -18,10 +19,10 @@ export function RestoreButton({ backup }: { backup: Backup }) {
   const cannotCreate = refused('cluster', 'create');
   const [target, setTarget] = useState(cannotCreate === undefined ? 'new' : 'in-place');
   const navigate = useNavigate();
-  const restore = async ({ reason }: { reason: string }): Promise<void> => {
+  const restore = async ({ reason, values }: { reason: string; values: RestoreTerms }): Promise<void> => {
     await api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:restore', {
       params: { path: { tenant, cluster } },
-      body: { backup: backup.id, reason },
+      body: { backup: backup.id, reason, ...values },
     });
     await navigate(`/t/${tenant}/clusters/${cluster}`);
   };
@@ -35,8 +36,10 @@ export function RestoreButton({ backup }: { backup: Backup }) {
       text="Restore…"
       refused={backup.broken ?? refused('backup', 'restore')}
       title="Restore"
+      initial={PROTECTED}
       {...question}
     >
+{({ field }) => (<>
       <p>
         Restore the backup taken at <Moment at={backup.takenAt} />, with Kubernetes {backup.kubernetesVersion}{' '}
         and Talos {backup.talosVersion}.
@@ -65,6 +68,8 @@ export function RestoreButton({ backup }: { backup: Backup }) {
           />
         </div>
       </Radio.Group>
+{target !== 'new' && <RestoreWaiver {...field('allowUnprotected')} />}
+</>)}
     </ConfirmButton>
   );
 }

@@ -107,16 +107,16 @@ async function readBackupState(
   return { backups, found: await api.get('clusters/{cluster}', { cluster }) };
 }
 
-type RestoreFlags = DryRunFlags & WaitFlags & Confirmation & { readonly reason: string };
+type RestoreFlags = DryRunFlags & WaitFlags & Confirmation & { readonly reason: string; readonly allowUnprotected?: boolean };
 
 export async function restore(
   session: Session,
   cluster: string,
   backup: string,
-  { reason, dryRun, ...flags }: RestoreFlags,
+  { reason, allowUnprotected, dryRun, ...flags }: RestoreFlags,
 ): Promise<void> {
   durationFlag('--timeout', flags.timeout);
-  const input = { cluster, body: { backup, reason } };
+  const input = { cluster, body: { backup, reason, allowUnprotected } };
   if (dryRun === true) {
     return printForeseen(session, await session.api.dryRun('clusters/{cluster}:restore', input));
   }

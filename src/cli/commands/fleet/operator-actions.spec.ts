@@ -394,6 +394,13 @@ describe('ways out of an outage', () => {
       [{ backup: 'b1', reason: 'hung' }],
     ]);
   });
+
+  test('a restore with --allow-unprotected sends the waiver', async () => {
+    server.on(`GET ${SHOP}/control-plane`, { body: { cluster: { backup: { newestId: 'b1' } } } });
+    previews(':restore', { body: RISK });
+    await run('platform restore shop --confirm shop --allow-unprotected');
+    expect(sent()).toEqual([{ backup: 'b1', reason: 'hung', allowUnprotected: true }]);
+  });
 });
 
 test('platform standby set sends only the given flags, and shows the pools and held standbys', async () => {

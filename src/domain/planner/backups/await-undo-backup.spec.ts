@@ -18,6 +18,11 @@ const restore = {
 };
 const failed = { at: ago(1), message: 'the backup store is full' };
 
+const withInterval = (backupIntervalSeconds: number): ClusterSnapshot['cluster']['spec'] => ({
+  ...A_SPEC,
+  features: { ...A_SPEC.features, backupIntervalSeconds },
+});
+
 const cluster = (backup: Partial<BackupView>, more: Partial<ClusterSnapshot['cluster']> = {}) =>
   aCluster(1)
     .at(NOW)
@@ -25,7 +30,7 @@ const cluster = (backup: Partial<BackupView>, more: Partial<ClusterSnapshot['clu
 const restoreSteps = (snapshot: ClusterSnapshot): string[] =>
   planCluster(snapshot)
     .steps.map(({ type }) => type)
-    .filter((type) => ['AskForBackup', 'BeginRestore'].includes(type));
+    .filter((type) => ['AskForBackup', 'BeginRestore', 'FailRestore'].includes(type));
 
 test.each<[string, string[], Partial<BackupView>]>([
   ['no backup was requested', ['AskForBackup'], {}],
@@ -57,10 +62,47 @@ test.each<[string, string[], Partial<BackupView>]>([
     ['AskForBackup'],
     { askedAt: ago(40), failures: 5, lastFailure: { ...failed, at: ago(21) } },
   ],
-  ['its backup failed twice', ['BeginRestore'], { askedAt: ago(2), failures: 2, lastFailure: failed }],
-  ['its backup has taken 10 minutes', ['BeginRestore'], { askedAt: ago(10) }],
+  ['its backup failed twice', ['FailRestore'], { askedAt: ago(2), failures: 2, lastFailure: failed }],
+  ['its backup has not started within 10 minutes', ['FailRestore'], { askedAt: ago(10) }],
+  ['its large backup has run for 12 minutes', [], { askedAt: ago(12), runningSince: ago(12) }],
+  ['its large backup has run for 19 minutes', [], { askedAt: ago(19), runningSince: ago(19) }],
+  ['its backup was queued behind another until just now', [], { askedAt: ago(12), verifiedAt: ago(0) }],
+  [
+    'its large backup has just failed for the first time',
+    [],
+    { askedAt: ago(19), failures: 1, lastFailure: { ...failed, at: ago(19) }, failedAt: ago(0) },
+  ],
+  [
+    'its backup of 19 minutes has just been finished',
+    ['BeginRestore'],
+    { askedAt: ago(19), newest: { id: 'new', takenAt: ago(19) }, verifiedAt: ago(0) },
+  ],
 ])('a restore of a healthy etcd for which %s takes the steps %j', (_, steps, backup) => {
-  expect(restoreSteps(cluster(backup, { restore }).machine('a', 'ready').build())).toEqual(steps);
+  const given = cluster(backup, { restore, spec: withInterval(300) });
+  expect(restoreSteps(given.machine('a', 'ready').build())).toEqual(steps);
+});
+
+const FAILING = { askedAt: ago(2), failures: 2, lastFailure: failed };
+
+test.each<[string, string[], Partial<BackupView>]>([
+  ['is due', ['AskForBackup'], {}],
+  ['failed twice', ['BeginRestore'], FAILING],
+  ['has run for 10 minutes', ['BeginRestore'], { askedAt: ago(10), runningSince: ago(10) }],
+])('a restore with the waiver whose backup %s takes the steps %j', (_, steps, backup) => {
+  const given = cluster(backup, { restore: { ...restore, allowUnprotected: true }, spec: withInterval(300) });
+  expect(restoreSteps(given.machine('a', 'ready').build())).toEqual(steps);
+});
+
+test('a cluster with backups off is restored although its safety backup fails', () => {
+  const given = cluster(FAILING, { restore, spec: withInterval(0) });
+  expect(restoreSteps(given.machine('a', 'ready').build())).toEqual(['BeginRestore']);
+});
+
+test('a restore that fails for its safety backup names the cause and the waiver', () => {
+  const given = cluster(FAILING, { restore, spec: withInterval(300) });
+  expect(planCluster(given.machine('a', 'ready').build()).steps).toMatchObject([
+    { type: 'FailRestore', because: expect.stringMatching(/store is full.*--allow-unprotected/) },
+  ]);
 });
 
 test('a restore is not complete while it waits for its backup', () => {
@@ -92,7 +134,7 @@ test.each([
 );
 
 const backedUp = (backup: Partial<BackupView>, bootstrappedAt = T0) => {
-  const spec = { ...A_SPEC, features: { ...A_SPEC.features, backupIntervalSeconds: 300 } };
+  const spec = withInterval(300);
   const snapshot = cluster(backup, { spec, bootstrappedAt }).machine('a', 'ready').build();
   return planCluster(snapshot).conditions.find(({ type }) => type === 'BackedUp');
 };

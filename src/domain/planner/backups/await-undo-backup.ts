@@ -1,5 +1,6 @@
 /** Backs up a healthy etcd right before a requested restore wipes it, so that the restore can be undone. */
 import { hasOutage } from '../../machines/machine-outages';
+import { latestOf } from '../../shared/latest-of';
 import { MINUTE_MS } from '../../shared/units';
 import type { Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
@@ -8,41 +9,71 @@ import { REBUILD_ACTOR } from '../observe/etcd/observe-restore';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import type { BackupView, RestoreView } from '../model/stored/backups';
 
-/** A restore is often urgent, so it goes ahead without the backup after this time or this many failures in a row. */
+/** The backup counts as failed if no attempt has run for this time, or after this many failures in a row. */
 const LIMIT_MS = 10 * MINUTE_MS;
 const MAX_FAILURES = 2;
 /** If the wipe has not begun this long after the backup was finished, another one is taken. */
 export const UNDO_FRESH_MS = 2 * MINUTE_MS;
-/** An older request says nothing about whether a backup is possible now. */
+/** After this time without an attempt, a request says nothing about whether a backup is possible now. */
 const REQUEST_MS = 15 * MINUTE_MS;
 
 type UndoBackupState = 'Due' | 'Running' | 'Taken' | 'Failed' | 'Skipped';
 
-export function undoBackupState(snapshot: ClusterSnapshot, { by, checkedAt }: RestoreView): UndoBackupState {
-  const state = checkedAt === undefined ? 'Due' : stateSince(snapshot, checkedAt);
-  return by === REBUILD_ACTOR || (state !== 'Taken' && !mayEtcdBeHealthy(snapshot)) ? 'Skipped' : state;
+export function undoBackupState(snapshot: ClusterSnapshot, restore: RestoreView): UndoBackupState {
+  const state = stateOf(snapshot, restore);
+  return restore.by === REBUILD_ACTOR || (state !== 'Taken' && !mayEtcdBeHealthy(snapshot)) ? 'Skipped' : state;
 }
 
-function stateSince(snapshot: ClusterSnapshot, checkedAt: Date): UndoBackupState {
+function stateOf(snapshot: ClusterSnapshot, { checkedAt, allowUnprotected }: RestoreView): UndoBackupState {
   const { cluster, now } = snapshot;
   const backup: BackupView = cluster.backup ?? { failures: 0 };
-  const { newest, verifiedAt, askedAt, lastFailure, failures } = backup;
-  if (askedAt === undefined || askedAt < checkedAt || now.getTime() - askedAt.getTime() >= REQUEST_MS) {
+  const { newest, verifiedAt, askedAt, runningSince } = backup;
+  if (checkedAt === undefined || askedAt === undefined || askedAt < checkedAt) {
     return 'Due';
   }
   if (newest !== undefined && newest.takenAt >= askedAt) {
-    const finishedMs = Math.max(newest.takenAt.getTime(), verifiedAt?.getTime() ?? 0);
-    return now.getTime() - finishedMs < UNDO_FRESH_MS ? 'Taken' : 'Due';
+    return now.getTime() - latestOf(newest.takenAt, verifiedAt).getTime() < UNDO_FRESH_MS ? 'Taken' : 'Due';
   }
-  const keepsFailing = lastFailure !== undefined && lastFailure.at >= askedAt && failures >= MAX_FAILURES;
-  return keepsFailing || hasTimedOut(snapshot, askedAt, LIMIT_MS) ? 'Failed' : 'Running';
+  // A restore with the waiver is urgent, so a slow backup does not extend its wait.
+  if (allowUnprotected) {
+    return stateOfAttempts(snapshot, askedAt, askedAt);
+  }
+  // The request queues behind an earlier backup, and behind a defragmentation.
+  const idleSince = latestOf(askedAt, verifiedAt, backup.failedAt, cluster.etcdUpkeep?.updatedAt);
+  return runningSince === undefined ? stateOfAttempts(snapshot, askedAt, idleSince) : 'Running';
 }
 
-/** Undefined if the backup exists or cannot be taken. The request is a step, so it waits for a disruption in progress. */
+function stateOfAttempts(snapshot: ClusterSnapshot, askedAt: Date, idleSince: Date): UndoBackupState {
+  if (snapshot.now.getTime() - idleSince.getTime() >= REQUEST_MS) {
+    return 'Due';
+  }
+  const { lastFailure, failures = 0 } = snapshot.cluster.backup ?? {};
+  const keepsFailing = lastFailure !== undefined && lastFailure.at >= askedAt && failures >= MAX_FAILURES;
+  return keepsFailing || hasTimedOut(snapshot, idleSince, LIMIT_MS) ? 'Failed' : 'Running';
+}
+
+/** Whether a healthy etcd may be wiped only once it is backed up. */
+export const needsUndoBackup = (
+  { cluster }: ClusterSnapshot,
+  { allowUnprotected }: { readonly allowUnprotected?: boolean | undefined },
+): boolean => allowUnprotected !== true && cluster.spec.features.backupIntervalSeconds > 0;
+
+/** Says why the restore must fail instead of wiping etcd. Undefined if it need not. */
+export function whyUnprotected(snapshot: ClusterSnapshot, restore: RestoreView): string | undefined {
+  if (!needsUndoBackup(snapshot, restore) || undoBackupState(snapshot, restore) !== 'Failed') {
+    return undefined;
+  }
+  const { lastFailure } = snapshot.cluster.backup ?? {};
+  const isCurrent = lastFailure !== undefined && lastFailure.at >= restore.at;
+  const why = isCurrent ? lastFailure.message : 'the backup did not start in time';
+  return `etcd could not be backed up first: ${why}. To restore without that backup, set allowUnprotected (--allow-unprotected)`;
+}
+
+/** Undefined if the backup exists or is not needed. The request is a step, so it waits for a disruption in progress. */
 export function awaitUndoBackup(snapshot: ClusterSnapshot, restore: RestoreView): Decision | undefined {
   const { name } = snapshot.cluster;
   const state = undoBackupState(snapshot, restore);
-  if (state !== 'Due' && state !== 'Running') {
+  if (state === 'Taken' || state === 'Skipped' || (state === 'Failed' && !needsUndoBackup(snapshot, restore))) {
     return undefined;
   }
   const ask = step('AskForBackup', name, 'backing up etcd before the restore', { occasion: 'restore' });

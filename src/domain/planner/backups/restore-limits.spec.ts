@@ -41,8 +41,21 @@ test.each<[string, SnapshotBuilder, string[]]>([
   ['fails after 15 minutes without its backup', up(unread(15)), ['FailRestore demo']],
   [
     'fails after an hour, whatever it waits for',
-    up({ ...requested, preparingSince: before(60), checkedAt: before(59) }),
+    up({ ...requested, preparingSince: before(61), checkedAt: before(60) }),
     ['FailRestore demo'],
+  ],
+  [
+    'goes on after it has verified a large backup for an hour',
+    up({ ...requested, preparingSince: before(61), checkedAt: before(1) }),
+    ['AskForBackup demo'],
+  ],
+  [
+    'outlasts the hour while its safety backup runs',
+    up(
+      { ...requested, preparingSince: before(71), checkedAt: before(70) },
+      { backup: { ...backup, askedAt: before(70), runningSince: before(70) } },
+    ),
+    [],
   ],
   ['starts again after a pause', up(unread(15), { pause: word }), ['PostponeRestore demo']],
   ['starts again after a freeze', up(unread(1), { freeze: word }), ['PostponeRestore demo']],

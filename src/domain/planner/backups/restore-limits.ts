@@ -8,11 +8,11 @@ import { hasWipeBegun, REBUILD_ACTOR, unwipedMachines } from '../observe/etcd/ob
 import { isWaitingRestore } from '../observe/etcd/waiting-restore';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { hasConfig } from '../observe/health/machine-health';
-import { UNDO_FRESH_MS } from './await-undo-backup';
+import { UNDO_FRESH_MS, undoBackupState, whyUnprotected } from './await-undo-backup';
 
 /** How long the backup may stay unreadable. */
 export const READ_LIMIT_MS = 15 * MINUTE_MS;
-/** How long all obstacles together may delay the wipe. */
+/** How long all obstacles together may delay the wipe. A safety backup that is under way has its own limits. */
 const WAIT_LIMIT_MS = 60 * MINUTE_MS;
 
 /** Whether the restore fails if it cannot begin in time. Any other has no alternative, so it keeps trying. */
@@ -62,14 +62,20 @@ function isOldEtcdIntact(snapshot: ClusterSnapshot): boolean {
   );
 }
 
-function whyFail(
-  snapshot: ClusterSnapshot,
-  { readFailure, preparingSince }: RestoreView,
-): string | undefined {
+function whyFail(snapshot: ClusterSnapshot, restore: RestoreView): string | undefined {
+  const { readFailure } = restore;
   if (readFailure !== undefined && readFailure.at.getTime() - readFailure.since.getTime() >= READ_LIMIT_MS) {
     return `the backup could not be read for ${READ_LIMIT_MS / MINUTE_MS} minutes: ${readFailure.message}`;
   }
-  if (preparingSince === undefined || !hasTimedOut(snapshot, preparingSince, WAIT_LIMIT_MS)) {
+  return whyUnprotected(snapshot, restore) ?? whyLate(snapshot, restore);
+}
+
+function whyLate(snapshot: ClusterSnapshot, restore: RestoreView): string | undefined {
+  const { readFailure, preparingSince, checkedAt } = restore;
+  // Verifying a large backup takes time, which does not count once it has succeeded.
+  const since = preparingSince && (checkedAt ?? preparingSince);
+  const isBackingUp = ['Running', 'Taken'].includes(undoBackupState(snapshot, restore));
+  if (since === undefined || isBackingUp || !hasTimedOut(snapshot, since, WAIT_LIMIT_MS)) {
     return undefined;
   }
   const cause = readFailure === undefined ? '' : `: ${readFailure.message}`;

@@ -198,9 +198,9 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     });
   }
 
-  async fail(task: BackupTask, { error, cause, dueAt, failures }: FailedBackup): Promise<void> {
+  async fail(task: BackupTask, { error, cause, failedAt, dueAt, failures }: FailedBackup): Promise<void> {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
-      await mergeBackupStatus(tx, task.clusterId, { failures, lastFailure: cause });
+      await mergeBackupStatus(tx, task.clusterId, { failures, lastFailure: cause, failedAt });
       await writeOutbox(tx, task.tenantId, [clusterChanged(task.clusterId)]);
       if (failures === WARN_AFTER_FAILURES && cause !== undefined) {
         const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row: ${cause.message}; retrying`;

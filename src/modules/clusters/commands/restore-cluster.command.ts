@@ -4,6 +4,7 @@ import { formatTime } from '../../../domain/shared/format-time';
 import { EventRepository } from '../../events/event.repository';
 import type { OperationRow } from '../../operations/operation.repository';
 import { AuditLog } from '../../../database/audit-log';
+import { OtherReleases } from '../../../database/other-releases';
 import type { Invocation } from '../../../platform/http/invocation';
 import { TenantUnitOfWork } from '../../../database/tenant-unit-of-work';
 import type { Caller } from '../machines/admit-to-machine';
@@ -18,7 +19,7 @@ export class RestoreCluster extends Command<OperationRow> {
     readonly invocation: Invocation,
     readonly caller: Caller,
     readonly name: string,
-    readonly input: { readonly backup: string; readonly reason: string },
+    readonly input: { readonly backup: string; readonly reason: string; readonly allowUnprotected: boolean },
   ) {
     super();
   }
@@ -34,13 +35,18 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
     private readonly operations: ClusterOperations,
     private readonly events: EventRepository,
     private readonly audit: AuditLog,
+    private readonly otherReleases: OtherReleases,
   ) {}
 
   async execute({ invocation, caller, name, input }: RestoreCluster): Promise<OperationRow> {
     const isOperator = isPlatformRole(caller.role);
     if (isOperator) {
       await this.checks.withProbes(invocation.tenantId, caller, name, input.backup);
+    } else if (!input.allowUnprotected) {
+      // A worker of 0.9.0 would wipe a healthy etcd after its safety backup has failed.
+      await this.otherReleases.refuse('a restore needs allowUnprotected (--allow-unprotected)');
     }
+    const waiver = input.allowUnprotected ? ({ allowUnprotected: true } as const) : {};
     return this.work.run(invocation.tenantId, async (tx) => {
       const cluster = existing(await this.clusters.lock(tx, name), name);
       const backup = await this.checks.ofRecords(tx, caller, cluster, input.backup);
@@ -48,13 +54,14 @@ export class RestoreClusterHandler implements ICommandHandler<RestoreCluster> {
         ...restoreOf(backup, invocation, input.reason, new Date()),
         ...(cluster.restore && { superseded: cluster.restore, formerNodes: cluster.restore.formerNodes }),
         ...(isOperator && { onlyIfDown: true }),
+        ...waiver,
       });
       const started = await this.operations.start(tx, cluster, 'restore', invocation.actor);
       if (isOperator) {
         const message = `a platform operator requested a restore that loses the changes since ${formatTime(backup.takenAt)}: ${input.reason}`;
         await this.events.record(tx, cluster.id, { reason: 'OperatorRestore', message });
       }
-      const facts = { backup: backup.id, reason: input.reason, operation: started.id };
+      const facts = { backup: backup.id, reason: input.reason, operation: started.id, ...waiver };
       await this.audit.allowed(tx, invocation, 'cluster.restore', `cluster/${name}`, facts);
       return started;
     });

@@ -1,5 +1,6 @@
 import { Query, QueryHandler, type IQueryHandler } from '@nestjs/cqrs';
 import { isPlatformRole } from '../../../domain/access/roles';
+import { needsUndoBackup } from '../../../domain/planner/backups/await-undo-backup';
 import { detectQuorumLoss } from '../../../domain/planner/observe/etcd/quorum-loss';
 import { previewRestore } from '../../../domain/preview/dry-run';
 import type { Caller } from '../machines/admit-to-machine';
@@ -13,7 +14,7 @@ export class PreviewRestore extends Query<readonly Consequence[]> {
     readonly tenantId: string,
     readonly caller: Caller,
     readonly cluster: string,
-    readonly backup: string,
+    readonly input: { readonly backup: string; readonly allowUnprotected: boolean },
   ) {
     super();
   }
@@ -26,8 +27,8 @@ export class PreviewRestoreHandler implements IQueryHandler<PreviewRestore> {
     private readonly volumes: ClusterVolumes,
   ) {}
 
-  async execute({ tenantId, caller, cluster, backup: id }: PreviewRestore): Promise<readonly Consequence[]> {
-    const { backup, snapshot } = await this.checks.withProbes(tenantId, caller, cluster, id);
+  async execute({ tenantId, caller, cluster, input }: PreviewRestore): Promise<readonly Consequence[]> {
+    const { backup, snapshot } = await this.checks.withProbes(tenantId, caller, cluster, input.backup);
     const members = activeMachines(snapshot).filter(({ role }) => role === 'control-plane');
     return previewRestore({
       storage: await this.volumes.read(
@@ -40,6 +41,8 @@ export class PreviewRestoreHandler implements IQueryHandler<PreviewRestore> {
         .filter(({ facts }) => facts?.contact === 'unreachable')
         .map(({ hostname }) => hostname),
       onlyIfDown: isPlatformRole(caller.role),
+      needsBackup: needsUndoBackup(snapshot, input),
+      managed: snapshot.cluster.managed,
     });
   }
 }

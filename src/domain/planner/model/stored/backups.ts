@@ -12,6 +12,8 @@ export const BackupStatus = z.object({
   failures: z.number().optional(),
   /** When the latest attempt began and why it failed. A backup clears it. */
   lastFailure: z.object({ at: z.date(), message: z.string() }).optional(),
+  /** When the latest failed attempt ended. */
+  failedAt: z.date().optional(),
   /** The shortest backup interval that the size of etcd allows. */
   minIntervalSeconds: z.number().optional(),
   /** The interval that the latest snapshot's size gives a control plane of several machines by default. */
@@ -30,7 +32,7 @@ export const BackupStatus = z.object({
 
 export interface BackupView extends Stored<typeof BackupStatus> {
   readonly failures: number;
-  /** When the backup that is being taken now began. */
+  /** When the backup that is being taken now began. Its worker ends it if it stops making progress. */
   readonly runningSince?: Date;
 }
 
@@ -73,6 +75,8 @@ export const RestoreView = Hold.extend({
   mayHaveEnded: z.literal(true).optional(),
   /** A platform operator requested it, so it is withdrawn if the cluster recovers before the wipe. */
   onlyIfDown: z.literal(true).optional(),
+  /** The wipe may begin although the safety backup has failed. */
+  allowUnprotected: z.literal(true).optional(),
 });
 export type RestoreView = Stored<typeof RestoreView>;
 
