@@ -37,7 +37,7 @@ export const CLUSTER = {
   pause: null,
   verdict: { status: 'unknown', reason: 'NotProbed' },
   runningVersions: { talos: ['1.13.9'], kubernetes: ['1.36.0'] },
-  backup: { newestAt: null, intervalSeconds: 0, wantedIntervalSeconds: 0, lastFailure: null },
+  backup: { newestAt: null, intervalSeconds: 0, wantedIntervalSeconds: 0, lastFailure: null, transfer: null },
   pools: [],
 };
 export const MACHINE = {

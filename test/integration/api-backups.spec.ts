@@ -224,6 +224,7 @@ test('a cluster of any size may ask for 5 minutes, and shows its newest backup, 
     lastFailure,
     intervalSeconds: 600,
     wantedIntervalSeconds: 300,
+    transfer: null,
   });
 });
 

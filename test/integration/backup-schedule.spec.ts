@@ -2,10 +2,18 @@
 import { buffer } from 'node:stream/consumers';
 import { DomainError } from '../../src/domain/shared/errors';
 import { abandonHistory } from '../../src/database/statements/backup-status';
-import { askForBackup, beginRestore, postponeRestore } from '../../src/database/statements/write-restore';
+import {
+  abandonRestore,
+  askForBackup,
+  beginRestore,
+  postponeRestore,
+} from '../../src/database/statements/write-restore';
+import { writeEtcdUpkeep } from '../../src/database/statements/write-etcd-upkeep';
+import type { EtcdUpkeep } from '../../src/domain/planner/model/stored/etcd';
 import type { BackupArchive } from '../../src/reconcile/backup/backup-archive';
 import { BACKUP_REASONS } from '../../src/reconcile/backup/backup-schedule.repository';
 import { takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
+import { Transfer } from '../../src/reconcile/backup/transfer';
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import { BackupFixture } from '../support/backup-fixture';
 import { clusterRows } from '../support/cluster-rows';
@@ -37,9 +45,11 @@ async function claim(clusterId: string) {
   return (await world.repository.claim(clusterId, world.now(), new Date(world.now().getTime() + MINUTE)))!;
 }
 const backUp = async (clusterId: string, tools: BackupTools = world.tools()): Promise<string> =>
-  takeBackup(tools, await claim(clusterId), new AbortController().signal);
+  takeBackup(tools, await claim(clusterId), new Transfer());
 const stateOf = async (id: string) =>
   backupOf(await world.prisma.cluster.findUniqueOrThrow({ where: { id } }));
+const rowsFor = async (id: string): Promise<ClusterRows> =>
+  rowsOf((await readClusterRecords(world.prisma, id))!);
 const events = async (clusterId: string): Promise<string[]> =>
   (await world.prisma.event.findMany({ where: { clusterId }, orderBy: { id: 'asc' } })).map(
     (e) => `${e.reason}: ${e.message}`,
@@ -183,12 +193,63 @@ test.each([
   expect((await stateOf(id)).lastFailure).toBeUndefined();
 });
 
+test('a running backup shows its bytes until it ends', async () => {
+  const id = await addCluster();
+  const task = await claim(id);
+  const progress = { phase: 'snapshot', bytes: 5, at: world.now() } as const;
+  await world.repository.extend(task, new Date(world.now().getTime() + MINUTE), progress);
+  expect((await stateOf(id)).transfer).toEqual(progress);
+  await takeBackup(world.tools(), task, new Transfer());
+  expect((await stateOf(id)).transfer).toBeUndefined();
+});
+
+describe('etcd maintenance', () => {
+  async function record(id: string, more: Partial<EtcdUpkeep>): Promise<void> {
+    const at = world.now();
+    const round: EtcdUpkeep = { cause: 'no-space', startedAt: at, updatedAt: at, attempted: [], ...more };
+    const { cluster } = await rowsFor(id);
+    await world.prisma.$transaction((tx) => writeEtcdUpkeep(tx, cluster, round));
+  }
+
+  test('cannot defragment during a backup, which goes on', async () => {
+    const id = await addCluster();
+    const running = await claim(id);
+    await expect(record(id, { cause: 'fragmentation', pending: 'a' })).rejects.toMatchObject({
+      kind: 'stale',
+    });
+    await record(id, { cause: 'fragmentation', outcome: 'done' });
+    expect(await takeBackup(world.tools(), running, new Transfer())).toBe('taken');
+  });
+
+  test('keeps a backup from starting during a defragmentation, for at most 10 minutes', async () => {
+    const id = await addCluster();
+    await record(id, { cause: 'fragmentation', pending: 'a' });
+    expect(await claim(id)).toBeUndefined();
+    world.pass(10 * MINUTE);
+    expect(await claim(id)).toBeDefined();
+  });
+
+  test('of a full etcd cancels the running backup, and holds back the next until the round ends', async () => {
+    const id = await addCluster();
+    const running = await claim(id);
+    await record(id, { quotaBytes: 1 });
+    const progress = { phase: 'snapshot', bytes: 5, at: world.now() } as const;
+    expect(await world.repository.extend(running, world.now(), progress)).toBe(false);
+    const { backup, etcdUpkeep } = (await rowsFor(id)).cluster;
+    expect([backup?.runningSince, etcdUpkeep?.backupCancelledAt]).toEqual([undefined, world.now()]);
+    expect(await claim(id)).toBeUndefined();
+
+    await record(id, { quotaBytes: 1, outcome: 'done' });
+    expect(await backUp(id)).toBe('taken');
+  });
+});
+
 describe('after a restore', () => {
   const taken = async (id: string): Promise<string> => (await backUp(id), (await stateOf(id)).newest!.id);
   const inHistory = async (id: string): Promise<string[]> =>
     (await world.repository.listKept(id)).flatMap((b) => (b.abandoned ? [] : b.id)).sort();
 
-  test('later backups are abandoned, also when one is read again, and undoing the restore abandons the rest', async () => {
+  test('later backups are abandoned, also when one is read again, and undoing the restore abandons only those taken since', async () => {
     const id = await addCluster();
     const first = await taken(id);
     const restored = await taken(id);
@@ -201,7 +262,41 @@ describe('after a restore', () => {
 
     await taken(id);
     await abandonHistory(world.prisma, id, bad);
-    expect([(await stateOf(id)).newest?.id, await inHistory(id)]).toEqual([bad, [bad]]);
+    expect([(await stateOf(id)).newest?.id, await inHistory(id)]).toEqual([bad, [first, restored, bad]]);
+  });
+
+  test('a return to a history of two restores ago keeps the backups of that history alone', async () => {
+    const id = await addCluster();
+    const a = await taken(id);
+    const b = await taken(id);
+    const c = await taken(id);
+    await abandonHistory(world.prisma, id, a);
+    const d = await taken(id);
+    await abandonHistory(world.prisma, id, b);
+    expect(await inHistory(id)).toEqual([a, b]);
+    await abandonHistory(world.prisma, id, d);
+    expect(await inHistory(id)).toEqual([a, d]);
+    await abandonHistory(world.prisma, id, c);
+    expect(await inHistory(id)).toEqual([a, b, c]);
+  });
+
+  test('that is withdrawn before its wipe, no backup is abandoned', async () => {
+    const id = await addCluster();
+    const backups = [await taken(id), await taken(id)];
+    const at = world.now();
+    const restore = {
+      backupId: backups[0],
+      clusterId: id,
+      takenAt: at,
+      at,
+      formerNodes: [],
+      by: 'ann',
+      reason: '',
+    };
+    await world.sql.query('UPDATE clusters SET restore = $2 WHERE id = $1', [id, restore]);
+    await beginRestore(world.prisma, await rowsFor(id), at, []);
+    await abandonRestore(world.prisma, (await rowsFor(id)).cluster, 'the cluster responds again', at);
+    expect(await inHistory(id)).toEqual(backups);
   });
 
   test('that is postponed before its wipe, a rebuild would use the newest backup again', async () => {
@@ -242,7 +337,7 @@ describe('after a restore', () => {
     await world.sql.query('UPDATE clusters SET restore = $2 WHERE id = $1', [id, restore]);
     const rows = clusterRows({ cluster: { id, restore: { ...restore, by: 'token:ann', reason: '' } } });
     await beginRestore(world.prisma, rows, world.now(), []);
-    expect(await takeBackup(world.tools(), running, new AbortController().signal)).toBe('lost');
+    expect(await takeBackup(world.tools(), running, new Transfer())).toBe('lost');
     expect(await claim(id)).toBeUndefined();
     expect([await inHistory(id), await world.faults(id)]).toEqual([[backupId], []]);
   });

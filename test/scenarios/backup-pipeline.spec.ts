@@ -11,6 +11,7 @@ import type { BackupScheduleRepository } from '../../src/reconcile/backup/backup
 import { BackupInspector, type InspectionOutcome } from '../../src/reconcile/backup/backup-inspector';
 import { BACKUP_WORKER_DEFAULTS, BackupWorker } from '../../src/reconcile/backup/backup-worker';
 import { INTERRUPTED, takeBackup, type BackupTools } from '../../src/reconcile/backup/take-backup';
+import { Transfer } from '../../src/reconcile/backup/transfer';
 import type { BackupStore } from '../../src/reconcile/ports/backup-store';
 import type { ClusterSecrets } from '../../src/reconcile/ports/cluster-secrets';
 import type { RestoreDrill } from '../../src/reconcile/ports/restore-drill';
@@ -114,13 +115,13 @@ async function backUp(
   clusterId: string,
   tools: BackupTools,
   fate?: Fate,
-  signal: AbortSignal = calm,
+  transfer: Transfer = new Transfer(),
 ): Promise<string> {
   const task = await world.repository.claim(clusterId, world.now(), new Date(world.now().getTime() + MINUTE));
   if (task === undefined) {
     throw new Error('it is not its turn');
   }
-  const outcome = takeBackup(tools, task, signal);
+  const outcome = takeBackup(tools, task, transfer);
   return Promise.race([outcome, ...(fate === undefined ? [] : [fate.death])]);
 }
 
@@ -192,7 +193,9 @@ test.each<Ending>(['the worker dies', 'it fails'])(
 test('an interrupted upgrade backup keeps its reason when it is retried', async () => {
   const [clusterId = ''] = await world.addClusters('taken-over', 1);
   await world.sql.query(`UPDATE backup_schedules SET due_at = $1, reason = 'upgrade'`, [world.now()]);
-  await backUp(clusterId, world.tools(), undefined, AbortSignal.abort(INTERRUPTED));
+  const interrupted = new Transfer();
+  interrupted.abort(INTERRUPTED);
+  await backUp(clusterId, world.tools(), undefined, interrupted);
   world.pass(1000);
   expect(await backUp(clusterId, world.tools())).toBe('taken');
   expect((await world.sql.query('SELECT reason FROM etcd_backups WHERE retired_at IS NULL')).rows).toEqual([
@@ -233,7 +236,7 @@ test('a store that hangs for one tenant does not delay the backups of others', a
       log,
       ended: () => (ended += 1),
     },
-    { ...BACKUP_WORKER_DEFAULTS, claimMs: HOUR },
+    { ...BACKUP_WORKER_DEFAULTS, claimMs: HOUR, reportEveryMs: HOUR },
   );
   const start = world.now();
   while (ended < others.length && world.now().getTime() - start.getTime() < HOUR) {

@@ -12,6 +12,7 @@ import { OpenNetworks } from '../../src/platform/network/open-networks';
 import { BACKUP_WORKER_DEFAULTS, BackupWorker } from '../../src/reconcile/backup/backup-worker';
 import type { BackupTask } from '../../src/reconcile/backup/backup-schedule.repository';
 import { takeBackup } from '../../src/reconcile/backup/take-backup';
+import { Transfer } from '../../src/reconcile/backup/transfer';
 import type { EtcdSnapshots } from '../../src/reconcile/ports/etcd-snapshots';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
 import { BackupFixture } from '../support/backup-fixture';
@@ -185,7 +186,7 @@ describe('in the backup worker', () => {
   async function backUp(clusterId: string): Promise<string> {
     const now = world.now();
     const task = await world.repository.claim(clusterId, now, new Date(now.getTime() + 60_000));
-    return task === undefined ? 'not due' : takeBackup(tools(), task, new AbortController().signal);
+    return task === undefined ? 'not due' : takeBackup(tools(), task, new Transfer());
   }
   const inBucket = (clusterId: string): string[] =>
     readdirSync(path.join(dir, 'acme-etcd'), { recursive: true, encoding: 'utf8' }).filter(
@@ -309,7 +310,7 @@ describe('in the backup worker', () => {
     const both = { ...parts, snapshots: { take } as unknown as EtcdSnapshots };
     const [machine] = task?.machines ?? [];
     const machines = [machine, machine];
-    const outcome = await takeBackup(both, { ...task, machines } as BackupTask, new AbortController().signal);
+    const outcome = await takeBackup(both, { ...task, machines } as BackupTask, new Transfer());
     expect([outcome, asked, inBucket(own).length]).toEqual(['taken', 2, 1]);
   });
 
@@ -349,7 +350,7 @@ describe('in the backup worker', () => {
     const outcomes: string[] = [];
     const worker = new BackupWorker(
       { ...world.tools(new PlacedBackupStore(world.store, slow)), log, ended: (one) => outcomes.push(one) },
-      { ...BACKUP_WORKER_DEFAULTS, claimMs: HOUR },
+      { ...BACKUP_WORKER_DEFAULTS, claimMs: HOUR, reportEveryMs: HOUR },
     );
     try {
       await worker.poll();

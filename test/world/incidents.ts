@@ -22,7 +22,13 @@ import { convertClusters, drainProvider } from './placement/rollouts';
 import { moveControlPlane } from './placement/move-control-plane';
 import { PARTIAL_FAULTS } from './partial-faults';
 import { blockUpgrade, platformMaintenance } from './platform-maintenance';
-import { cancelRestore, loseRestoredEtcd, restoreOldThenLose, restoreWithFullStore } from './restore-history';
+import {
+  cancelRestore,
+  fillEtcdDuringBackup,
+  loseRestoredEtcd,
+  restoreOldThenLose,
+  restoreWithFullStore,
+} from './restore-history';
 import { faultAfterPowerCycleOrder, repairAfterFault } from './risky-repairs';
 import { overridePowerCycle, staffRestore, staffRetry } from './staff-actions';
 import { interruptUpgrade } from './upgrades/interrupt-upgrade';
@@ -146,6 +152,7 @@ const EPISODES = {
   loseSite: toCluster(loseSite),
   loseRestoredEtcd: toCluster(loseRestoredEtcd),
   cancelRestore: toCluster(cancelRestore),
+  fillEtcdDuringBackup: toCluster(fillEtcdDuringBackup),
   restoreWithFullStore: toCluster(restoreWithFullStore),
   rollHungPool: toCluster(rollHungPool),
   rollAtQuota: toCluster(rollAtQuota),

@@ -72,17 +72,13 @@ export const MISLEADING_FAULTS = {
 
   /** Its Talos API hangs as a backup of its cluster begins, which takes up to 20 minutes. */
   hangDuringBackup: onOne((machine, luck, simulation, { tenant, name }) => {
-    const { database, clock } = simulation.world;
+    const { backups, clock } = simulation.world;
     const { clusterId } = machine;
-    const claimedUntil = new Date(lasting(simulation, MINUTE * (8 + 12 * luck)));
+    const until = lasting(simulation, MINUTE * (8 + 12 * luck));
     machine.talosHangsUntil = Math.max(machine.talosHangsUntil, lasting(simulation, 25 * MINUTE));
     machine.lastFaultAt = clock.now;
     machine.lacksNode = true;
-    const schedules = database.table('backupSchedule');
-    if (schedules.find({ where: { clusterId } }).length === 0) {
-      schedules.insert({ clusterId, tenantId: tenant.id, clusterName: name });
-    }
-    schedules.change({ clusterId }, { startedAt: new Date(clock.now), claimedUntil });
+    backups.runUntil({ clusterId, tenantId: tenant.id, clusterName: name }, until);
   }),
 } satisfies Readonly<Record<string, Fault>>;
 

@@ -12,7 +12,13 @@ const MINUTE = 60_000;
 
 const restoreOf = ({ database }: World, clusterId: string) =>
   database.table('cluster').rows.find((row) => row['id'] === clusterId)?.['restore'] as
-    | { readonly by: string; readonly at: string; readonly begunAt?: string; readonly isFromSurvivor?: true; readonly allowUnprotected?: true }
+    | {
+        readonly by: string;
+        readonly at: string;
+        readonly begunAt?: string;
+        readonly isFromSurvivor?: true;
+        readonly allowUnprotected?: true;
+      }
     | null
     | undefined;
 
@@ -99,6 +105,21 @@ export function restoreWithFullStore(
   const clusterId = world.clusterNamed(name)?.['id'] as string;
   world.backups.fullUntil.set(clusterId, lasting(simulation, 15 * MINUTE));
   return orders.restore(tenant, name, { allowUnprotected: luck >= 0.5 });
+}
+
+/** etcd reaches its quota as a backup of 20 minutes begins. */
+export function fillEtcdDuringBackup(
+  simulation: IncidentTarget,
+  { tenant, name }: LivingCluster,
+): Promise<void> {
+  const { world } = simulation;
+  const clusterId = world.clusterNamed(name)?.['id'] as string;
+  const until = lasting(simulation, 20 * MINUTE);
+  world.backups.runUntil({ clusterId, tenantId: tenant.id, clusterName: name }, until);
+  for (const machine of world.center.machines.filter((m) => m.clusterId === clusterId && m.isControlPlane)) {
+    Object.assign(machine, { hasAlarmUntil: until, lastFaultAt: world.clock.now });
+  }
+  return Promise.resolve();
 }
 
 export const RESTORE_INVARIANTS = {

@@ -88,6 +88,7 @@ const BACKED_UP: readonly IncidentKind[] = [
   'loseSite',
   'loseRestoredEtcd',
   'cancelRestore',
+  'fillEtcdDuringBackup',
   'restoreWithFullStore',
   'patchByReplacement',
   'badRelease',

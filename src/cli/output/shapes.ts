@@ -133,7 +133,10 @@ export const backupShape = (now: number): ListShape<api.Backup> => ({
     { title: 'TAKEN', cell: (b) => relativeAge(b.takenAt, now) },
     { title: 'REASON', cell: (b) => b.reason },
     { title: 'RESTORABLE', cell: (b) => yesNo(b.verifiedAt !== null && b.broken === null) },
-    { title: 'EXPIRES', cell: (b) => (b.expiresAt ? `in ${duration(Date.parse(b.expiresAt) - now)}` : '-') },
+    {
+      title: 'EXPIRES',
+      cell: (b) => (b.expiresAt ? `in about ${duration(Date.parse(b.expiresAt) - now)}` : '-'),
+    },
     { title: 'ABANDONED', cell: (b) => yesNo(b.abandoned), wide: true },
     { title: 'SIZE', cell: (b) => bytes(b.snapshotBytes), wide: true },
     { title: 'TALOS', cell: (b) => b.talosVersion, wide: true },

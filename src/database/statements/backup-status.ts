@@ -1,5 +1,7 @@
 /** Updates `clusters.backup`, the planner's summary of backups. Each writer changes only its own keys. */
 import { Prisma } from '../../generated/prisma/client';
+import type { TransferProgress } from '../../domain/backups/transfer-progress';
+import { writeOutbox } from './write-outbox';
 
 type Tx = Prisma.TransactionClient;
 
@@ -11,6 +13,16 @@ export async function mergeBackupStatus(tx: Tx, clusterId: string, standing: obj
   await tx.$executeRaw`
     UPDATE clusters SET backup = jsonb_strip_nulls(coalesce(backup, '{}') || ${JSON.stringify(standing)}::jsonb)
     WHERE id = ${clusterId}::uuid`;
+}
+
+/** Shows the progress of a transfer to clients. It changes no plan, so it causes no reconcile. */
+export async function showTransfer(
+  tx: Tx,
+  { id, tenantId }: { readonly id: string; readonly tenantId: string },
+  report: Partial<Record<'transfer' | 'restoreTransfer', TransferProgress | null>>,
+): Promise<void> {
+  await mergeBackupStatus(tx, id, report);
+  await writeOutbox(tx, tenantId, [{ kind: 'Cluster', objectId: id, change: 'updated' }]);
 }
 
 /** Recomputes the backup that a rebuild would use: the newest restorable one of etcd's current history. */
@@ -30,9 +42,23 @@ export async function abandonHistory(tx: Tx, clusterId: string, backupId: string
   if (restored === null) {
     return; // the backup is of another cluster
   }
-  // After a return to an abandoned history, it is not known which of the older backups belong to it.
-  const later = restored.abandoned ? {} : { takenAt: { gte: restored.takenAt } };
-  await tx.etcdBackup.updateMany({ where: { clusterId, ...later }, data: { abandoned: true } });
-  await tx.etcdBackup.updateMany({ where: { id: backupId }, data: { abandoned: false } });
+  const current = await tx.etcdBackup.findMany({ where: { clusterId, abandoned: false, retiredAt: null } });
+  const currentIds = current.map(({ id }) => id);
+  // A later restore can return to the history that this one leaves.
+  await tx.etcdBackup.updateMany({ where: { id: { in: currentIds } }, data: { historyIds: currentIds } });
+  // Without that record, as after a restore by an earlier release, no older backup is known to belong to it.
+  const history = restored.abandoned ? ((restored.historyIds as string[] | null) ?? []) : currentIds;
+  await tx.etcdBackup.updateMany({ where: { clusterId }, data: { abandoned: true } });
+  await tx.etcdBackup.updateMany({
+    where: { OR: [{ id: backupId }, { id: { in: history }, takenAt: { lt: restored.takenAt } }] },
+    data: { abandoned: false },
+  });
+  await recountNewest(tx, clusterId);
+}
+
+/** Undoes `abandonHistory` for a restore that has discarded nothing. `backupIds` are those that were not abandoned. */
+export async function resumeHistory(tx: Tx, clusterId: string, backupIds: readonly string[]): Promise<void> {
+  await tx.etcdBackup.updateMany({ where: { clusterId }, data: { abandoned: true } });
+  await tx.etcdBackup.updateMany({ where: { id: { in: [...backupIds] } }, data: { abandoned: false } });
   await recountNewest(tx, clusterId);
 }

@@ -125,7 +125,7 @@ export async function readClusterRecords(
       'withdrawals', (SELECT json_agg(json_build_object('version', version)) FROM talos_releases WHERE withdrawal IS NOT NULL),
       'runningBackups', (
         SELECT json_agg(json_build_object('started_at', started_at)) FROM backup_schedules
-        WHERE cluster_id = c.id AND claimed_until > now()
+        WHERE cluster_id = c.id AND claimed_until > now() AND started_at IS NOT NULL
       ),
       'secretsRevision', (SELECT revision FROM secrets WHERE cluster_id = c.id),
       'providerCaRevision', (

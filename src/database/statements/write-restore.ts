@@ -1,4 +1,5 @@
 import { Prisma } from '../../generated/prisma/client';
+import type { TransferProgress } from '../../domain/backups/transfer-progress';
 import { DomainError } from '../../domain/shared/errors';
 import { formatTime } from '../../domain/shared/format-time';
 import type { BackupReason } from '../../reconcile/backup/backup-schedule.repository';
@@ -10,7 +11,13 @@ import type {
   RestoreError,
   RestoreRefusal,
 } from '../../reconcile/cluster/cluster-state.repository';
-import { abandonHistory, mergeBackupStatus, recountNewest } from './backup-status';
+import {
+  abandonHistory,
+  mergeBackupStatus,
+  recountNewest,
+  resumeHistory,
+  showTransfer,
+} from './backup-status';
 import { failOperations, failReplacement, recordEvent } from './write-cluster-state';
 import { json, readNullable } from './json-columns';
 import { syncDeprovisionTerms } from './write-deprovision';
@@ -51,22 +58,43 @@ export async function askForBackup(
   }
 }
 
-/** Updates a cluster's restore record. Throws `stale` if the restore was cancelled or another was requested since the step was planned. */
-export async function replaceRestore(
-  tx: Tx,
-  { id, restore }: Pick<ClusterRow, 'id' | 'restore'>,
-  next: object | undefined,
-): Promise<void> {
-  // This update changes nothing; it locks the cluster's row.
+/**
+ * Locks the cluster's row. Throws `stale` if the restore was cancelled or another was requested since the step was planned.
+ * @returns whether the cluster is paused or being deleted.
+ */
+async function lockRestore(tx: Tx, { id, restore }: Pick<ClusterRow, 'id' | 'restore'>): Promise<boolean> {
+  // This update changes nothing.
   const row = await tx.cluster.update({
     where: { id },
     data: { version: { increment: 0 } },
-    select: { restore: true },
+    select: { restore: true, pause: true, deleteRequestedAt: true },
   });
   const stored = readNullable(row, 'restore', RestoreView);
   if (stored?.at.getTime() !== restore?.at.getTime()) {
     throw new DomainError('stale', 'SPEC_CHANGED', 'the restore was cancelled or superseded meanwhile');
   }
+  return row.pause !== null || row.deleteRequestedAt !== null;
+}
+
+/** A transfer can take hours, and its cluster gets no other reconcile meanwhile. So a command that stops the restore ends it. */
+export async function recordRestoreTransfer(
+  tx: Tx,
+  cluster: ClusterRow,
+  restoreTransfer: TransferProgress | null,
+): Promise<void> {
+  if (restoreTransfer !== null && (await lockRestore(tx, cluster))) {
+    throw new DomainError('stale', 'SPEC_CHANGED', 'the cluster was paused or deleted meanwhile');
+  }
+  await showTransfer(tx, cluster, { restoreTransfer });
+}
+
+/** Updates a cluster's restore record, unless that is `stale`. */
+export async function replaceRestore(
+  tx: Tx,
+  { id, restore }: Pick<ClusterRow, 'id' | 'restore'>,
+  next: object | undefined,
+): Promise<void> {
+  await lockRestore(tx, { id, restore });
   await tx.cluster.update({
     where: { id },
     data: { restore: next === undefined ? Prisma.DbNull : json(next) },
@@ -143,12 +171,7 @@ export async function postponeRestore(tx: Tx, cluster: ClusterRow, at: Date): Pr
   // Release 0.8.0 did not record the backups, so only the next one makes a rebuild use the current history again.
   await askForBackup(tx, cluster, 'schedule', at);
   if (formerBackupIds !== undefined) {
-    await tx.etcdBackup.updateMany({ where: { clusterId: id }, data: { abandoned: true } });
-    await tx.etcdBackup.updateMany({
-      where: { id: { in: [...formerBackupIds] } },
-      data: { abandoned: false },
-    });
-    await recountNewest(tx, id);
+    await resumeHistory(tx, id, formerBackupIds);
   }
 }
 
@@ -242,4 +265,9 @@ export async function abandonRestore(
 ): Promise<void> {
   await dropRestore(tx, cluster, { code: 'RESTORE_REFUSED', message });
   await tx.cluster.update({ where: { id: cluster.id }, data: { bootstrappedAt }, select: { id: true } });
+  const { formerBackupIds, mayHaveEnded } = cluster.restore ?? {};
+  // Otherwise etcd has been restored, or may have been.
+  if (formerBackupIds !== undefined && cluster.bootstrappedAt === undefined && mayHaveEnded !== true) {
+    await resumeHistory(tx, cluster.id, formerBackupIds);
+  }
 }

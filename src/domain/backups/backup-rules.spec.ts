@@ -7,6 +7,7 @@ import { nextBackupAt } from './schedule-backup';
 const now = new Date('2026-01-07T12:00:00Z');
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
+const transfer = { movedBytes: 0 };
 const ago = (ms: number): Date => new Date(now.getTime() - ms);
 
 test.each([
@@ -88,8 +89,13 @@ test('a tenant with many due backups gets only its share of the slots', () => {
     tenantId: i < 100 ? 'sick' : `t${i}`,
     dueAt: new Date(i),
   }));
-  const running = ['sick', 'other'].map((tenantId) => ({ tenantId, managed: true, startedAt: new Date(0) }));
-  const chosen = chooseBackups(due, running, { total: 8, perTenant: 2 }, new Date(3_600_000));
+  const running = ['sick', 'other'].map((tenantId) => ({
+    tenantId,
+    managed: true,
+    startedAt: new Date(0),
+    transfer,
+  }));
+  const chosen = chooseBackups(due, running, { total: 8, perTenant: 2 }, new Date(2 * MINUTE));
   expect(chosen.map((b) => b.tenantId)).toEqual(['sick', 't100', 't101', 't102', 't103', 't104']);
 });
 
@@ -101,10 +107,36 @@ test.each([
     tenantId,
     managed: false,
     startedAt: new Date(0),
+    transfer,
   }));
   const due = ['a', 'b', 'good'].map((tenantId) => ({ clusterId: tenantId, tenantId, dueAt: new Date(0) }));
   const started = chooseBackups(due, running, { total: 4, perTenant: 2 }, new Date(seconds * 1000));
   expect(started.map(({ tenantId }) => tenantId)).toEqual(chosen);
+});
+
+test('four long backups of managed control planes leave their slots to another tenant', () => {
+  const running = ['a', 'a', 'b', 'b'].map((tenantId) => ({
+    tenantId,
+    managed: true,
+    startedAt: ago(5 * MINUTE),
+    transfer,
+  }));
+  const due = [{ clusterId: 'good', tenantId: 'good', dueAt: now }];
+  expect(chooseBackups(due, running, { total: 4, perTenant: 2 }, now)).toEqual(due);
+});
+
+test('with every place for slow backups taken for hours, a large backup starts, and displaces the slowest', () => {
+  const trickling = Array.from({ length: 32 }, (_, index) => ({
+    tenantId: `t${index}`,
+    managed: false,
+    startedAt: ago(3 * HOUR),
+    transfer: { movedBytes: index === 7 ? 1 : 1000 },
+  }));
+  const due = [{ clusterId: 'large', tenantId: 'large', dueAt: now }];
+  expect(chooseBackups(due, trickling, { total: 8, perTenant: 1 }, now, new Set(['large']))).toEqual(due);
+  expect(surplusSlowBackups(trickling, now)).toEqual([]);
+  const large = { tenantId: 'large', managed: false, startedAt: ago(2 * MINUTE), transfer };
+  expect(surplusSlowBackups([...trickling, large], now)).toEqual([trickling[7]]);
 });
 
 test('forty tenants with hanging buckets give up eight slots, which go to a quick tenant and not back to them', () => {
@@ -113,6 +145,7 @@ test('forty tenants with hanging buckets give up eight slots, which go to a quic
     tenantId: `t${index}`,
     managed: false,
     startedAt: new Date(index),
+    transfer,
   }));
   const surplus = surplusSlowBackups(hanging, now);
   expect(surplus).toEqual(hanging.slice(32));

@@ -1,5 +1,6 @@
 /** Says why a backup failed, for tenants. An error's own text may name addresses or paths, so it is never used. */
 import { DomainError } from '../shared/errors';
+import { MAX_SNAPSHOT_BYTES } from './transfer-progress';
 
 const BY_CODE: Readonly<Record<string, string>> = {
   NO_HEALTHY_MEMBER: 'no etcd member is healthy',
@@ -8,6 +9,8 @@ const BY_CODE: Readonly<Record<string, string>> = {
   MACHINE_REFUSED: 'the control plane machine refused to take a snapshot',
   SNAPSHOT_BROKEN: 'etcd sent a corrupt or truncated snapshot',
   SNAPSHOT_EMPTY: 'Kubernetes has not written any data to etcd yet',
+  SNAPSHOT_TOO_LARGE: `the snapshot exceeds ${MAX_SNAPSHOT_BYTES / 2 ** 30} GiB`,
+  TRANSFER_STALLED: 'the transfer stopped making progress',
   BACKUP_CHANGED: 'the backup store returned other data than was written',
   BACKUP_MISSING: 'the backup store did not keep the backup',
   BACKUPS_OFF: 'no backup store is configured',
@@ -28,8 +31,6 @@ const BY_STORE_ERROR: readonly (readonly [RegExp, string])[] = [
   ],
   [FILE_ERRORS, 'the backup store cannot be written'],
 ];
-
-export const TIMED_OUT = 'the backup did not finish in time';
 
 export const isBucketError = (error: unknown): boolean =>
   error instanceof DomainError && ['BUCKET_FAILED', 'BUCKET_REFUSED'].includes(error.code);

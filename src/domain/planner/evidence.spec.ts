@@ -70,6 +70,11 @@ describe('the final backup of a deleted cluster', () => {
     expect(actions(deleted({ ...failing, runningSince: ago(MINUTE) }))).toEqual([]);
   });
 
+  test('is awaited while it runs, however large it is', () => {
+    const running = { failures: 1, askedAt: ago(4 * MINUTE), runningSince: ago(90 * MINUTE) };
+    expect(actions(deleted(running))).toEqual([]);
+  });
+
   test('is not reported as skipped when it exists, or when backups are off', () => {
     for (const given of [
       deleted({ newest: { id: 'new', takenAt: LATE } }),

@@ -178,7 +178,9 @@ const SYSTEM_DISKS: Consequence = {
 
 const describeSafetyBackup = (isNeeded: boolean): Consequence =>
   isNeeded
-    ? harmless('etcd is backed up first, if it is healthy; if that fails, the restore fails and changes nothing')
+    ? harmless(
+        'etcd is backed up first, if it is healthy; if that fails, the restore fails and changes nothing',
+      )
     : {
         what: 'etcd is backed up first, if it is healthy; if that fails, the restore goes on and cannot be undone',
         destructive: true,

@@ -53,7 +53,13 @@ test('a removal names volumes, claims and data disks, and says which machines it
   );
 });
 
-const RESTORE = { takenAt: new Date(0), lostAt: undefined, unreachable: [], onlyIfDown: false, needsBackup: true };
+const RESTORE = {
+  takenAt: new Date(0),
+  lostAt: undefined,
+  unreachable: [],
+  onlyIfDown: false,
+  needsBackup: true,
+};
 
 test('only the restore of a managed control plane promises to keep the data in volumes', () => {
   const promises = (managed: boolean): boolean =>

@@ -140,6 +140,8 @@ export class TalosProxy {
     this.sessions.set(session, readVisitor(session));
     session.once('close', () => this.sessions.delete(session));
     session.on('error', () => undefined);
+    // The settings raise only each stream's window, and the connection's would limit an upload.
+    session.setLocalWindowSize(WINDOW_BYTES);
     this.connections.greet(session);
     session.setTimeout(IDLE_MS, () => {
       if (!this.calls.areOn(session)) {

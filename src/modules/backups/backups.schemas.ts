@@ -40,7 +40,7 @@ export const BackupView = z
       .boolean()
       .describe('A restore discarded writes that it holds. It is restored only on request.'),
     expiresAt: Time.nullable().describe(
-      'The earliest time at which it is deleted, if only scheduled backups follow. Null without a schedule.',
+      'An estimate of when it is deleted. Any unscheduled backup, or another interval, moves it either way. Null without a schedule.',
     ),
   })
   .meta({ id: 'Backup' });

@@ -32,8 +32,16 @@ export const restoreCluster = declareRoute({
   access: { resource: 'backup', verb: 'restore' },
   params: ClusterParams,
   query: DryRun,
-  body: z.strictObject({ backup: z.string().min(1).max(100).describe('Id of the backup.'), reason: Reason,
- allowUnprotected: z.boolean().default(false).describe('Go on if the backup of the current etcd fails or takes more than 10 minutes. The restore then cannot be undone.') }),
+  body: z.strictObject({
+    backup: z.string().min(1).max(100).describe('Id of the backup.'),
+    reason: Reason,
+    allowUnprotected: z
+      .boolean()
+      .default(false)
+      .describe(
+        'Go on if the backup of the current etcd fails or takes more than 10 minutes. The restore then cannot be undone.',
+      ),
+  }),
   status: 202,
   response: OperationView,
   alternatives: { 200: DryRunView },

@@ -1,3 +1,4 @@
+import type { TransferProgress } from '../../domain/backups/transfer-progress';
 import type { LastRestore } from '../../domain/backups/find-lost-writes';
 import type { BackupSpec } from '../../domain/clusters/backup-interval';
 import type { ClusterSpec, MachineSetSpec } from '../../domain/clusters/cluster-spec';
@@ -78,7 +79,11 @@ export interface StoredBackup {
   readonly minIntervalSeconds?: number;
   readonly defaultIntervalSeconds?: number;
   readonly lastRestore?: LastRestore;
+  readonly transfer?: StoredTransfer;
+  readonly restoreTransfer?: StoredTransfer;
 }
+
+type StoredTransfer = Omit<TransferProgress, 'at'> & { readonly at: string };
 
 export interface StoredRestore extends StoredHold {
   readonly backupId: string;

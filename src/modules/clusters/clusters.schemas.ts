@@ -23,6 +23,7 @@ import {
   seesSuspension,
   type Viewer,
 } from './evaluate-cluster-actions';
+import { presentTransfer, TransferView } from './transfer.schemas';
 import { presentVerdict, StateFilter, VerdictFilter, VerdictView } from './verdict.schemas';
 import { withReadableSpec } from './with-readable-spec';
 import type { RunningVersions } from '../../domain/versions/running-versions';
@@ -79,6 +80,7 @@ const ClusterBackupView = z
       .strictObject({ at: Time, message: z.string() })
       .nullable()
       .describe('Why the latest attempt failed; null if it succeeded.'),
+    transfer: TransferView,
   })
   .meta({ id: 'ClusterBackup' });
 
@@ -95,6 +97,7 @@ function presentBackupState({
     intervalSeconds: effectiveBackupSeconds(wanted, backup?.minIntervalSeconds),
     wantedIntervalSeconds: wanted,
     lastFailure: backup?.lastFailure ?? null,
+    transfer: presentTransfer(backup),
   };
 }
 

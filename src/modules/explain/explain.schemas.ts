@@ -14,6 +14,7 @@ import { ClusterParams, ConditionView, presentCondition, stateOf } from '../clus
 import { refuseRole, seesSuspension, type Viewer } from '../clusters/evaluate-cluster-actions';
 import type { ExplainedCluster } from './explain.query';
 import { RemedyFields, Cause } from '../clusters/remedy.schemas';
+import { presentTransfer, TransferView } from '../clusters/transfer.schemas';
 import { presentVerdict, VerdictView } from '../clusters/verdict.schemas';
 import { visibleCluster, visibleReplacement } from '../clusters/visible-rows';
 
@@ -77,6 +78,7 @@ export const Explain = z
       .strictObject({ from: Time, until: Time, endedAt: Time })
       .nullable()
       .describe('The period whose writes the latest restore or rebuild has discarded, and when that ended.'),
+    transfer: TransferView,
     conditions: z.array(ConditionView),
     maintenance: MaintenanceView,
   })
@@ -105,6 +107,7 @@ export function presentExplain(
     })),
     replacements: replacements.map((one) => presentReplacement(visibleReplacement(one, viewer.principal))),
     lostWrites: findLostWrites(row.backup?.lastRestore, row.createdAt) ?? null,
+    transfer: presentTransfer(row.backup),
     conditions,
     maintenance: presentMaintenance(maintenance, viewer),
   };

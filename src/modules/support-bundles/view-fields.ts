@@ -87,6 +87,7 @@ export const EXPLAIN: FieldsOf<typeof presentExplain> = {
   waiting: { on: TARGET, cause: REASON, message: MESSAGE },
   refused: { action: WORD, target: TARGET, reason: REASON, arithmetic: mapOf(WORD, VALUE) },
   advice: { on: TARGET, cause: REASON, waitsFor: REASON, message: MESSAGE, actor: WORD, retryable: VALUE },
+  transfer: { phase: WORD, bytes: VALUE, message: MESSAGE },
   lostWrites: { from: VALUE, until: VALUE, endedAt: VALUE },
   replacements: {
     machine: NAME,

@@ -72,6 +72,7 @@ export class BackupArchive {
     key: Uint8Array,
     snapshot: Bytes,
     signal: AbortSignal,
+    countReadBack: (stored: Bytes) => Bytes = (stored) => stored,
   ): Promise<StoredSnapshot> {
     const salt = randomBytes(SALT_BYTES);
     const params = { [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MIN_QUALITY };
@@ -80,7 +81,8 @@ export class BackupArchive {
       compressor: createBrotliCompress({ params, chunkSize: PART_BYTES }),
       seal: (source) => sealChunks(source, key, contextOf(name), salt),
     });
-    for await (const _ of unsealChunks(this.store.get(pathOf(name)), key, contextOf(name), salt)) {
+    const readBack = countReadBack(this.store.get(pathOf(name)));
+    for await (const _ of unsealChunks(readBack, key, contextOf(name), salt)) {
       signal.throwIfAborted();
     }
     return stored;

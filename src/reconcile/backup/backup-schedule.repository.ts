@@ -2,6 +2,7 @@
 import type { DueBackup } from '../../domain/backups/choose-backups';
 import type { BackupSource } from '../../domain/backups/order-sources';
 import type { ClusterBackup } from '../../domain/backups/thin-backups';
+import type { TransferProgress } from '../../domain/backups/transfer-progress';
 import type { DrilledContent, SkippedDrill } from '../ports/restore-drill';
 import type { BackupName, StoredSnapshot } from './backup-archive';
 
@@ -75,8 +76,8 @@ export abstract class BackupScheduleRepository {
   abstract listDue(now: Date): Promise<DueSchedule[]>;
   /** Returns undefined if another process claimed the backup first. */
   abstract claim(clusterId: string, now: Date, until: Date): Promise<BackupTask | undefined>;
-  /** Renews the claim. @returns false if it was lost. */
-  abstract extend(task: BackupTask, until: Date): Promise<boolean>;
+  /** Renews the claim, and shows the progress. @returns false if the claim was lost. */
+  abstract extend(task: BackupTask, until: Date, progress: TransferProgress): Promise<boolean>;
   /** Call before writing a backup. Schedules the deletion of anything an earlier attempt left in the store. */
   abstract begin(task: BackupTask, backupId: string): Promise<void>;
   /** Records the finished backup. @returns false, without writing, if the claim was lost. */

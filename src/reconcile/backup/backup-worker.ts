@@ -9,20 +9,19 @@ import {
 import { describeBackupFailure, isBucketError } from '../../domain/backups/describe-failure';
 import { KEPT_AFTER_DELETION_MS } from '../../domain/backups/retain-backups';
 import { thinBackups } from '../../domain/backups/thin-backups';
-import { withTimeout } from '../../platform/with-timeout';
 import { reasonOf } from '../runtime/reason-of';
 import type { ReconcileLog } from '../runtime/reconcile-metrics';
 import type { BackupTask, DueSchedule } from './backup-schedule.repository';
 import { INTERRUPTED, takeBackup, type BackupOutcome, type BackupTools } from './take-backup';
+import { REPORT_EVERY_MS, Transfer } from './transfer';
 
 export interface BackupWorkerOptions {
   readonly limits: BackupLimits;
   /** Separate slots for tenant buckets, which may hang. */
   readonly tenantBucketLimits: BackupLimits;
-  /** The claim duration, after which another worker takes over. Renewed three times per period. */
+  /** The claim duration, after which another worker takes over. It is renewed with each report of progress. */
   readonly claimMs: number;
-  /** Timeout of one backup. */
-  readonly limitMs: number;
+  readonly reportEveryMs: number;
 }
 
 /** Retry delay after a failed delete, so that it does not block the others. */
@@ -32,7 +31,7 @@ export const BACKUP_WORKER_DEFAULTS: BackupWorkerOptions = {
   limits: { total: 4, perTenant: 2 },
   tenantBucketLimits: { total: 8, perTenant: 1 },
   claimMs: 60_000,
-  limitMs: 30 * 60_000,
+  reportEveryMs: REPORT_EVERY_MS,
 };
 
 export interface BackupWorkerParts extends BackupTools {
@@ -42,12 +41,12 @@ export interface BackupWorkerParts extends BackupTools {
 
 interface Running extends RunningBackup {
   readonly external: boolean;
-  readonly interruption: AbortController;
+  readonly transfer: Transfer;
   readonly done: Promise<void>;
 }
 
 export class BackupWorker {
-  private readonly ending = new AbortController();
+  private isStopped = false;
   private readonly running = new Map<string, Running>();
   /** The tenants whose last backup to their own bucket was slow. */
   private readonly slowTenants = new Set<string>();
@@ -61,7 +60,8 @@ export class BackupWorker {
   ) {}
 
   async stop(): Promise<void> {
-    this.ending.abort(INTERRUPTED);
+    this.isStopped = true;
+    this.running.forEach(({ transfer }) => transfer.abort(INTERRUPTED));
     await this.claiming;
     this.hasBacklog = false;
     await Promise.all([...this.running.values()].map(({ done }) => done));
@@ -71,8 +71,11 @@ export class BackupWorker {
   async poll(): Promise<void> {
     const { repository, now } = this.parts;
     await repository.keepSchedules(now());
-    const external = [...this.running.values()].filter((one) => one.external);
-    surplusSlowBackups(external, now()).forEach(({ interruption }) => interruption.abort(INTERRUPTED));
+    for (const external of [false, true]) {
+      surplusSlowBackups(this.runningIn(external), now()).forEach(({ transfer }) =>
+        transfer.abort(INTERRUPTED),
+      );
+    }
     await this.fillSlots('poll');
   }
 
@@ -88,7 +91,7 @@ export class BackupWorker {
   private async claimDue(): Promise<void> {
     const { repository, now } = this.parts;
     const due = (await repository.listDue(now())).filter(({ clusterId }) => !this.running.has(clusterId));
-    const chosen = this.ending.signal.aborted ? [] : [...this.choose(due, false), ...this.choose(due, true)];
+    const chosen = this.isStopped ? [] : [...this.choose(due, false), ...this.choose(due, true)];
     this.hasBacklog = due.length > chosen.length;
     for (const { clusterId, external } of chosen) {
       const task = await repository.claim(clusterId, now(), this.claimedUntil());
@@ -102,8 +105,11 @@ export class BackupWorker {
     const { now } = this.parts;
     const { clusterId, tenantId, managed } = task;
     const backup = { tenantId, managed, startedAt: now() };
-    const interruption = new AbortController();
-    const done = this.run(task, interruption.signal).finally(() => {
+    const transfer = new Transfer();
+    if (this.isStopped) {
+      transfer.abort(INTERRUPTED);
+    }
+    const done = this.run(task, transfer).finally(() => {
       this.running.delete(clusterId);
       if (external && isSlow(backup, now())) {
         this.slowTenants.add(tenantId);
@@ -113,14 +119,17 @@ export class BackupWorker {
       // Ignore errors here: the next poll retries and reports them.
       this.fillSlots('free-slot').catch(() => undefined);
     });
-    this.running.set(clusterId, { ...backup, external, interruption, done });
+    this.running.set(clusterId, { ...backup, external, transfer, done });
+  }
+
+  private runningIn(external: boolean): Running[] {
+    return [...this.running.values()].filter((one) => one.external === external);
   }
 
   private choose(due: readonly DueSchedule[], external: boolean): DueSchedule[] {
-    const running = [...this.running.values()].filter((one) => one.external === external);
     return chooseBackups(
       due.filter((turn) => turn.external === external),
-      running,
+      this.runningIn(external),
       external ? this.options.tenantBucketLimits : this.options.limits,
       this.parts.now(),
       external ? this.slowTenants : undefined,
@@ -131,19 +140,18 @@ export class BackupWorker {
     return new Date(this.parts.now().getTime() + this.options.claimMs);
   }
 
-  private async run(task: BackupTask, interrupted: AbortSignal): Promise<void> {
+  private async run(task: BackupTask, transfer: Transfer): Promise<void> {
     const { repository, log, now, ended } = this.parts;
     const startedAt = now().getTime();
-    const lost = new AbortController();
-    const heartbeat = setInterval(() => {
-      repository.extend(task, this.claimedUntil()).then(
-        (mine) => (mine ? undefined : lost.abort(new Error('another worker claimed the backup'))),
-        () => undefined, // the claim outlasts two more renewal attempts
+    // A stalled transfer reports nothing, so a claim that is held shows that its backup makes progress.
+    const stopWatching = transfer.watch((progress) => {
+      repository.extend(task, this.claimedUntil(), { ...progress, at: now() }).then(
+        (mine) => (mine ? undefined : transfer.abort(INTERRUPTED)),
+        () => undefined, // the claim outlasts further renewal attempts
       );
-    }, this.options.claimMs / 3);
+    }, this.options.reportEveryMs);
     try {
-      const signal = withTimeout(this.options.limitMs, [this.ending.signal, lost.signal, interrupted]);
-      const outcome = await takeBackup(this.parts, task, signal);
+      const outcome = await takeBackup(this.parts, task, transfer);
       ended(outcome, (now().getTime() - startedAt) / 1000);
       if (outcome === 'taken') {
         await repository.retire(thinBackups(await repository.listKept(task.clusterId), now()), now());
@@ -151,7 +159,7 @@ export class BackupWorker {
     } catch (error) {
       log.warn({ cluster: task.clusterId, error: reasonOf(error) }, 'cannot record a backup');
     } finally {
-      clearInterval(heartbeat);
+      stopWatching();
     }
   }
 

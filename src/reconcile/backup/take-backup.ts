@@ -1,6 +1,6 @@
 /** Takes one backup of a cluster. An interrupted backup never appears in listings. */
 import { effectiveBackupSeconds, minBackupSeconds } from '../../domain/clusters/backup-interval';
-import { describeBackupFailure, TIMED_OUT } from '../../domain/backups/describe-failure';
+import { describeBackupFailure } from '../../domain/backups/describe-failure';
 import { nextBackupAt } from '../../domain/backups/schedule-backup';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterSecrets } from '../ports/cluster-secrets';
@@ -11,6 +11,7 @@ import type { BackupArchive, StoredSnapshot } from './backup-archive';
 import type { BackupScheduleRepository, BackupTask } from './backup-schedule.repository';
 import type { BackupKeys } from './backup-keys';
 import { backupSources } from './backup-sources';
+import type { Transfer } from './transfer';
 
 export interface BackupTools {
   readonly repository: BackupScheduleRepository;
@@ -22,7 +23,7 @@ export interface BackupTools {
   readonly newId: () => string;
 }
 
-/** The abort reason when the worker shuts down, or needs the slot of a slow backup. */
+/** The abort reason when the worker shuts down, needs the slot of a slow backup, or has lost its claim. */
 export const INTERRUPTED = new Error('the worker interrupted the backup');
 
 export type BackupOutcome = 'taken' | 'failed' | 'lost';
@@ -31,8 +32,9 @@ export type BackupOutcome = 'taken' | 'failed' | 'lost';
 export async function takeBackup(
   tools: BackupTools & { readonly log?: ReconcileLog },
   task: BackupTask,
-  signal: AbortSignal,
+  transfer: Transfer,
 ): Promise<BackupOutcome> {
+  const { signal } = transfer;
   const { repository, archive, now } = tools;
   const spread = spreadOf(task.clusterId);
   const intervalWith = (minSeconds: number): number =>
@@ -42,7 +44,7 @@ export async function takeBackup(
   let mayBeListed = false;
   try {
     await repository.begin(task, name.id);
-    const stored = await store(tools, task, name.id, signal);
+    const stored = await store(tools, task, name.id, transfer);
     const cost = { bytes: stored.snapshotBytes, seconds: (now().getTime() - takenAt.getTime()) / 1000 };
     const minIntervalSeconds = minBackupSeconds(cost, task.minIntervalSeconds);
     const taken = { ...stored, id: name.id, takenAt, verifiedAt: now(), minIntervalSeconds };
@@ -70,8 +72,9 @@ export async function takeBackup(
       // If this delete fails, the next attempt cleans up: the schedule holds the backup's ID.
       await archive.delete(name).catch(() => undefined);
     }
-    const failure = { error: reasonOf(error), failures, failedAt: now(), dueAt: next ?? now() };
-    const message = signal.aborted ? TIMED_OUT : describeBackupFailure(error);
+    const cause: unknown = signal.aborted ? signal.reason : error;
+    const failure = { error: reasonOf(cause), failures, failedAt: now(), dueAt: next ?? now() };
+    const message = describeBackupFailure(cause);
     tools.log?.warn({ cluster: task.clusterId, error: failure.error }, 'etcd backup failed');
     await repository.fail(task, isInterrupted ? failure : { ...failure, cause: { at: takenAt, message } });
     return 'failed';
@@ -85,8 +88,9 @@ async function store(
   { archive, keys, secrets, snapshots }: BackupTools,
   { clusterId, machines, managed, reason }: BackupTask,
   id: string,
-  signal: AbortSignal,
+  transfer: Transfer,
 ): Promise<StoredSnapshot> {
+  const { signal } = transfer;
   const bundle = await secrets.load(clusterId);
   const key = await keys.ensure(clusterId, bundle);
   const name = { clusterId, id };
@@ -96,11 +100,14 @@ async function store(
   let failure: unknown = new DomainError('unavailable', 'NO_HEALTHY_MEMBER', 'no etcd member is healthy');
   for await (const target of backupSources(snapshots, machines, bundle)) {
     try {
+      const snapshot = transfer.count('snapshot', snapshots.take(target, signal));
       if (await isRoutine()) {
-        return await archive.writeChunked(name, key, snapshots.take(target, signal), signal);
+        return await archive.writeChunked(name, key, snapshot, signal, (stored) =>
+          transfer.count('verify', stored),
+        );
       }
-      const stored = await archive.write(name, key, snapshots.take(target, signal), signal);
-      if ((await archive.verify(name, key, signal)) !== stored.sha256) {
+      const stored = await archive.write(name, key, snapshot, signal);
+      if ((await archive.verify(name, key, signal, transfer.begin('verify'))) !== stored.sha256) {
         throw new DomainError('refused', 'BACKUP_CHANGED', 'the stored backup does not match the upload');
       }
       return stored;

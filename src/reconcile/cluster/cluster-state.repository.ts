@@ -1,4 +1,5 @@
 /** The cluster reconciler's database access. Each write checks the lease, is idempotent and is one transaction. */
+import type { TransferProgress } from '../../domain/backups/transfer-progress';
 import type { Departure, Transition } from '../../domain/machines/departure';
 import type { RotationScope } from '../../domain/machine-config/secrets/secrets-bundle';
 import type { CredentialRecord } from '../../domain/rotation/credential-record';
@@ -251,8 +252,8 @@ export abstract class ClusterStateRepository {
     hostname: string,
   ): Promise<void>;
   abstract recordConfig(lease: Lease, machineId: string, config: AppliedConfig): Promise<void>;
-  /** A requested round also clears the request. */
-  abstract recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void>;
+  /** Also keeps backups away from a defragmentation. A requested round clears the request. */
+  abstract recordEtcdUpkeep(lease: Lease, cluster: ClusterRow, round: EtcdUpkeep): Promise<void>;
   /** Records the machine chosen to bootstrap etcd, but only if the one recorded so far is still `insteadOf`. */
   abstract pinBootstrap(
     lease: Lease,
@@ -277,6 +278,12 @@ export abstract class ClusterStateRepository {
   ): Promise<void>;
   /** @throws DomainError `stale` if the restore was cancelled or superseded. So does every other write of a restore. */
   abstract recordRestore(lease: Lease, cluster: ClusterRow, restore: RestoreView): Promise<void>;
+  /** Null ends the report. Any other is also `stale` once the cluster is paused or being deleted. */
+  abstract recordRestoreTransfer(
+    lease: Lease,
+    cluster: ClusterRow,
+    progress: TransferProgress | null,
+  ): Promise<void>;
   /** Returns a restore that has wiped nothing to the state in which it was requested. */
   abstract postponeRestore(lease: Lease, cluster: ClusterRow, at: Date): Promise<void>;
   /** Ends a restore that has not begun, and fails its operation. */

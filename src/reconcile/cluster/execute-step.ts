@@ -217,7 +217,7 @@ export async function executeStep(
     case 'RecordLeft':
       return store.recordLeft(lease, step.machineId, now());
     case 'BeginEtcdUpkeep':
-      return beginEtcdUpkeep(tools, step, lease);
+      return beginEtcdUpkeep(tools, step, rows, lease);
     case 'PromoteLearner':
       return promoteLearner(tools, step, rows);
     case 'CompactEtcd':

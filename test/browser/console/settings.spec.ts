@@ -187,7 +187,7 @@ describe('cluster settings in the console', () => {
       .waitFor({ state: 'detached' });
     await order('saved');
     await page.getByRole('link', { name: 'saved', exact: true }).first().waitFor(LONG);
-    await page.getByText('Kept until').first().waitFor();
+    await page.getByText('Estimated expiry').first().waitFor();
     for (const cluster of ['saved', 'formed']) {
       await installation.api(`/tenants/demo/clusters/${cluster}`, { method: 'DELETE' });
     }

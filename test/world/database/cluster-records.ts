@@ -54,7 +54,7 @@ export async function readClusterRecords(
     breakers: await prisma.remediationBreaker.findMany({ where: { releasedAt: null } }),
     withdrawals: (await prisma.talosRelease.findMany({})).filter(({ withdrawal }) => withdrawal !== null),
     runningBackups: await prisma.backupSchedule.findMany({
-      where: { ...where, claimedUntil: { gt: new Date() } },
+      where: { ...where, claimedUntil: { gt: new Date() }, startedAt: { not: null } },
     }),
     secretsRevision: (await prisma.secret.findFirst({ where }))?.revision ?? null,
     affiliatesCleaned:

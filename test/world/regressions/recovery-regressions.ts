@@ -40,6 +40,15 @@ export const RECOVERY_REGRESSIONS: readonly Regression[] = [
     ],
   },
   {
+    name: 'A full etcd was defragmented while a snapshot was open',
+    scenarios: (['xs', 'm'] as const).map((size) => ({
+      seed: 1,
+      lagMs: 30_000,
+      clusters: [{ size, workers: 0 }],
+      incidents: [{ at: 960_000, kind: 'fillEtcdDuringBackup', luck: 0 }],
+    })),
+  },
+  {
     name: 'A restore wiped a healthy etcd after its safety backup had failed',
     // It fails, and it goes on with the waiver.
     scenarios: [0.25, 0.75].map((luck) => ({

@@ -43,7 +43,10 @@ export class Backups {
 
   start(): void {
     this.clock.after(EVERY_MS, () => {
-      this.database.table('cluster').rows.forEach((row) => this.take(row));
+      const due = this.database.table('cluster').rows.filter((row) => !this.isHeldBack(row['id'] as string));
+      due.forEach((row) =>
+        this.clock.now < (this.fullUntil.get(row['id'] as string) ?? 0) ? this.fail(row) : this.take(row),
+      );
       this.start();
     });
   }
@@ -54,6 +57,21 @@ export class Backups {
 
   revisionOf(id: string): number {
     return this.find(id).revision;
+  }
+
+  /** Claims the cluster's schedule for a slow backup, unless etcd maintenance has the claim. */
+  runUntil(
+    cluster: { readonly clusterId: string; readonly tenantId: string; readonly clusterName: string },
+    until: number,
+  ): void {
+    const { clusterId } = cluster;
+    const schedules = this.database.table('backupSchedule');
+    if (schedules.find({ where: { clusterId } }).length === 0) {
+      schedules.insert(cluster);
+    }
+    if (!this.isHeldBack(clusterId)) {
+      schedules.change({ clusterId }, { startedAt: new Date(this.clock.now), claimedUntil: new Date(until) });
+    }
   }
 
   wasTakenSince(clusterId: string, time: number): boolean {
@@ -106,13 +124,15 @@ export class Backups {
     return versions.sort(compareVersions).at(-1) ?? '';
   }
 
+  private isHeldBack(clusterId: string): boolean {
+    const where = { clusterId, startedAt: null, claimedUntil: { gt: new Date(this.clock.now) } };
+    return this.database.table('backupSchedule').find({ where }).length > 0;
+  }
+
   private take(row: Row): void {
     const clusterId = row['id'] as string;
     const etcd = this.center.etcds.get(identityOf(clusterId));
     const hasBegun = (row['restore'] as { begunAt?: string } | null)?.begunAt !== undefined;
-    if (this.clock.now < (this.fullUntil.get(clusterId) ?? 0)) {
-      return this.fail(row);
-    }
     const revision = etcd?.isAvailable === true ? etcd.revision : this.survivorOf(row, etcd)?.revision;
     if (revision !== undefined && !hasBegun && row['teardownStartedAt'] === null) {
       const id = `00000000-0000-7000-9000-${String(this.kept.length).padStart(12, '0')}`;

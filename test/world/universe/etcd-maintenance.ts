@@ -30,7 +30,10 @@ export class FakeEtcdMaintenance extends EtcdMaintenance {
   }
 
   async defragment(target: ConfiguredTarget): Promise<void> {
-    await this.reach(target);
+    const { clusterId, ref } = await this.reach(target);
+    if (this.world.runningBackupOf(clusterId) !== undefined) {
+      this.world.break(`defragmentsWithoutSnapshot: ${ref} was defragmented during a backup`);
+    }
   }
 
   async disarm(target: ConfiguredTarget): Promise<void> {

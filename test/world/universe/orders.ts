@@ -208,7 +208,11 @@ export class Orders {
   restore(
     tenant: Tenant,
     name: string,
-    { chosen, by = 'tenant', allowUnprotected = false }: { chosen?: string; by?: Sender; allowUnprotected?: boolean } = {},
+    {
+      chosen,
+      by = 'tenant',
+      allowUnprotected = false,
+    }: { chosen?: string; by?: Sender; allowUnprotected?: boolean } = {},
   ): Promise<void> {
     return this.send(tenant, name, by, 'restore', async (invocation, cluster) => {
       const backup = chosen ?? cluster.backup?.newest?.id;

@@ -133,7 +133,11 @@ export class World implements Surroundings {
   }
 
   runningBackupOf(clusterId: string): Date | undefined {
-    const where = { clusterId, claimedUntil: { gt: new Date(this.clock.now + MOST_SKEW_MS) } };
+    const where = {
+      clusterId,
+      claimedUntil: { gt: new Date(this.clock.now + MOST_SKEW_MS) },
+      startedAt: { not: null },
+    };
     return this.database.table('backupSchedule').find({ where })[0]?.['startedAt'] as Date | undefined;
   }
 

@@ -38,7 +38,7 @@ export function BackupTable({
         State: (backup) => (
           <>
             <Proof backup={backup} />
-            {backup.expiresAt !== null && <KeptUntil at={backup.expiresAt} />}
+            {backup.expiresAt !== null && <Expiry at={backup.expiresAt} />}
           </>
         ),
         Contents: (backup) => <Contents backup={backup} />,
@@ -72,7 +72,7 @@ function Contents({ backup }: { backup: Backup }) {
 }
 
 /** Unlike a `Moment`, it can wrap, which keeps the actions in view. */
-const KeptUntil = ({ at }: { at: string }) => <Note>Kept until {useMoment(at)}</Note>;
+const Expiry = ({ at }: { at: string }) => <Note>Estimated expiry {useMoment(at)}</Note>;
 
 function Proof({ backup: { broken, verifiedAt, drilledAt } }: { backup: Backup }) {
   if (broken !== null) {

@@ -7,14 +7,14 @@ const every = (seconds: number): string =>
 
 /** The age of a cluster's newest backup, and its schedule. */
 export function LastBackup({ backup }: { backup: Cluster['backup'] }) {
-  const { newestAt, intervalSeconds, wantedIntervalSeconds } = backup;
+  const { newestAt, intervalSeconds, wantedIntervalSeconds, transfer } = backup;
   return (
     <>
       {newestAt === null ? 'None' : <Age at={newestAt} ago />}{' '}
       <span className="q-dim">
         ({intervalSeconds === 0 ? 'not scheduled' : `every ${every(intervalSeconds)}`}
         {intervalSeconds > wantedIntervalSeconds && `; etcd is too large for ${every(wantedIntervalSeconds)}`}
-        )
+        {transfer !== null && `; ${transfer.message}`})
       </span>
     </>
   );

@@ -29,13 +29,22 @@ export function RestoreNewest({
       needsReason
       name={cluster}
       initial={PROTECTED}
-      act={({ reason, values }) => api.POST(RESTORE, { params: { path }, body: { backup, reason, ...values } })}
+      act={({ reason, values }) =>
+        api.POST(RESTORE, { params: { path }, body: { backup, reason, ...values } })
+      }
     >
-      {({ field, values: { allowUnprotected } }) => (<>
-      <DryRun key={String(allowUnprotected)} run={() => unwrap(api.POST(RESTORE, { params, body: { ...DRY_RUN.body, backup, allowUnprotected } }))} />
-      <RestoreWaiver {...field('allowUnprotected')} />
-      {isOperator && <p className="q-dim">The tenant is notified, and sees your reason.</p>}
-      </>)}
+      {({ field, values: { allowUnprotected } }) => (
+        <>
+          <DryRun
+            key={String(allowUnprotected)}
+            run={() =>
+              unwrap(api.POST(RESTORE, { params, body: { ...DRY_RUN.body, backup, allowUnprotected } }))
+            }
+          />
+          <RestoreWaiver {...field('allowUnprotected')} />
+          {isOperator && <p className="q-dim">The tenant is notified, and sees your reason.</p>}
+        </>
+      )}
     </ConfirmButton>
   );
 }

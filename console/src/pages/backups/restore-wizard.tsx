@@ -39,37 +39,39 @@ export function RestoreButton({ backup }: { backup: Backup }) {
       initial={PROTECTED}
       {...question}
     >
-{({ field }) => (<>
-      <p>
-        Restore the backup taken at <Moment at={backup.takenAt} />, with Kubernetes {backup.kubernetesVersion}{' '}
-        and Talos {backup.talosVersion}.
-      </p>
-      {target !== 'new' && minorOf(backup.kubernetesVersion) !== minorOf(found.kubernetesVersion) && (
-        <Notice tone="warn">
-          The backup is from Kubernetes {minorOf(backup.kubernetesVersion)}, and the cluster stays on{' '}
-          {found.kubernetesVersion}.
-        </Notice>
+      {({ field }) => (
+        <>
+          <p>
+            Restore the backup taken at <Moment at={backup.takenAt} />, with Kubernetes{' '}
+            {backup.kubernetesVersion} and Talos {backup.talosVersion}.
+          </p>
+          {target !== 'new' && minorOf(backup.kubernetesVersion) !== minorOf(found.kubernetesVersion) && (
+            <Notice tone="warn">
+              The backup is from Kubernetes {minorOf(backup.kubernetesVersion)}, and the cluster stays on{' '}
+              {found.kubernetesVersion}.
+            </Notice>
+          )}
+          <Radio.Group label="Restore target" value={target} onChange={setTarget}>
+            <div className={classes.targets}>
+              <Radio
+                value="new"
+                label="A new cluster"
+                disabled={cannotCreate !== undefined}
+                description={
+                  cannotCreate ??
+                  `${cluster} is not changed. You review the template before the new cluster is created.`
+                }
+              />
+              <Radio
+                value="in-place"
+                label={`This cluster (${cluster})`}
+                description="Backs up etcd if it is healthy, then wipes the control plane. Changes made since the backup are lost, and the Kubernetes API is unavailable during the restore."
+              />
+            </div>
+          </Radio.Group>
+          {target !== 'new' && <RestoreWaiver {...field('allowUnprotected')} />}
+        </>
       )}
-      <Radio.Group label="Restore target" value={target} onChange={setTarget}>
-        <div className={classes.targets}>
-          <Radio
-            value="new"
-            label="A new cluster"
-            disabled={cannotCreate !== undefined}
-            description={
-              cannotCreate ??
-              `${cluster} is not changed. You review the template before the new cluster is created.`
-            }
-          />
-          <Radio
-            value="in-place"
-            label={`This cluster (${cluster})`}
-            description="Backs up etcd if it is healthy, then wipes the control plane. Changes made since the backup are lost, and the Kubernetes API is unavailable during the restore."
-          />
-        </div>
-      </Radio.Group>
-{target !== 'new' && <RestoreWaiver {...field('allowUnprotected')} />}
-</>)}
     </ConfirmButton>
   );
 }

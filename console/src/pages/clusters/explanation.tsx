@@ -19,7 +19,7 @@ export function Explanation({
   notYours?: readonly Schemas['ClusterMachine'][];
 }) {
   const [isOpen, setOpen] = useState(false);
-  const { summary, replacements, lostWrites, verdict } = explain;
+  const { summary, replacements, lostWrites, transfer, verdict } = explain;
   // In an incident the verdict above says it better.
   const isFolded = isIncident(verdict);
   const rows = statusRows(explain, notYours);
@@ -30,6 +30,7 @@ export function Explanation({
           <TimedText text={sentence(summary)} />
         </p>
       )}
+      {transfer !== null && <p className={classes.summary}>{sentence(transfer.message)}</p>}
       {(isFolded || rows.length > 0) && (
         <UnstyledButton className={classes.more} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           {isOpen ? 'Hide details' : 'Show details'}

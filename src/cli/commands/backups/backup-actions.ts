@@ -58,6 +58,7 @@ export async function waitForBackup(
 ): Promise<Backup> {
   const { terminal } = session;
   let failure: string | undefined;
+  let progress: string | undefined;
   const read = async (): Promise<Backup | undefined> => {
     const {
       backups: [newest],
@@ -66,7 +67,11 @@ export async function waitForBackup(
     if (newest !== undefined && newest.takenAt >= askedAt) {
       return newest;
     }
-    const last = found.backup.lastFailure;
+    const { lastFailure: last, transfer } = found.backup;
+    if (transfer !== null && transfer.message !== progress) {
+      terminal.err(`Running: ${transfer.message}\n`);
+    }
+    progress = transfer?.message;
     if (last && last.at >= askedAt && last.message !== failure) {
       failure = last.message;
       terminal.err(`The backup failed and will be retried: ${failure}\n`);
@@ -83,7 +88,10 @@ export async function waitForBackup(
       note: (text) => terminal.err(`${text}\n`),
       late: () => ({
         message: `no new backup of ${cluster} after ${duration(timeoutMs)}`,
-        why: failure ?? 'the control plane or the backup store may be unreachable',
+        why:
+          progress === undefined
+            ? (failure ?? 'the backup is still queued')
+            : `the backup is still running (${progress})`,
       }),
       resume: `quorate cluster explain ${cluster}`,
     },
@@ -107,7 +115,9 @@ async function readBackupState(
   return { backups, found: await api.get('clusters/{cluster}', { cluster }) };
 }
 
-type RestoreFlags = DryRunFlags & WaitFlags & Confirmation & { readonly reason: string; readonly allowUnprotected?: boolean };
+type RestoreFlags = DryRunFlags &
+  WaitFlags &
+  Confirmation & { readonly reason: string; readonly allowUnprotected?: boolean };
 
 export async function restore(
   session: Session,

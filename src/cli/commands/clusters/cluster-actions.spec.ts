@@ -18,6 +18,7 @@ const EXPLAIN = {
   refused: [],
   replacements: [],
   lostWrites: null,
+  transfer: null,
   conditions: [],
   maintenance: {
     window: null,
@@ -91,7 +92,13 @@ test('an empty list prints nothing on stdout and a suggestion on stderr', async 
 test('status and a waiting backup create show the backup age and why an attempt failed', async () => {
   const ago = (minutes: number): string => new Date(terminal.now() - minutes * 60_000).toISOString();
   const lastFailure = { at: ago(1), message: 'the backup store is full' };
-  const backup = { newestAt: ago(12), intervalSeconds: 600, wantedIntervalSeconds: 300, lastFailure };
+  const backup = {
+    newestAt: ago(12),
+    intervalSeconds: 600,
+    wantedIntervalSeconds: 300,
+    transfer: null,
+    lastFailure,
+  };
   const none = { body: { items: [], nextPageToken: '' } };
   server
     .on('GET tenants/acme/clusters/shop', { body: { ...CLUSTER, backup } })

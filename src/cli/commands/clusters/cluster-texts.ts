@@ -179,6 +179,7 @@ export function explainLines(explain: Explain, now: number): string[] {
       'Next',
       explain.next.map((step) => `${displayLabel(step.type)} ${step.target}: ${step.because}`),
     ),
+    ...section('Running', explain.transfer === null ? [] : [explain.transfer.message]),
     ...section(
       'Waiting',
       explain.waiting.filter((wait) => !isAdvised(wait)).map((wait) => `${wait.on}: ${wait.message}`),

@@ -21,7 +21,9 @@ type UndoBackupState = 'Due' | 'Running' | 'Taken' | 'Failed' | 'Skipped';
 
 export function undoBackupState(snapshot: ClusterSnapshot, restore: RestoreView): UndoBackupState {
   const state = stateOf(snapshot, restore);
-  return restore.by === REBUILD_ACTOR || (state !== 'Taken' && !mayEtcdBeHealthy(snapshot)) ? 'Skipped' : state;
+  return restore.by === REBUILD_ACTOR || (state !== 'Taken' && !mayEtcdBeHealthy(snapshot))
+    ? 'Skipped'
+    : state;
 }
 
 function stateOf(snapshot: ClusterSnapshot, { checkedAt, allowUnprotected }: RestoreView): UndoBackupState {
@@ -73,7 +75,11 @@ export function whyUnprotected(snapshot: ClusterSnapshot, restore: RestoreView):
 export function awaitUndoBackup(snapshot: ClusterSnapshot, restore: RestoreView): Decision | undefined {
   const { name } = snapshot.cluster;
   const state = undoBackupState(snapshot, restore);
-  if (state === 'Taken' || state === 'Skipped' || (state === 'Failed' && !needsUndoBackup(snapshot, restore))) {
+  if (
+    state === 'Taken' ||
+    state === 'Skipped' ||
+    (state === 'Failed' && !needsUndoBackup(snapshot, restore))
+  ) {
     return undefined;
   }
   const ask = step('AskForBackup', name, 'backing up etcd before the restore', { occasion: 'restore' });

@@ -1,6 +1,8 @@
 /** Requests a backup once, and waits for it before a risky step. */
+import { LONGEST_TRANSFER_MS } from '../../backups/transfer-progress';
 import { hasOutageFor } from '../../machines/machine-outages';
 import { formatTime } from '../../shared/format-time';
+import { latestOf } from '../../shared/latest-of';
 import { waitFor, type Contribution, type Decision } from '../model/cluster-plan';
 import type { ClusterSnapshot, MachineView } from '../model/cluster-snapshot';
 import { step, type WithoutBackup } from '../model/cluster-step';
@@ -17,7 +19,7 @@ const ATTEMPT_MS = 3 * 60_000;
 const DELETION_LIMIT_MS = 60 * 60_000;
 /** How long every etcd member must be down before an optional backup is skipped. */
 export const ETCD_WAIT_MS = 5 * 60_000;
-/** How long a running backup can delay a step. */
+/** How long a running backup can delay a machine's repair. */
 export const RUNNING_LIMIT_MS = 30 * 60_000;
 
 type BackupOccasion = 'upgrade' | 'deletion' | 'request';
@@ -31,15 +33,20 @@ export const awaitFreshBackup = (snapshot: ClusterSnapshot): Contribution | unde
 /** Gives a backup that the user has waived one attempt, for an upgrade that is safer with it. */
 export function awaitWaivedBackup(snapshot: ClusterSnapshot): Contribution | undefined {
   const since = recentlyOf(snapshot);
-  const { backup: { askedAt, lastFailure } = {}, bootstrappedAt } = snapshot.cluster;
-  // A failure is dated by its attempt's start, which may be long before the latest request.
+  const { backup: { askedAt, lastFailure, failedAt } = {}, bootstrappedAt } = snapshot.cluster;
+  // An attempt may have failed long before the latest request.
   const earliestMs = Math.max(
     snapshot.now.getTime() - RUNNING_LIMIT_MS - ASK_AGAIN_MS,
     bootstrappedAt?.getTime() ?? 0,
   );
   const hasFailed =
-    askedAt !== undefined && askedAt >= since && (lastFailure?.at.getTime() ?? -1) >= earliestMs;
-  return hasFailed && !isBackupRunning(snapshot) ? undefined : awaitBackup(snapshot, 'upgrade', since);
+    askedAt !== undefined &&
+    askedAt >= since &&
+    lastFailure !== undefined &&
+    latestOf(lastFailure.at, failedAt).getTime() >= earliestMs;
+  return hasFailed && !isBackupRunning(snapshot, LONGEST_TRANSFER_MS)
+    ? undefined
+    : awaitBackup(snapshot, 'upgrade', since);
 }
 
 /** A request from before a restore says nothing about the restored etcd. */
@@ -67,7 +74,7 @@ export interface BackupAttempt extends WithoutBackup {
 export function awaitFinalBackup(snapshot: ClusterSnapshot): BackupAttempt {
   const { cluster, now } = snapshot;
   return cluster.bootstrappedAt !== undefined && !hasBegunWiping(snapshot)
-    ? tryBackup(snapshot, 'deletion', cluster.deleteRequestedAt ?? now)
+    ? tryBackup(snapshot, 'deletion', cluster.deleteRequestedAt ?? now, LONGEST_TRANSFER_MS)
     : {};
 }
 
@@ -80,11 +87,15 @@ const hasBegunWiping = ({ cluster, machines, requests }: ClusterSnapshot): boole
         requests.some(({ id, gateOpenedAt }) => id === m.requestId && gateOpenedAt !== undefined)),
   );
 
-/** Waits for a backup taken after `since`, unless etcd stays down or the backup keeps failing. */
+/**
+ * Waits for a backup taken after `since`, unless etcd stays down or the backup keeps failing. A running backup extends the
+ * wait until it has run for `runningLimitMs`.
+ */
 export function tryBackup(
   snapshot: ClusterSnapshot,
   occasion: Exclude<BackupOccasion, 'upgrade'>,
   since: Date,
+  runningLimitMs: number = RUNNING_LIMIT_MS,
 ): BackupAttempt {
   const { cluster, machines, now } = snapshot;
   if (awaitBackup(snapshot, occasion, since) === undefined) {
@@ -103,7 +114,7 @@ export function tryBackup(
   const hasFailed = (cluster.backup?.failures ?? 0) > 0;
   // A deletion also waits for a backup that is only queued. One that was paused past its limit still gets an attempt.
   const mayGiveUp = hasFailed || isOverdue || occasion !== 'deletion';
-  if (mayGiveUp && hasAttemptTimedOut(snapshot, from) && !isBackupRunning(snapshot)) {
+  if (mayGiveUp && hasAttemptTimedOut(snapshot, from, runningLimitMs)) {
     return skip(snapshot, occasion, hasFailed ? 'the backup failed' : 'the backup did not finish in time');
   }
   const waiting = awaitBackup(snapshot, occasion, from);
@@ -128,16 +139,20 @@ const nameOf = (occasion: BackupOccasion): string => (occasion === 'request' ? '
 
 /** Makes a machine's restart wait for the backup that it might interrupt. */
 export const awaitRunningBackup = (snapshot: ClusterSnapshot, hostname: string): Contribution | undefined =>
-  isBackupRunning(snapshot) ? waitFor({ on: hostname, cause: 'BackupRunning' }) : undefined;
+  isBackupRunning(snapshot, RUNNING_LIMIT_MS) ? waitFor({ on: hostname, cause: 'BackupRunning' }) : undefined;
 
-function isBackupRunning({ cluster, now }: ClusterSnapshot): boolean {
+function isBackupRunning({ cluster, now }: ClusterSnapshot, limitMs: number): boolean {
   const since = cluster.backup?.runningSince;
-  return since !== undefined && now.getTime() - since.getTime() < RUNNING_LIMIT_MS;
+  return since !== undefined && now.getTime() - since.getTime() < limitMs;
 }
 
-function hasAttemptTimedOut(snapshot: ClusterSnapshot, since: Date): boolean {
-  const askedAt = snapshot.cluster.backup?.askedAt;
-  return askedAt !== undefined && askedAt >= since && hasTimedOut(snapshot, askedAt, ATTEMPT_MS);
+function hasAttemptTimedOut(snapshot: ClusterSnapshot, since: Date, runningLimitMs: number): boolean {
+  const { askedAt, verifiedAt } = snapshot.cluster.backup ?? {};
+  if (askedAt === undefined || askedAt < since || isBackupRunning(snapshot, runningLimitMs)) {
+    return false;
+  }
+  // The request may have been queued behind an earlier backup.
+  return hasTimedOut(snapshot, runningLimitMs > 0 ? latestOf(askedAt, verifiedAt) : askedAt, ATTEMPT_MS);
 }
 
 /** Requests a backup and waits until one exists that was taken after `since`. `before` names the work that waits. */

@@ -76,6 +76,36 @@ describe('NOSPACE', () => {
     ]);
   });
 
+  test.each([
+    [2, []],
+    [3, ['CompactEtcd etcd']],
+  ])('with its backup running for %i minutes, plans %j', (minutes, expected) => {
+    const since = ago(minutes * MINUTE);
+    const backup = { failures: 0, askedAt: since, runningSince: since };
+    expect(next(cluster(ALARM, {}).with({ backup }))).toEqual(expected);
+  });
+
+  test('defragments only once a cancelled backup has had time to close its snapshot', () => {
+    const after = (ms: number): string[] =>
+      next(cluster(ALARM, { ...compacted, backupCancelledAt: ago(ms) }));
+    expect([after(1000), after(MINUTE)]).toEqual([[], ['DefragmentEtcd b']]);
+  });
+
+  test('cancels a backup that has begun since the compaction, and does not defragment beside it', () => {
+    const backup = { ...backedUp(ago(MINUTE)), runningSince: ago(1000) };
+    expect(next(cluster(ALARM, compacted).with({ backup }))).toEqual(['CompactEtcd etcd']);
+  });
+
+  test('an etcd that stays full finishes one backup before the next try', () => {
+    const full = { outcome: 'full', startedAt: ago(25 * MINUTE), updatedAt: ago(20 * MINUTE) } as const;
+    const withNewest = (takenAt: Date): string[] =>
+      next(cluster(ALARM, full).with({ backup: { ...backedUp(takenAt), runningSince: ago(MINUTE) } }));
+    expect([withNewest(ago(60 * MINUTE)), withNewest(ago(19 * MINUTE))]).toEqual([
+      [],
+      ['BeginEtcdUpkeep etcd'],
+    ]);
+  });
+
   test('a corrupt etcd is left alone', () => {
     expect(next(cluster({ alarms: ['NOSPACE', 'CORRUPT'] }))).toEqual([]);
   });
@@ -105,7 +135,18 @@ describe('routine defragmentation', () => {
     expect(next(cluster(FRAGMENTED, round))).toEqual([expected]);
   });
 
+  test('goes on after a backup that took 70 minutes', () => {
+    const began = ago(71 * MINUTE);
+    const backup = { ...backedUp(ago(70 * MINUTE)), verifiedAt: ago(0) };
+    const given = cluster(FRAGMENTED, { startedAt: began, updatedAt: began }).with({ backup });
+    expect(next(given)).toEqual(['DefragmentEtcd b']);
+  });
+
   test.each([
+    [
+      'another backup runs',
+      cluster(FRAGMENTED, {}).with({ backup: { ...backedUp(ago(MINUTE)), runningSince: ago(1000) } }),
+    ],
     ['little space is reclaimable', cluster({ sizeBytes: 90 * MIB, usedBytes: MIB })],
     ['most of the database is in use', cluster({ sizeBytes: 900 * MIB, usedBytes: 700 * MIB })],
     ['it has just run', cluster(FRAGMENTED, { outcome: 'done' })],

@@ -53,7 +53,7 @@ function continueRound(
   return (
     awaitBackup(snapshot, 'request', round.startedAt) ??
     whyNotInterrupt(snapshot, next, { action: 'DefragmentEtcd', what: 'its defragmentation' }) ??
-    defragment(next, BECAUSE)
+    defragment(snapshot, next, BECAUSE)
   );
 }
 

@@ -47,7 +47,7 @@ function continueRound(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision {
   return (
     awaitBackup(snapshot, 'request', round.startedAt) ??
     whyNotInterrupt(snapshot, next, { action: 'DefragmentEtcd', what: 'its defragmentation' }) ??
-    defragment(next, BECAUSE)
+    defragment(snapshot, next, BECAUSE)
   );
 }
 

@@ -40,8 +40,14 @@ export function planSpaceRecovery(snapshot: ClusterSnapshot): Decision {
   const isTooSoon =
     last?.cause === 'no-space' &&
     last.updatedAt > cluster.bootstrappedAt &&
-    ageMs(last, now) < RETRY_MS[last.outcome ?? 'done'];
+    (ageMs(last, now) < RETRY_MS[last.outcome ?? 'done'] || awaitsFirstBackup(snapshot, last));
   return isTooSoon ? waitFor({ on: 'etcd', cause: 'EtcdFull' }) : beginRound('no-space', BECAUSE);
+}
+
+/** Retries would otherwise cancel every backup of a large etcd that stays full, which then needs one most. */
+function awaitsFirstBackup({ cluster: { backup } }: ClusterSnapshot, last: EtcdUpkeep): boolean {
+  const hasOne = backup?.newest !== undefined && backup.newest.takenAt >= last.startedAt;
+  return last.outcome === 'full' && backup?.runningSince !== undefined && !hasOne;
 }
 
 /** An unreachable etcd member does not stop NOSPACE recovery, because it cannot be replaced during the alarm. */
@@ -52,16 +58,17 @@ function continueRound(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decision {
     return members.length === 0 ? NOTHING : endRound('done', 'no space recovery is needed');
   }
   const fields = { machineId: via.id };
-  if (round.quotaBytes === undefined) {
+  // Compaction also cancels a running backup, so it is repeated for one that has begun in a long break of the round.
+  if (round.quotaBytes === undefined || snapshot.cluster.backup?.runningSince !== undefined) {
     const { waiting, ...backup } =
-      snapshot.cluster.restore === undefined ? tryBackup(snapshot, 'request', round.startedAt) : {};
+      snapshot.cluster.restore === undefined ? tryBackup(snapshot, 'request', round.startedAt, 0) : {};
     return (
       waiting ?? { steps: [step('CompactEtcd', 'etcd', BECAUSE, { ...fields, ...backup })], waiting: [] }
     );
   }
   const next = nextMember(members, round);
   if (next !== undefined) {
-    return defragment(next, BECAUSE);
+    return defragment(snapshot, next, BECAUSE);
   }
   return largestSize(snapshot) < round.quotaBytes * FULL_SHARE
     ? { steps: [step('DisarmEtcdAlarm', 'etcd', describeUse(snapshot, round), fields)], waiting: [] }

@@ -10,16 +10,39 @@ import type { EtcdUpkeep } from '../model/stored/etcd';
 export const DEFRAGMENT_LIMIT_MS = 10 * 60_000;
 /** The longest time a defragment call takes to reach etcd. A member that answers a later probe has finished. */
 const DELIVERY_MS = 60_000;
+/** The time in which a worker notices that its backup was cancelled, and closes the snapshot. */
+const CANCELLATION_MS = 15_000;
 /** An etcd maintenance round that is idle for this long is dropped, because its backup and compaction are outdated. */
 const ABANDON_AFTER_MS = 60 * 60_000;
 
-export function openRound(
-  { cluster, now }: ClusterSnapshot,
-  cause: EtcdUpkeep['cause'],
-): EtcdUpkeep | undefined {
-  const round = cluster.etcdUpkeep;
-  return round?.cause === cause && round.outcome === undefined && ageMs(round, now) < ABANDON_AFTER_MS
+export function openRound(snapshot: ClusterSnapshot, cause: EtcdUpkeep['cause']): EtcdUpkeep | undefined {
+  const round = snapshot.cluster.etcdUpkeep;
+  return round?.cause === cause && round.outcome === undefined && idleMs(snapshot, round) < ABANDON_AFTER_MS
     ? round
+    : undefined;
+}
+
+/** The time that the round's backup takes does not count. */
+function idleMs({ cluster, now }: ClusterSnapshot, round: EtcdUpkeep): number {
+  const { runningSince, newest, verifiedAt } = cluster.backup ?? {};
+  const isInRound = (at: Date): boolean => at >= round.startedAt && ageMs(round, at) < ABANDON_AFTER_MS;
+  if (runningSince !== undefined && isInRound(runningSince)) {
+    return ageMs(round, runningSince);
+  }
+  const tookMs =
+    newest && verifiedAt && isInRound(newest.takenAt) ? verifiedAt.getTime() - newest.takenAt.getTime() : 0;
+  return ageMs(round, now) - tookMs;
+}
+
+/** No backup may run during a defragmentation, or from the compaction of a full etcd until it accepts writes again. */
+export function excludesBackupsUntil({
+  outcome,
+  pending,
+  quotaBytes,
+  updatedAt,
+}: EtcdUpkeep): Date | undefined {
+  return outcome === undefined && (pending !== undefined || quotaBytes !== undefined)
+    ? new Date(updatedAt.getTime() + DEFRAGMENT_LIMIT_MS)
     : undefined;
 }
 
@@ -42,7 +65,17 @@ export function awaitResult(snapshot: ClusterSnapshot, round: EtcdUpkeep): Decis
 export const nextMember = (members: readonly ServingMember[], round: EtcdUpkeep): ServingMember | undefined =>
   members.filter(({ etcd }) => !round.attempted.includes(etcd.memberId)).sort(leaderLast)[0];
 
-export function defragment({ id: machineId, hostname, etcd }: ServingMember, because: string): Decision {
+/** Waits until no snapshot is open. */
+export function defragment(
+  { cluster: { backup, etcdUpkeep }, now }: ClusterSnapshot,
+  { id: machineId, hostname, etcd }: ServingMember,
+  because: string,
+): Decision {
+  const cancelledAt = etcdUpkeep?.backupCancelledAt;
+  const isClosing = cancelledAt !== undefined && now.getTime() - cancelledAt.getTime() < CANCELLATION_MS;
+  if (backup?.runningSince !== undefined || isClosing) {
+    return waitFor({ on: hostname, cause: 'BackupRunning' });
+  }
   const next = step('DefragmentEtcd', hostname, because, { machineId, memberId: etcd.memberId });
   return { steps: [{ ...next, disruptive: true }], waiting: [] };
 }

@@ -1,4 +1,5 @@
 /** The deadline and the safety rules of every step. Each row names a profile and lists its differences. None is a default. */
+import { LONGEST_TRANSFER_MS } from '../../backups/transfer-progress';
 import { MINUTE_MS, SECOND_MS } from '../../shared/units';
 
 export interface StepRules {
@@ -124,9 +125,10 @@ export const STEP_RULES = {
 
   // Backups and restores
   AskForBackup: { ...ROUTINE, deadlineMs: 10 * SECOND_MS, isParallel: false },
+  // This step and `Recover` end when their transfer stalls.
   CheckRestoreBackup: {
     ...UNGUARDED,
-    deadlineMs: 30 * MINUTE_MS,
+    deadlineMs: LONGEST_TRANSFER_MS,
     isParallel: false,
     wipeWarning: 'all control-plane machines are then wiped',
   },
@@ -137,8 +139,7 @@ export const STEP_RULES = {
     isParallel: false,
     wipeWarning: 'all control-plane machines are then wiped',
   },
-  // Restoring etcd uploads a snapshot of up to several gigabytes.
-  Recover: { ...UNGUARDED, deadlineMs: 30 * MINUTE_MS, isParallel: false, effect: 'startsEtcd' },
+  Recover: { ...UNGUARDED, deadlineMs: LONGEST_TRANSFER_MS, isParallel: false, effect: 'startsEtcd' },
   EndRestore: { ...UNGUARDED, deadlineMs: 60 * SECOND_MS, isParallel: false },
   AbandonRestore: {
     ...UNGUARDED,

@@ -10,6 +10,7 @@ import { backupVersions } from '../../../domain/backups/backup-versions';
 import type { MachineFacts } from '../../../domain/machines/machine-facts';
 import { KEPT_AFTER_DELETION_MS } from '../../../domain/backups/retain-backups';
 import { FIRST_READ_MS } from '../../../domain/backups/schedule-inspection';
+import type { TransferProgress } from '../../../domain/backups/transfer-progress';
 import { formatTime } from '../../../domain/shared/format-time';
 import { DAY_MS } from '../../../domain/shared/units';
 import { newId } from '../../../platform/ids';
@@ -28,6 +29,7 @@ import {
   GOOD_BACKUP as GOOD,
   mergeBackupStatus,
   recountNewest,
+  showTransfer,
 } from '../../../database/statements/backup-status';
 import { announceBackup } from './announce-backup';
 import { ChangedRows } from './changed-rows';
@@ -148,12 +150,14 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
     };
   }
 
-  async extend(task: BackupTask, claimedUntil: Date): Promise<boolean> {
-    const { count } = await this.prisma.backupSchedule.updateMany({
-      where: claimOf(task),
-      data: { claimedUntil },
+  extend(task: BackupTask, claimedUntil: Date, transfer: TransferProgress): Promise<boolean> {
+    return this.prisma.$transaction(async (tx) => {
+      const { count } = await tx.backupSchedule.updateMany({ where: claimOf(task), data: { claimedUntil } });
+      if (count > 0) {
+        await showTransfer(tx, { id: task.clusterId, tenantId: task.tenantId }, { transfer });
+      }
+      return count > 0;
     });
-    return count > 0;
   }
 
   async begin(task: BackupTask, pendingId: string): Promise<void> {
@@ -190,6 +194,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
         verifiedAt,
         failures: 0,
         lastFailure: null,
+        transfer: null,
         minIntervalSeconds,
         defaultIntervalSeconds: defaultSecondsFor(snapshotBytes),
       });
@@ -200,7 +205,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
 
   async fail(task: BackupTask, { error, cause, failedAt, dueAt, failures }: FailedBackup): Promise<void> {
     await this.end(task, { dueAt, failures, lastError: error }, async (tx) => {
-      await mergeBackupStatus(tx, task.clusterId, { failures, lastFailure: cause, failedAt });
+      await mergeBackupStatus(tx, task.clusterId, { failures, lastFailure: cause, failedAt, transfer: null });
       await writeOutbox(tx, task.tenantId, [clusterChanged(task.clusterId)]);
       if (failures === WARN_AFTER_FAILURES && cause !== undefined) {
         const message = `the etcd backup failed ${WARN_AFTER_FAILURES} times in a row: ${cause.message}; retrying`;

@@ -67,10 +67,13 @@ import {
   dropRestore,
   endRestore,
   postponeRestore,
+  recordRestoreTransfer,
   refuseRestore,
   replaceRestore,
   restoreOlder,
 } from '../../../database/statements/write-restore';
+import { writeEtcdUpkeep } from '../../../database/statements/write-etcd-upkeep';
+import type { TransferProgress } from '../../../domain/backups/transfer-progress';
 import {
   cancelRebuild,
   rebuildFromSurvivor,
@@ -207,6 +210,10 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => replaceRestore(tx, cluster, restore));
   }
 
+  recordRestoreTransfer(lease: Lease, cluster: ClusterRow, progress: TransferProgress | null): Promise<void> {
+    return this.write(lease, (tx) => recordRestoreTransfer(tx, cluster, progress));
+  }
+
   postponeRestore(lease: Lease, cluster: ClusterRow, at: Date): Promise<void> {
     return this.write(lease, (tx) => postponeRestore(tx, cluster, at));
   }
@@ -258,9 +265,8 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => restoreOlder(tx, cluster, broken, older));
   }
 
-  recordEtcdUpkeep(lease: Lease, round: EtcdUpkeep): Promise<void> {
-    const defragmentRequest = round.cause === 'request' ? null : undefined;
-    return this.changeCluster(lease, { etcdUpkeep: round, defragmentRequest });
+  recordEtcdUpkeep(lease: Lease, cluster: ClusterRow, round: EtcdUpkeep): Promise<void> {
+    return this.write(lease, (tx) => writeEtcdUpkeep(tx, cluster, round));
   }
 
   markRemoval(lease: Lease, machineId: string, at: Date): Promise<void> {

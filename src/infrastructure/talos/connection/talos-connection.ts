@@ -25,6 +25,8 @@ export const MESSAGE_BYTES = 32 * 1024 * 1024;
 const RESPONSE_BYTES = 512 * 1024;
 /** What each message of a stream counts at least, so that empty ones cannot go on for ever. */
 const MIN_MESSAGE_BYTES = 64;
+/** The bytes that a machine may send in one round trip. HTTP/2's default of 64 KiB allows 1.25 MiB a second at 50 ms. */
+const WINDOW_BYTES = 4 * 1024 * 1024;
 
 /**
  * No keepalive: Talos answers pings more frequent than every five minutes with GOAWAY. The backoff is short, since a
@@ -33,6 +35,7 @@ const MIN_MESSAGE_BYTES = 64;
 const OPTIONS: ChannelOptions = {
   'grpc.max_receive_message_length': RESPONSE_BYTES,
   'grpc.max_send_message_length': MESSAGE_BYTES,
+  'grpc-node.flow_control_window': WINDOW_BYTES,
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.min_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 500,

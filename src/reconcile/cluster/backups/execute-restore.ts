@@ -18,6 +18,8 @@ import { nodeNameOf } from '../../../domain/machines/reported-names';
 import { bootstrap } from '../provision/execute-bootstrap';
 import type { RestoreView } from '../../../domain/planner/model/stored/backups';
 import { recordReadFailure, requireBackups } from './read-backup';
+import { watchRestoreTransfer } from './watch-restore-transfer';
+import type { Transfer } from '../../backup/transfer';
 import type { EventDraft } from '../../../domain/shared/event-draft';
 
 export async function createSecrets(
@@ -53,15 +55,25 @@ export async function recover(
   }
   let skipped: string | undefined;
   try {
-    const prepared = await bumpRevision(() => read(restore), tools.now(), withoutOldTokens(rows, target));
-    skipped = prepared.skipped;
-    await requireBackups(tools.backups).snapshots.upload(target, prepared.snapshot);
+    skipped = await watchRestoreTransfer(tools, lease, rows.cluster, async (transfer) => {
+      // Preparing the snapshot reads parts of the backup several times.
+      const open = (): AsyncIterable<Uint8Array> => transfer.count('read', read(restore));
+      const prepared = await bumpRevision(open, tools.now(), withoutOldTokens(rows, target));
+      await requireBackups(tools.backups).snapshots.upload(
+        target,
+        transfer.count('upload', prepared.snapshot),
+      );
+      return prepared.skipped;
+    });
   } catch (error) {
     const broken = damageOf(error);
     if (broken === undefined && !source.hasFailed) {
       throw error;
     }
-    const older = broken === undefined ? undefined : await findOlder(requireBackups(tools.backups), restore);
+    const find = (transfer: Transfer): Promise<KnownBackup | undefined> =>
+      findOlder(requireBackups(tools.backups), restore, transfer);
+    const older =
+      broken === undefined ? undefined : await watchRestoreTransfer(tools, lease, rows.cluster, find);
     if (broken === undefined || older === undefined) {
       throw await recordReadFailure(tools, lease, rows.cluster, restore, error);
     }
@@ -93,13 +105,19 @@ const notBumped = (why: string): EventDraft => ({
 async function findOlder(
   { archive, keys, repository }: NonNullable<RestoreTools['backups']>,
   { clusterId, takenAt }: RestoreView,
+  transfer: Transfer,
 ): Promise<KnownBackup | undefined> {
   const older = (await repository.listKept(clusterId)).filter(
     (b) => b.verified && !b.abandoned && b.takenAt < takenAt,
   );
   for (const backup of older.sort((a, b) => b.takenAt.getTime() - a.takenAt.getTime())) {
     try {
-      await archive.verify({ clusterId, id: backup.id }, await keys.load(clusterId));
+      await archive.verify(
+        { clusterId, id: backup.id },
+        await keys.load(clusterId),
+        transfer.signal,
+        transfer.begin('read'),
+      );
       return backup;
     } catch (error) {
       if (damageOf(error) === undefined) {

@@ -7,6 +7,7 @@ import type { Lease } from '../../runtime/lease';
 import type { ClusterRow, ClusterRows } from '../cluster-rows';
 import type { StepTools } from '../step-tools';
 import { recordReadFailure, requireBackups } from './read-backup';
+import { isObsolete, watchRestoreTransfer } from './watch-restore-transfer';
 
 /** Verifies the whole backup. A damaged one ends the restore, and any other failure is tried again. */
 export async function checkRestoreBackup(
@@ -24,8 +25,13 @@ export async function checkRestoreBackup(
   try {
     const { archive, keys } = requireBackups(tools.backups);
     const { clusterId, backupId: id } = restore;
-    await archive.verify({ clusterId, id }, await keys.load(clusterId));
+    await watchRestoreTransfer(tools, lease, cluster, async (transfer) =>
+      archive.verify({ clusterId, id }, await keys.load(clusterId), transfer.signal, transfer.begin('read')),
+    );
   } catch (error) {
+    if (isObsolete(error)) {
+      throw error;
+    }
     const broken = damageOf(error);
     if (broken === undefined) {
       throw await recordReadFailure(tools, lease, cluster, restore, error);

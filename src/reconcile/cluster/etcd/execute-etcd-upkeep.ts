@@ -11,9 +11,15 @@ import type { EtcdUpkeep } from '../../../domain/planner/model/stored/etcd';
 export function beginEtcdUpkeep(
   { store, now }: StepTools,
   { cause }: StepOf<'BeginEtcdUpkeep'>,
+  rows: ClusterRows,
   lease: Lease,
 ): Promise<void> {
-  return store.recordEtcdUpkeep(lease, { cause, startedAt: now(), updatedAt: now(), attempted: [] });
+  return store.recordEtcdUpkeep(lease, rows.cluster, {
+    cause,
+    startedAt: now(),
+    updatedAt: now(),
+    attempted: [],
+  });
 }
 
 /** Compacts etcd. If that fails, maintenance continues, because defragmentation alone may free enough space. */
@@ -33,7 +39,11 @@ export async function compactEtcd(
     () => false,
     () => true,
   );
-  await tools.store.recordEtcdUpkeep(lease, { ...roundOf(tools, rows), quotaBytes, compactionFailed });
+  await tools.store.recordEtcdUpkeep(lease, rows.cluster, {
+    ...roundOf(tools, rows),
+    quotaBytes,
+    compactionFailed,
+  });
 }
 
 export async function defragmentEtcd(
@@ -45,11 +55,11 @@ export async function defragmentEtcd(
   const target = await targetOf(tools, rows, findMachine(rows, machineId));
   const round = roundOf(tools, rows);
   const attempted = [...round.attempted, memberId];
-  await tools.store.recordEtcdUpkeep(lease, { ...round, attempted, pending: memberId });
+  await tools.store.recordEtcdUpkeep(lease, rows.cluster, { ...round, attempted, pending: memberId });
   await tools.etcd.defragment(target);
   await tools.store
     .withEvent(normal('EtcdDefragmented', `${hostname}: defragmented the etcd member`))
-    .recordEtcdUpkeep(lease, { ...roundOf(tools, rows), attempted });
+    .recordEtcdUpkeep(lease, rows.cluster, { ...roundOf(tools, rows), attempted });
 }
 
 export async function disarmEtcdAlarm(
@@ -61,7 +71,7 @@ export async function disarmEtcdAlarm(
   await tools.etcd.disarm(await targetOf(tools, rows, findMachine(rows, machineId)));
   await tools.store
     .withEvent(normal('EtcdSpaceRecovered', `${because} and accepts writes again`))
-    .recordEtcdUpkeep(lease, { ...roundOf(tools, rows), outcome: 'done' });
+    .recordEtcdUpkeep(lease, rows.cluster, { ...roundOf(tools, rows), outcome: 'done' });
 }
 
 export function endEtcdUpkeep(
@@ -74,7 +84,7 @@ export function endEtcdUpkeep(
     outcome === 'full'
       ? tools.store.withEvent({ type: 'Warning', reason: 'EtcdFull', message: because })
       : tools.store;
-  return store.recordEtcdUpkeep(lease, { ...roundOf(tools, rows), outcome });
+  return store.recordEtcdUpkeep(lease, rows.cluster, { ...roundOf(tools, rows), outcome });
 }
 
 /** Returns the current etcd maintenance round, updated for an action that has just finished. */

@@ -1,5 +1,6 @@
 /** What a cluster stores about its backups and restores. */
 import { z } from 'zod';
+import { TransferProgress } from '../../../backups/transfer-progress';
 import { Hold } from '../../../shared/hold';
 import type { Stored } from '../../../shared/stored';
 
@@ -14,6 +15,9 @@ export const BackupStatus = z.object({
   lastFailure: z.object({ at: z.date(), message: z.string() }).optional(),
   /** When the latest failed attempt ended. */
   failedAt: z.date().optional(),
+  /** The latest reports of a running backup and of a restore. Only people read them. */
+  transfer: TransferProgress.optional(),
+  restoreTransfer: TransferProgress.optional(),
   /** The shortest backup interval that the size of etcd allows. */
   minIntervalSeconds: z.number().optional(),
   /** The interval that the latest snapshot's size gives a control plane of several machines by default. */

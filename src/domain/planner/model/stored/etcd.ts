@@ -29,6 +29,8 @@ export const EtcdUpkeep = z.object({
   /** The etcd member whose defragmentation is not confirmed yet. */
   pending: z.string().optional(),
   compactionFailed: z.boolean().optional(),
+  /** When the round cancelled a running backup, whose worker takes a moment to close its snapshot. */
+  backupCancelledAt: z.date().optional(),
   outcome: z.enum(['done', 'full']).optional(),
 });
 export type EtcdUpkeep = Stored<typeof EtcdUpkeep>;

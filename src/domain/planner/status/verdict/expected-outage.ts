@@ -7,7 +7,7 @@ import { isStartupOverdue } from '../../observe/health/unhealthy-machines';
 import { REPAIR_WAIT_MS } from '../../remediation/plan-repair';
 import { COMPONENT_LIMIT_MS } from '../../upgrades/plan-kubernetes-upgrade';
 import { UPGRADE_LIMIT_MS } from '../../../shared/upgrade-limit';
-import { DEFRAGMENT_LIMIT_MS } from '../../etcd/upkeep-round';
+import { ageMs, DEFRAGMENT_LIMIT_MS } from '../../etcd/upkeep-round';
 
 type Work = readonly [startedAt: Date | undefined, limitMs: number];
 
@@ -15,15 +15,26 @@ type Work = readonly [startedAt: Date | undefined, limitMs: number];
 const beganAt = ({ sentAt, undoesSentAt }: ConfigChange): Date =>
   undoesSentAt === undefined ? sentAt : new Date(undoesSentAt);
 
-function workOn({ cluster: { etcdUpkeep } }: ClusterSnapshot, machine: MachineView): readonly Work[] {
-  const { upgrade, kubernetes, configChange, repair, repairAsked, history } = machine;
-  const isDefragmenting = etcdUpkeep?.pending !== undefined && etcdUpkeep.pending === history.memberId;
+/** The member serves nothing meanwhile, so its API server's requests pile up. */
+export const isDefragmenting = (
+  { cluster: { etcdUpkeep }, now }: ClusterSnapshot,
+  { history }: MachineView,
+): boolean =>
+  etcdUpkeep?.pending !== undefined &&
+  etcdUpkeep.pending === history.memberId &&
+  ageMs(etcdUpkeep, now) < DEFRAGMENT_LIMIT_MS;
+
+function workOn(snapshot: ClusterSnapshot, machine: MachineView): readonly Work[] {
+  const { upgrade, kubernetes, configChange, repair, repairAsked } = machine;
   return [
     [isUpgrading(machine) ? upgrade?.sentAt : undefined, UPGRADE_LIMIT_MS],
     [kubernetes.sent?.failure === undefined ? kubernetes.sent?.sentAt : undefined, COMPONENT_LIMIT_MS],
     [configChange && beganAt(configChange), CONFIG_CHANGE_LIMIT_MS],
     [repairAsked && repair?.request && repair.at, REPAIR_WAIT_MS[repair?.action ?? 'Reboot']],
-    [isDefragmenting ? etcdUpkeep.updatedAt : undefined, DEFRAGMENT_LIMIT_MS],
+    [
+      isDefragmenting(snapshot, machine) ? snapshot.cluster.etcdUpkeep?.updatedAt : undefined,
+      DEFRAGMENT_LIMIT_MS,
+    ],
   ];
 }
 

@@ -26,7 +26,7 @@ import {
   adviseOnQuorumLoss,
   adviseOnRestore,
 } from './advise';
-import { isStarting, plannedUntil } from './expected-outage';
+import { isDefragmenting, isStarting, plannedUntil } from './expected-outage';
 import { earliest, lastServedAt } from './first-failure';
 import { haltedRelease } from '../../observe/changes/standing-failures';
 import { PROVIDER_LIMIT_MS } from '../causes/supply-causes';
@@ -242,8 +242,9 @@ function plannedDowntimeEnd(snapshot: ClusterSnapshot, servers: readonly Machine
 
 /** The kills confirm the outage. A machine that Quorate cannot reach may serve, and a lost quorum needs other advice. */
 const isDownFromOverload = (snapshot: ClusterSnapshot): boolean =>
-  overloadedMachines(snapshot).some(({ facts }) => facts?.link !== 'Unknown') &&
-  detectQuorumLoss(snapshot) === undefined;
+  overloadedMachines(snapshot).some(
+    (one) => one.facts?.link !== 'Unknown' && !isDefragmenting(snapshot, one),
+  ) && detectQuorumLoss(snapshot) === undefined;
 
 function judgeSilence(snapshot: ClusterSnapshot, servers: readonly MachineView[]): Verdict {
   const { now, cluster } = snapshot;
