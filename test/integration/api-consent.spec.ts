@@ -3,12 +3,14 @@ import { ClusterVolumes } from '../../src/modules/clusters/ports/cluster-volumes
 import type { RouteDeclaration } from '../../src/platform/http/route';
 import { RouteRegistry } from '../../src/platform/http/route-registry';
 import { createTestApi, type Answered, type TestApi } from '../support/api';
+import type { OwnedClaim } from '../../src/domain/storage/owned-claims';
 
 let api: TestApi;
 let token: string;
 let count = 0;
 let name: string;
 let dataDisks: string[];
+let claims: OwnedClaim[] | undefined;
 
 const template = ({ cluster = '', pools = '', kubernetes = '1.35.0' } = {}): string => `kind: Cluster
 name: ${name}
@@ -61,6 +63,7 @@ beforeAll(async () => {
     Promise.resolve(
       hostnames.map((hostname) => ({ hostname, hasDataDisk: dataDisks.includes(hostname), volumes: [] })),
     );
+  api.app.get(ClusterVolumes).listOwnedClaims = () => Promise.resolve(claims);
 });
 afterAll(() => api.close());
 
@@ -225,4 +228,37 @@ describe('the routes that change a cluster', () => {
       expect((await cluster()).generation).toBe(before.generation + 1);
     },
   );
+});
+
+describe('a sync that deletes an object of a full manifest', () => {
+  const database = { apiVersion: 'example.com/v1', kind: 'Database', name: 'orders', namespace: 'default' };
+  const settings = { apiVersion: 'v1', kind: 'ConfigMap', name: 'settings', namespace: 'default' };
+  const ownedBy = (owner: typeof database): OwnedClaim[] => [{ name: 'default/orders-1', owners: [owner] }];
+
+  test.each<[string, typeof database, OwnedClaim[] | undefined, string[]]>([
+    [
+      'the owner of a claim',
+      database,
+      ownedBy({ ...database, apiVersion: 'example.com/v1beta1' }),
+      ['Destroys: Database default/orders deleted, with 1 claim and possibly the data: default/orders-1'],
+    ],
+    ['a custom resource without a claim', database, ownedBy({ ...database, namespace: 'other' }), []],
+    [
+      'a custom resource whose claims are unknown',
+      database,
+      undefined,
+      [expect.stringMatching(/^Destroys: .* with Database default\/orders: the Kubernetes API did not list/)],
+    ],
+    ['a ConfigMap whose claims are unknown', settings, undefined, []],
+  ])('needs the matching consent for %s', async (_, { apiVersion, kind, ...metadata }, listed, reasons) => {
+    const manifests = JSON.stringify([
+      { name: 'apps', mode: 'full', inline: [{ apiVersion, kind, metadata }] },
+    ]);
+    expect((await sync(template({ kubernetes: `1.35.0, manifests: ${manifests}` }))).status).toBe(202);
+    claims = listed;
+    const shown = await preview(template());
+    const { body } = await sync(template());
+    expect((body.errors ?? []).map(({ reason }: { reason: string }) => reason)).toEqual(reasons);
+    expect(shown.effects).toHaveLength(reasons.length);
+  });
 });

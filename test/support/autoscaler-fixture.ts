@@ -46,7 +46,7 @@ export async function createAutoscalerFixture() {
   const imports = [PlatformModule.withConfig(config, new Metrics()), ProvidersRoleModule];
   /** What the Kubernetes API lists, by hostname. Other machines hold no volume. */
   const volumes = new Map<string, MachineStorage['volumes']>();
-  const listed: ClusterVolumes = {
+  const listed: Pick<ClusterVolumes, 'read'> = {
     read: async (_id, hostnames) =>
       hostnames.map((hostname) => ({
         hostname,

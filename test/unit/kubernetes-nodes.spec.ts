@@ -22,6 +22,7 @@ import { MemoryEtcdStore } from '../fakes/memory-etcd-store';
 import { Registry } from '../../src/simulator/kubernetes/registry';
 import { resourceKind } from '../../src/simulator/kubernetes/resource-kinds';
 import { eventually } from '../support/reconcile-fixture';
+import { listOwnedClaims } from '../../src/infrastructure/kubernetes/volumes/list-owned-claims';
 
 const identities = new ClientIdentities(() => new Date());
 const nodes = new KubernetesNodes(identities);
@@ -309,4 +310,32 @@ test('the local volumes are those of one Node, with the claims that are still bo
     { name: 'bound', node: 'cp-1', claim: 'shop/orders' },
     { name: 'released', node: 'gone' },
   ]);
+});
+
+test("a claim's owners are followed upward and through a cycle, but not through a pod", async () => {
+  const ref = (kind: string, name: string): object => ({ apiVersion: 'v1', kind, name, uid: name });
+  const owned: [string, string, string, object[]][] = [
+    ['ConfigMap', 'configmaps', 'database', [ref('Secret', 'set'), ref('Node', 'cp-1')]],
+    ['Secret', 'secrets', 'set', [ref('ConfigMap', 'database')]],
+    ['PersistentVolumeClaim', 'persistentvolumeclaims', 'data', [ref('Secret', 'set')]],
+    ['PersistentVolumeClaim', 'persistentvolumeclaims', 'scratch', [ref('Pod', 'web')]],
+    ['PersistentVolumeClaim', 'persistentvolumeclaims', 'free', []],
+  ];
+  const target = {
+    host: '127.0.0.1',
+    port: api.port,
+    identity: await identities.kubernetesAdmin(via.secrets),
+  };
+  for (const [kind, plural, name, ownerReferences] of owned) {
+    const body = { apiVersion: 'v1', kind, metadata: { name, ownerReferences } };
+    const path = `/api/v1/namespaces/default/${plural}`;
+    const call = { method: 'POST', path, type: 'application/json', body } as const;
+    expect((await callKubernetes(target, call, Date.now() + 20_000)).status).toBe(201);
+  }
+  const owners = [
+    { apiVersion: 'v1', kind: 'Secret', name: 'set', namespace: 'default' },
+    { apiVersion: 'v1', kind: 'ConfigMap', name: 'database', namespace: 'default' },
+    { apiVersion: 'v1', kind: 'Node', name: 'cp-1' },
+  ];
+  expect(await listOwnedClaims(target, Date.now() + 20_000)).toEqual([{ name: 'default/data', owners }]);
 });

@@ -87,7 +87,7 @@ export const refOf = ({ apiVersion, kind, name, namespace }: ObjectRef): ObjectR
 export const namespaceOf = ({ namespace = '' }: ObjectRef): string =>
   namespace === '' ? 'default' : namespace;
 
-const groupOf = ({ apiVersion }: ObjectRef): string => apiVersion.split('/').slice(0, -1).join();
+export const groupOf = ({ apiVersion }: ObjectRef): string => apiVersion.split('/').slice(0, -1).join();
 
 /** An object's identity, which does not include the API version. */
 export const identityOf = (ref: ObjectRef, namespaced: boolean): string =>

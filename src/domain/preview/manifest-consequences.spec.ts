@@ -1,4 +1,4 @@
-import { manifestConsequences } from './manifest-consequences';
+import { claimConsequences, manifestConsequences } from './manifest-consequences';
 import type { ManifestSpec } from '../manifest/manifest-spec';
 
 const doc = (apiVersion: string, kind: string, name: string, namespace?: string): string =>
@@ -47,8 +47,15 @@ test.each<[string, ManifestSpec[], ManifestSpec[], (string | RegExp)[]]>([
     [/^manifest m: the new content has no effect/],
   ],
 ])('%s', (_title, before, after, expected) => {
-  const said = manifestConsequences(before, after).map(
+  const said = manifestConsequences(before, after).objects.map(
     ({ what, destructive }) => `${destructive ? '! ' : ''}${what}`,
   );
   expect(said).toEqual(expected.map((one) => (typeof one === 'string' ? one : expect.stringMatching(one))));
+});
+
+test('a reduced preview names neither the claims nor their owner', () => {
+  const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'queue', namespace: 'shop' };
+  expect(claimConsequences([owner], [{ name: 'shop/data-queue-0', owners: [owner] }], true)).toEqual([
+    { what: 'Deleted Kubernetes objects take claims and their data with them', destructive: true },
+  ]);
 });

@@ -4,6 +4,8 @@ import type { ObjectRef } from '../manifest/read-manifest';
 import { counted } from '../shared/counted';
 import type { ManifestSpec } from '../manifest/manifest-spec';
 import type { Consequence } from '../shared/consequence';
+import { firstFew } from '../shared/first-few';
+import { claimsOwnedBy, mayOwnClaims, type OwnedClaim } from '../storage/owned-claims';
 
 /** The kinds whose deletion takes data with it that no manifest can bring back. */
 const HOLDS_DATA = new Map([
@@ -20,20 +22,58 @@ const MOST_NAMED = 500;
 const nameOf = ({ kind, namespace, name }: ObjectRef): string =>
   `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 
+export interface ManifestChange {
+  /** What the change does to the objects of manifests. */
+  readonly objects: readonly Consequence[];
+  /** The deleted objects that take data with them only if they own a claim. */
+  readonly possibleOwners: readonly ObjectRef[];
+}
+
 /** With `isReduced`, the deleted objects are neither named nor counted, because only the stored manifests have them. */
 export function manifestConsequences(
   before: readonly ManifestSpec[],
   after: readonly ManifestSpec[],
   isReduced = false,
-): Consequence[] {
+): ManifestChange {
   const deleted = deletedObjects(before, after);
   const changes = after.flatMap((next) =>
     before.flatMap((was) => (was.name === next.name ? changeOf(was, next) : [])),
   );
-  return [
-    ...(isReduced ? summarize(deleted) : nameAll(deleted)),
-    ...changes.map((what) => ({ what, destructive: false })),
-  ];
+  return {
+    objects: [
+      ...(isReduced ? summarize(deleted) : nameAll(deleted)),
+      ...changes.map((what) => ({ what, destructive: false })),
+    ],
+    possibleOwners: deleted.filter(({ kind }) => !HOLDS_DATA.has(kind)),
+  };
+}
+
+/** Names the claims that go with the deleted objects. `claims` is undefined if the Kubernetes API did not list them. */
+export function claimConsequences(
+  deleted: readonly ObjectRef[],
+  claims: readonly OwnedClaim[] | undefined,
+  isReduced = false,
+): Consequence[] {
+  const losses = claims === undefined ? possibleLosses(deleted) : knownLosses(deleted, claims);
+  const summary = `Deleted Kubernetes objects ${claims === undefined ? 'may take' : 'take'} claims and their data with them`;
+  return (isReduced && losses.length > 0 ? [summary] : losses).map((what) => ({ what, destructive: true }));
+}
+
+const knownLosses = (deleted: readonly ObjectRef[], claims: readonly OwnedClaim[]): string[] =>
+  deleted.flatMap((ref) => {
+    const owned = claimsOwnedBy(ref, claims);
+    return owned.length === 0
+      ? []
+      : `${nameOf(ref)} deleted, with ${counted(owned.length, 'claim')} and possibly the data: ${firstFew(owned)}`;
+  });
+
+function possibleLosses(deleted: readonly ObjectRef[]): string[] {
+  const names = deleted.filter(mayOwnClaims).map(nameOf);
+  return names.length === 0
+    ? []
+    : [
+        `Claims and their data may be deleted with ${firstFew(names)}: the Kubernetes API did not list the claims`,
+      ];
 }
 
 function summarize(deleted: readonly ObjectRef[]): Consequence[] {

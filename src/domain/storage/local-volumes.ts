@@ -24,14 +24,16 @@ interface Cluster {
   readonly restore?: object | undefined;
 }
 
-/** A managed control plane runs none of the tenant's pods. A restore clears the record of the bootstrap. */
+/** A restore clears the record of the bootstrap. */
+export const hasHadKubernetes = ({ bootstrappedAt, restore }: Cluster): boolean =>
+  (bootstrappedAt ?? restore) !== undefined;
+
+/** A managed control plane runs none of the tenant's pods. */
 export const mayHoldVolumes = (
-  { managed, bootstrappedAt, restore }: Cluster,
+  cluster: Cluster,
   { role, configAppliedAt }: { readonly role: string; readonly configAppliedAt?: Date | undefined },
 ): boolean =>
-  (bootstrappedAt ?? restore) !== undefined &&
-  configAppliedAt !== undefined &&
-  (role === 'worker' || !managed);
+  hasHadKubernetes(cluster) && configAppliedAt !== undefined && (role === 'worker' || !cluster.managed);
 
 const MOST_NAMED = 50;
 

@@ -14,13 +14,19 @@ import { RequestedClassRepository } from '../machines/requested-class.repository
 import { changeOf } from './check-writers';
 import type { ChangeTerms, TemplateSource } from './ports/template-compiler';
 import type { SyncPlan } from './sync-plan';
+import type { ReviewedTemplate } from './plan-sync';
+import { claimConsequences, type ManifestChange } from '../../domain/preview/manifest-consequences';
+import type { OwnedClaim } from '../../domain/storage/owned-claims';
 
 type Specs = Pick<SyncPlan, 'spec' | 'existing'>;
+type Reviewed = Pick<ReviewedTemplate, 'spec' | 'existing' | 'review'>;
 
 /** The machines whose storage was asked for, and what those that can have any hold. */
 export interface StorageReading {
   readonly hostnames: readonly string[];
   readonly found: readonly MachineStorage[];
+  /** Undefined unless they were listed, which happens if the change deletes objects. */
+  readonly claims: readonly OwnedClaim[] | undefined;
 }
 
 export interface MachineFacts {
@@ -53,16 +59,28 @@ export class ChangeFacts {
 
   /** What the machines hold that the change may remove, and the `pending` ones. Call it outside a transaction. */
   async storage(
-    specs: Specs,
+    specs: Reviewed,
     machines: readonly RunningMachine[],
     pending: readonly string[] = [],
   ): Promise<StorageReading> {
     const hostnames = [...new Set([...pending, ...leaving(specs, machines)])];
-    return { hostnames, found: specs.existing ? await this.volumes.read(specs.existing.id, hostnames) : [] };
+    const { existing, review } = specs;
+    if (existing === undefined) {
+      return { hostnames, found: [], claims: undefined };
+    }
+    const [found, claims] = await Promise.all([
+      this.volumes.read(existing.id, hostnames),
+      review.possibleOwners.length === 0 ? undefined : this.volumes.listOwnedClaims(existing.id),
+    ]);
+    return { hostnames, found, claims };
   }
 
   /** Reads the storage for a sync that has not locked the cluster yet. */
-  async storageBeforeSync(tenantId: string, specs: Specs, source: TemplateSource): Promise<StorageReading> {
+  async storageBeforeSync(
+    tenantId: string,
+    specs: Reviewed,
+    source: TemplateSource,
+  ): Promise<StorageReading> {
     const machines = changesSets(specs)
       ? await this.work.run(tenantId, (tx) => this.running(tx, specs, source))
       : [];
@@ -87,11 +105,11 @@ export interface ChangeRequest extends Pick<ChangeTerms, 'writer'> {
 
 /** A refused change has neither an action nor a plan for its addresses. */
 export function effectsOf(
-  change: Specs & Pick<SyncPlan, 'objects'> & Partial<Pick<SyncPlan, 'action' | 'addresses'>>,
+  change: Specs & ManifestChange & Partial<Pick<SyncPlan, 'action' | 'addresses'>>,
   { source, writer }: ChangeRequest,
   { machines, storage }: MachineFacts,
 ): Effect[] {
-  const { spec, existing, action, objects, addresses } = change;
+  const { spec, existing, action, objects, possibleOwners, addresses } = change;
   if (existing === undefined || action === 'none') {
     return [];
   }
@@ -104,7 +122,11 @@ export function effectsOf(
     after: spec,
     machines,
     storage: [...storage.found, ...unread],
-    others: [...objects, ...(addresses?.consequences ?? [])],
+    others: [
+      ...objects,
+      ...claimConsequences(possibleOwners, storage.claims, source.isReduced),
+      ...(addresses?.consequences ?? []),
+    ],
     reverts: findReverts(existing.writers ?? {}, changeOf(change), writer),
     isScaling: source.isScaling === true,
   });

@@ -199,6 +199,7 @@ export class SyncPlanner {
       growth,
       removals,
       objects: review.objects,
+      possibleOwners: review.possibleOwners,
       halts,
       warnings: [...warnings, ...others],
     };

@@ -3,7 +3,7 @@ import type { SpecChange } from '../../domain/clusters/diff-cluster-spec';
 import type { UpgradeFate } from '../../domain/preview/given-up-upgrade';
 import type { PendingRemovals } from '../../domain/preview/pending-removals';
 import type { AddressPlan } from '../../domain/service-addresses/plan-addresses';
-import type { Consequence } from '../../domain/shared/consequence';
+import type { ManifestChange } from '../../domain/preview/manifest-consequences';
 import type { Violation } from '../../domain/shared/errors';
 import type { StandbyOffer } from '../../domain/standbys/offer-standby';
 import type { Attempts } from '../../domain/versions/talos-return';
@@ -12,7 +12,7 @@ import type { ClusterRow } from '../clusters/cluster-rows';
 import type { Amounts } from '../../domain/quota/check-quota';
 import type { Halt } from './halt-check';
 
-export interface SyncPlan {
+export interface SyncPlan extends ManifestChange {
   readonly spec: ClusterSpec;
   readonly existing: ClusterRow | undefined;
   readonly action: 'create' | 'update' | 'none';
@@ -32,8 +32,6 @@ export interface SyncPlan {
   readonly source?: BackupRow;
   /** In the preview of a creation: the standbys that the sync could claim. */
   readonly standby?: StandbyOffer;
-  /** What the change does to the objects of manifests. */
-  readonly objects: readonly Consequence[];
   /** The first part of the preview token. */
   readonly token: string;
 }

@@ -111,6 +111,7 @@ async function reviewChange(
       warnings: [],
       groups: [],
       objects: [],
+      possibleOwners: [],
       networks: [],
       volumes: [],
     };
@@ -153,10 +154,9 @@ async function reviewChange(
           configRevision,
         })
       : [],
-    objects:
-      errors.length === 0
-        ? manifestConsequences(before?.manifests ?? [], spec.manifests, source.isReduced)
-        : [],
+    ...(errors.length === 0
+      ? manifestConsequences(before?.manifests ?? [], spec.manifests, source.isReduced)
+      : { objects: [], possibleOwners: [] }),
     isFormatOnly: isShown && before !== undefined && differsOnlyInFormat(before, spec),
   };
 }

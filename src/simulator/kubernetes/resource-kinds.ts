@@ -37,6 +37,7 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   kind('v1', 'Event', 'events', { short: ['ev'] }),
   kind('v1', 'Namespace', 'namespaces', { short: ['ns'], cluster: true }),
   kind('v1', 'Node', 'nodes', { short: ['no'], cluster: true }),
+  kind('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims', { short: ['pvc'] }),
   kind('v1', 'PersistentVolume', 'persistentvolumes', { short: ['pv'], cluster: true }),
   kind('v1', 'Pod', 'pods', { short: ['po'], all: true }),
   kind('v1', 'Secret', 'secrets'),

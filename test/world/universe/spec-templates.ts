@@ -39,7 +39,7 @@ export class SpecCompiler extends DomainTemplateCompiler {
   }
 
   override async review(): Promise<TemplateReview> {
-    const findings = { contents: [], images: [], configs: [], warnings: [], objects: [] };
+    const findings = { contents: [], images: [], configs: [], warnings: [], objects: [], possibleOwners: [] };
     return { ...findings, networks: [], volumes: [], groups: [], keepsSubnets: true, isFormatOnly: false };
   }
 }

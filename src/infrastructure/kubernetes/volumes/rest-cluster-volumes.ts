@@ -2,11 +2,13 @@ import type { SystemPrisma } from '../../../database/prisma/prisma-clients';
 import { readClusterRecords } from '../../../database/statements/read-cluster-records';
 import { rowsOf } from '../../../database/statements/read-cluster-state';
 import { nodeNameOf } from '../../../domain/machines/reported-names';
-import { mayHoldVolumes, type MachineStorage } from '../../../domain/storage/local-volumes';
+import { hasHadKubernetes, mayHoldVolumes, type MachineStorage } from '../../../domain/storage/local-volumes';
 import { ClusterVolumes } from '../../../modules/clusters/ports/cluster-volumes';
 import type { ClusterSecrets } from '../../../reconcile/ports/cluster-secrets';
 import { ApiServerReader } from '../api-server-reader';
 import { listLocalVolumes, VOLUMES_TIMEOUT_MS } from './list-local-volumes';
+import { listOwnedClaims } from './list-owned-claims';
+import type { OwnedClaim } from '../../../domain/storage/owned-claims';
 
 export class RestClusterVolumes extends ClusterVolumes {
   private readonly servers: ApiServerReader;
@@ -41,5 +43,15 @@ export class RestClusterVolumes extends ClusterVolumes {
       hasDataDisk: machine.hasDataDisk === true,
       volumes: volumes?.filter(({ node }) => node === nodeNameOf(machine)),
     }));
+  }
+
+  async listOwnedClaims(clusterId: string): Promise<readonly OwnedClaim[] | undefined> {
+    const records = await readClusterRecords(this.prisma, clusterId);
+    const rows = records && rowsOf(records);
+    if (rows === undefined || !hasHadKubernetes(rows.cluster)) {
+      return [];
+    }
+    const deadline = Date.now() + VOLUMES_TIMEOUT_MS;
+    return this.servers.read(rows, (target) => listOwnedClaims(target, deadline));
   }
 }

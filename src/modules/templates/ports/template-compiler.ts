@@ -11,7 +11,7 @@ import type { WriterKind } from '../../../domain/templates/writers/writer';
 import type { TargetNetwork } from '../../../domain/network/configured-networks';
 import type { ConfigGroup } from '../../../domain/preview/preview-configs';
 import type { ClassVolumes } from '../../../domain/storage/check-volumes';
-import type { Consequence } from '../../../domain/shared/consequence';
+import type { ManifestChange } from '../../../domain/preview/manifest-consequences';
 import type { Place } from '../../../domain/yaml/yaml-tree';
 
 export interface TemplateSource {
@@ -83,7 +83,7 @@ export interface VersionedCluster {
   readonly convertedAt?: Date | null;
 }
 
-export interface TemplateReview {
+export interface TemplateReview extends ManifestChange {
   readonly networks: readonly TargetNetwork[];
   readonly volumes: readonly ClassVolumes[];
   /** The cluster exists, and has these subnets already. */
@@ -96,8 +96,6 @@ export interface TemplateReview {
   readonly configs: readonly Violation[];
   readonly warnings: readonly Violation[];
   readonly groups: readonly ConfigGroup[];
-  /** What the change does to the objects of manifests. */
-  readonly objects: readonly Consequence[];
   /** Only for a preview: the template changes nothing but the formatting of patches and manifests. */
   readonly isFormatOnly: boolean;
 }

@@ -18,6 +18,7 @@ import { previewSync, type SyncPreview } from '../preview-sync';
 import { RestoreAdmission } from '../restore-admission';
 import type { SyncPlan } from '../sync-plan';
 import type { Consequence } from '../../../domain/shared/consequence';
+import { claimConsequences } from '../../../domain/preview/manifest-consequences';
 
 /** Previews a sync's effect on the machines, even if the sync would be refused. */
 export class PreviewTemplate extends Query<SyncPreview> {
@@ -63,12 +64,13 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     });
     const pending = preview.plan?.removals.continued ?? [];
     const { isReduced = false } = source;
-    const { hostnames, found } = await this.facts.storage(compiled, running, pending);
+    const { hostnames, found, claims } = await this.facts.storage(compiled, running, pending);
     const facts = {
       machines: running,
-      storage: { hostnames, found: isReduced ? found.map(reduceStorage) : found },
+      storage: { hostnames, claims, found: isReduced ? found.map(reduceStorage) : found },
     };
-    const change = preview.plan ?? { ...compiled, objects: compiled.review.objects };
+    const { objects, possibleOwners } = compiled.review;
+    const change = preview.plan ?? { ...compiled, objects, possibleOwners };
     const effects = effectsOf(change, { source, writer: terms.writer }, facts);
     if (terms.noRevert === true) {
       refuseReverts(effects);
@@ -76,6 +78,7 @@ export class PreviewTemplateHandler implements IQueryHandler<PreviewTemplate> {
     const consequences = [
       ...preview.consequences,
       ...(await this.copyConsequences(preview, isReduced)),
+      ...claimConsequences(possibleOwners, claims, isReduced),
       ...dataLosses(compiled, facts, pending),
     ];
     return { ...preview, consequences, effects };
