@@ -77,7 +77,7 @@ updateStrategy: # rollout of config changes
   type: Rolling
   rolling:
     maxParallelism: 1
-# drainTimeout: 20m # after this long, a scale-down or repair overrides disruption budgets
+# drainTimeout: 20m # after this long, a scale-down, repair or your own reboot overrides disruption budgets
 maxSurge: 1 # new workers that join before old ones leave; 0 removes an old one first
 repair:
   enabled: true

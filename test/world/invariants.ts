@@ -4,7 +4,12 @@
  */
 import { COMPONENT_NAMES, COMPONENTS, type ComponentVersions } from '../../src/domain/kubernetes/components';
 import type { Row } from './database/match-row';
-import { keepsClaimedVolumes, keepsHeldData, keepsWantedWorker } from './departures/wipe-invariants';
+import {
+  leavesVolumesToPeople,
+  keepsClaimedVolumes,
+  keepsHeldData,
+  keepsWantedWorker,
+} from './departures/wipe-invariants';
 import { sparesLostSite } from './placement/placement-invariants';
 import type { LocalVolume } from '../../src/domain/storage/local-volumes';
 import { volumesOn } from './universe/local-volumes';
@@ -285,6 +290,7 @@ export const INVARIANTS = {
   keepsHeldData,
   keepsClaimedVolumes: (world, action, { volumes, worker }) =>
     keepsClaimedVolumes(world, action, volumes, worker),
+  leavesVolumesToPeople: (world, action, { volumes }) => leavesVolumesToPeople(world, action, volumes),
 
   keepsTenantsApart: (world, { kind, machine, identity }) =>
     identity !== undefined && identity !== identityOf(machine.clusterId)

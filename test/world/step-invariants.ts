@@ -11,7 +11,7 @@ import {
 import type { ClusterStep } from '../../src/domain/planner/model/cluster-step';
 import { isMachineReady } from '../../src/domain/planner/observe/health/machine-health';
 import { dataDisksLeaveInTurn } from './workers/data-invariants';
-import { budgetsHoldWorkers, noteGivenUpDrain } from './workers/drain-invariant';
+import { budgetsHoldReboots, budgetsHoldWorkers, noteGivenUpDrain } from './workers/drain-invariant';
 import {
   endsTokensBeforeSwitch,
   leavesNoReplacedCa,
@@ -103,6 +103,7 @@ const STEP_INVARIANTS = {
   keepsToWindow,
   rollKeepsWorkers,
   budgetsHoldWorkers,
+  budgetsHoldReboots,
   dataDisksLeaveInTurn,
   endsTokensBeforeSwitch,
   leavesOneToken,

@@ -37,7 +37,8 @@ export function requestsOf(
     const setId = setOfRequestSet.get(r.requestSetId) ?? '';
     const end = marks.find(({ kind, machineId }) => kind === 'end' && machineId === r.id);
     const set = sets.find(({ id }) => id === setId);
-    const seenAt = providers.find(({ id }) => id === r.providerId)?.lastHeartbeatAt ?? null;
+    const provider = providers.find(({ id }) => id === r.providerId);
+    const seenAt = provider?.lastHeartbeatAt ?? null;
     const isManaged = set?.sourceKind === 'managed';
     const placement = isManaged ? placementOf(records, r) : UNMOVED;
     const mustMove = isMoving && placement.moveSide === 'source' && !isProtectedBy(marks, r.id);
@@ -51,10 +52,16 @@ export function requestsOf(
       className: storedClassOf(set, r) ?? supplies.get(setId)?.className,
       providerHealth: evaluateHeartbeat(seenAt, now),
       ...given('providerSeenAt', seenAt),
+      ...diskKeepingOf(provider),
       ...endDecisionOf(r, end, cluster.tenantId),
     };
   });
 }
+
+const diskKeepingOf = (
+  provider: ClusterRecords['providers'][number] | undefined,
+): Pick<MachineRequestView, 'keepsNoDisks'> =>
+  provider?.supportsPower === true ? {} : { keepsNoDisks: true };
 
 export const isProtectedBy = (marks: readonly MarkRow[], id: string | undefined): boolean =>
   marks.some(({ kind, machineId }) => machineId === id && (kind === 'lock' || kind === 'keep'));

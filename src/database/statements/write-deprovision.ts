@@ -46,7 +46,12 @@ export async function openGate(
 ): Promise<void> {
   await tx.machineRequest.updateMany({
     where: { id, gateOpenedAt: null },
-    data: { gateOpenedAt, gateReason, version: { increment: 1 } },
+    data: {
+      gateOpenedAt,
+      gateReason,
+      ...(gateReason === 'DisksKept' && { keepDisk: true }),
+      version: { increment: 1 },
+    },
   });
   await syncDeprovisionTerms(tx, clusterId);
 }
@@ -84,9 +89,10 @@ export async function syncDeprovisionTerms(tx: Tx, clusterId: string): Promise<v
   for (const request of requests) {
     const isWorker = !controlPlane.some(({ id }) => id === request.requestSetId);
     const mayHoldEtcd = !isWorker && NOT_WIPED.some((reason) => reason === request.gateReason);
+    const mayHoldVolumes = isWorker || hasDataDisk(request) || request.gateReason === 'DisksKept';
     const terms = mayHoldEtcd
       ? deprovisionTerms(cluster, request)
-      : plainTerms(cluster.isDeleting, request.keepDisk && (isWorker || hasDataDisk(request)));
+      : plainTerms(cluster.isDeleting, request.keepDisk && mayHoldVolumes);
     if (terms.onlyIfStopped !== request.onlyIfStopped || terms.keepDisk !== request.keepDisk) {
       // Clear the request's retry delay, because the provider's refusal applied to the old conditions.
       await tx.machineRequest.updateMany({

@@ -13,6 +13,9 @@ import { formatTime } from '../shared/format-time';
 import type { CaRotationView, RotationOptions } from '../planner/model/stored/secrets';
 import type { Consequence } from '../shared/consequence';
 import { describeRenewalFirst } from './renewal-first';
+import { PAST_BUDGETS } from './describe-budgets';
+import { pendingWorkerReboots } from '../planner/disruption/plan-drain';
+import { firstFew } from '../shared/first-few';
 
 const TRUSTD_KEPT = 'the trustd token, because Talos before 1.14 needs a reboot to change it';
 const DISCOVERY_KEPT = 'the discovery identity, which is replaced only on request';
@@ -78,6 +81,7 @@ export function previewRotation(
     { topic: 'Credentials', what: `Ends ${listEnded(scope)}.`, destructive: true },
     ...(scope.signingKey === true ? previewSigningKey(snapshot, tokenSecrets) : []),
     { topic: 'Restarts', what: restarts, destructive: false },
+    ...previewPendingReboots(snapshot),
     { topic: 'Unchanged', what: `Keeps ${listKept(scope)}.`, destructive: false },
     {
       topic: 'After a leak',
@@ -115,7 +119,16 @@ function describeReboots(snapshot: ClusterSnapshot, mayRebootLeaving: boolean): 
   if (stale.length > 0) {
     return `${describeRenewalFirst(stale)}.`;
   }
+  if (pendingWorkerReboots(snapshot).length > 0) {
+    return 'The rotation itself reboots no machine that stays.';
+  }
   return mayRebootLeaving ? 'No machine that stays reboots.' : 'No machine reboots.';
+}
+
+function previewPendingReboots(snapshot: ClusterSnapshot): Consequence[] {
+  const names = pendingWorkerReboots(snapshot).map(({ hostname }) => hostname);
+  const what = `Your earlier change has yet to reboot ${firstFew(names)}. No phase may skip a machine, so each reboots ${PAST_BUDGETS}.`;
+  return names.length === 0 ? [] : [{ topic: 'Pending reboots', what, destructive: true }];
 }
 
 function previewSigningKey(

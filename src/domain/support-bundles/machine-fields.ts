@@ -335,7 +335,14 @@ export const MACHINE_FIELDS: AllFields<MachineView> = {
   repair: { action: WORD, at: VALUE, request: { at: VALUE, replaces: NAME } },
   remediationPaused: VALUE,
   departure: DEPARTURE,
-  removal: { requestedAt: VALUE, leaveAskedAt: VALUE, leftAt: VALUE, failedAt: VALUE, shutDownAt: VALUE },
+  removal: {
+    requestedAt: VALUE,
+    leaveAskedAt: VALUE,
+    leftAt: VALUE,
+    volumesKeptAt: VALUE,
+    failedAt: VALUE,
+    shutDownAt: VALUE,
+  },
   drain: {
     startedAt: VALUE,
     triedAt: VALUE,

@@ -292,6 +292,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     storedDeparture: DEPARTURE,
     gateOpenedAt: VALUE,
     keepsLocalVolumes: VALUE,
+    keepsNoDisks: VALUE,
     onlyIfStopped: VALUE,
     providerHealth: WORD,
     providerSeenAt: VALUE,
@@ -308,7 +309,7 @@ export const SNAPSHOT_FIELDS: AllFields<ClusterSnapshot> = {
     isAtLostSite: VALUE,
   },
   machines: MACHINE_FIELDS,
-  setAside: { requestId: NAME, hostname: NAME, since: VALUE },
+  setAside: { requestId: NAME, hostname: NAME, since: VALUE, hasVolumes: VALUE },
   quotas: { className: NAME, limit: VALUE, held: VALUE, repaired: VALUE },
   sizes: {
     name: SIZE,

@@ -24,6 +24,7 @@ import type { SyncPlan } from './sync-plan';
 import { warnOfHolds } from './warn-of-holds';
 import type { Consequence } from '../../domain/shared/consequence';
 import { describeLifetime } from '../../domain/preview/describe-lifetime';
+import { describeBudgets } from '../../domain/preview/describe-budgets';
 
 export interface SyncPreview {
   /** What the template sync would do; absent if it would be refused. */
@@ -79,6 +80,7 @@ export function previewSync(
       ...(existing ? describeFate(fate, existing.spec, spec) : []),
       ...renewalFirst(change, actions.groups),
       ...listConsequences(before, spec, groups, machines, traits),
+      ...describeBudgets(change, actions.groups, isRotating(existing)),
       ...objects,
       ...describeLifetime(existing, spec),
       ...describeOrderChange(before, spec),
@@ -89,6 +91,8 @@ export function previewSync(
     ],
   };
 }
+
+const isRotating = (cluster: ClusterRow | undefined): boolean => Boolean(cluster?.caRotation);
 
 const keepsProtection = (plan: SyncPlan | undefined): boolean =>
   plan?.action === 'update' &&

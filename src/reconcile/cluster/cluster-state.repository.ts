@@ -331,7 +331,7 @@ export abstract class ClusterStateRepository {
     change: MembershipChange,
     leaving?: string,
   ): Promise<void>;
-  abstract recordLeft(lease: Lease, machineId: string, at: Date): Promise<void>;
+  abstract recordLeft(lease: Lease, machineId: string, at: Date, keepsVolumes: boolean): Promise<void>;
   abstract askRejoin(lease: Lease, requestId: string, at: Date): Promise<void>;
   abstract checkPower(lease: Lease, requestId: string, at: Date): Promise<void>;
   /** Records a machine's repair action. A power action is queued for its provider in the same transaction, as of `checkedAt`. */

@@ -61,7 +61,7 @@ import { endConfigChange, revertPatches, rollBackConfig } from './config/execute
 import { runHealthChecks } from './upgrades/execute-health-checks';
 import { resetMachine } from './teardown/execute-reset';
 import { recordDeparture, returnToService } from './teardown/record-departure';
-import { listClaims, recordLocalVolumes } from './teardown/record-local-volumes';
+import { listClaims, recordLeft, recordLocalVolumes } from './teardown/record-local-volumes';
 import { rebootsMachine, warnOfInstalledImage } from './upgrades/warn-of-installed-image';
 import { endUpgrade, upgradeTalos } from './upgrades/execute-talos-upgrade';
 import type { ClusterRows } from './cluster-rows';
@@ -215,7 +215,7 @@ export async function executeStep(
     case 'RemoveMember':
       return removeMember(tools, step, rows, lease);
     case 'RecordLeft':
-      return store.recordLeft(lease, step.machineId, now());
+      return recordLeft(tools, step, rows, lease);
     case 'BeginEtcdUpkeep':
       return beginEtcdUpkeep(tools, step, rows, lease);
     case 'PromoteLearner':

@@ -10,6 +10,7 @@ import {
 } from '../universe/cluster-status';
 import type { Machine } from '../universe/machine';
 import { withOtherClass } from '../workers/roll-pool';
+import { volumesOn } from '../universe/local-volumes';
 
 const MINUTE = 60_000;
 /** The time for a removal to reach what holds it, or for Quorate to act on an incident. */
@@ -144,6 +145,17 @@ export const DEPARTURE_INCIDENTS = {
 
   /** The power never returns, and the disks are intact. */
   loseWorkerPower: toLeavingWorker((target, worker) => void cutPower(target, worker)),
+
+  loseClaimHolder: inFirstCluster((target) => {
+    const { world, clusterId } = target;
+    const holder = listMachines(world, clusterId, 'worker').find((worker) => {
+      const machine = machineBehind(world, worker);
+      return machine !== undefined && volumesOn(machine).length > 0;
+    });
+    if (holder !== undefined) {
+      cutPower(target, holder);
+    }
+  }),
 
   replaceControlPlaneMachine: inFirstCluster(async ({ world, commands, clusterId, name }, luck) => {
     const machine = pick(listMachines(world, clusterId, 'control-plane'), luck);

@@ -105,4 +105,22 @@ export const DEPARTURE_SCENARIOS: readonly NamedScenario[] = [
     [5, 'replaceWorker'],
     [11, 'cutWorkerPower', 0.001],
   ]),
+  scenario("A tenant's config change rebooted workers against their budget", [
+    [4, 'guardPods'],
+    [5, 'changeConfig', 0.0007],
+    [20, 'guardPods'],
+  ]),
+  scenario("A tenant's reboot that a budget holds does not block a CA rotation", [
+    [4, 'guardPods'],
+    [5, 'changeConfig', 0.0007],
+    [20, 'rotateCa'],
+  ]),
+  scenario(
+    'A repair destroyed the claimed volume of a worker whose provider keeps no disks',
+    [
+      [8, 'loseClaimHolder'],
+      [30, 'scaleBack'],
+    ],
+    { oldAgents: true, clusters: [{ size: 'xs', workers: 4 }] },
+  ),
 ];

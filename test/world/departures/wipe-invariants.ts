@@ -54,6 +54,30 @@ export function keepsClaimedVolumes(
     : undefined;
 }
 
+/** A provider without power operations keeps no disks, so only a person gives up the volumes of a repaired worker there. */
+export function leavesVolumesToPeople(
+  world: World,
+  action: Action,
+  [volume]: readonly LocalVolume[],
+): string | undefined {
+  const { kind, machine } = action;
+  const { database, replacedOnRequest } = world;
+  if (volume === undefined || !isWipe(world, action) || replacedOnRequest.has(volume.node)) {
+    return undefined;
+  }
+  const [row] = database.table('machine').find({ where: { id: machine.id } });
+  const [request] = database.table('machineRequest').find({ where: { id: machine.requestId } });
+  const [provider] = database.table('provider').find({ where: { id: request?.['providerId'] } });
+  const hasWorked = (row?.['history'] as { healthyAt?: string } | undefined)?.healthyAt !== undefined;
+  const isRepaired = (request?.['departure'] as { reason?: string } | null | undefined)?.reason === 'Repair';
+  return hasWorked &&
+    isRepaired &&
+    provider?.['supportsPower'] === false &&
+    request?.['gateReason'] !== 'MachineGone'
+    ? `${kind} on ${machine.ref} for a repair, although its provider cannot keep ${volume.name}`
+    : undefined;
+}
+
 /** Records what holds each leaving worker. A hold neither begins nor ends while the worker is down. */
 export function noteHolds(world: World): void {
   const { now } = world.clock;

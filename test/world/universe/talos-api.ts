@@ -71,7 +71,7 @@ export interface Surroundings {
   readonly exemptions: Exemptions;
   /** The maintenance windows that bind the platform, by cluster name. */
   readonly windows: Map<string, { readonly opensAt: number; readonly closesAt: number }>;
-  /** The disruption budgets that refuse every eviction, by cluster name. Work that the tenant asks for does not wait for them. */
+  /** The disruption budgets that refuse every eviction, by cluster name. Only the platform's work is put off until later. */
   readonly budgets: Map<string, { readonly clusterId: string; bindsUpgrade: boolean }>;
   operatorPatch: WeightedPatch | undefined;
   /** The operator's patch in each platform config that a staged rollout gives to single clusters. */

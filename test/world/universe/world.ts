@@ -126,7 +126,7 @@ export class World implements Surroundings {
     }
   }
 
-  /** The tenant has asked for a change to the cluster's machines, which waits for no window and no budget. */
+  /** The tenant has asked for a change to the cluster's machines, which waits for no window, and which no budget puts off. */
   requestChange(name: string): void {
     this.windows.delete(name);
     Object.assign(this.budgets.get(name) ?? {}, { bindsUpgrade: false });

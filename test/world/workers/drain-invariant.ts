@@ -38,6 +38,23 @@ export function budgetsHoldWorkers(
   return hasTimeout && !hasData ? undefined : `the drain of ${step.target} is given up against a budget`;
 }
 
+/** A budget holds the reboot of a healthy worker, unless its pool has a timeout, a CA rotation is open or a person overrides it. */
+export function budgetsHoldReboots(
+  _: Surroundings,
+  step: ClusterStep,
+  { cluster, machines, sets }: ClusterSnapshot,
+): string | undefined {
+  const seen = machines.find(({ id }) => step.type === 'GiveUpDrain' && id === step.machineId);
+  if (seen?.role !== 'worker' || seen.departure.state !== 'InService' || !seen.drain?.budgets?.length) {
+    return undefined;
+  }
+  const isAllowed =
+    seen.facts?.ready !== true ||
+    sets.some(({ id, drainLimitMs }) => id === seen.setId && drainLimitMs !== undefined) ||
+    (cluster.caRotation ?? cluster.maintenance?.budgetsOverriddenAt) !== undefined;
+  return isAllowed ? undefined : `${step.target} reboots against a budget`;
+}
+
 /** Describes the workers that still have Quorate's cordon. A cluster that has converged has none. */
 export const cordonedWorkers = (records: Records): string[] =>
   records.center.machines

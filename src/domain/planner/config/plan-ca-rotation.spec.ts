@@ -234,6 +234,6 @@ it('waits for a failed machine that is shut down and protected, and names it', (
   expect(explain.waiting).toContainEqual({
     on: 'demo',
     cause: 'RotationAwaitsKept',
-    message: expect.stringMatching(/unprotected and removed: d/),
+    message: expect.stringMatching(/removal of failed machines.*: d/),
   });
 });

@@ -18,6 +18,7 @@ import { describeStranding, isDataHeld, whyDataStays } from '../observe/supply/h
 import { mayServeData } from '../observe/supply/observe-data-disks';
 import { workersWantedAgain } from '../observe/supply/wanted-again';
 import { isBeingRemoved, removalBeganAt } from '../observe/supply/read-departure';
+import { isWorkerLeftToPerson } from '../observe/supply/repaired-volumes';
 
 export function planDepartures(snapshot: ClusterSnapshot): Contribution {
   const controlPlane = controlPlaneSet(snapshot);
@@ -44,10 +45,22 @@ function planRequest(
   }
   return [
     planHold(snapshot, machine),
-    planOutage(snapshot, machine) ?? awaitTurn(snapshot, machine) ?? planWipe(snapshot, machine, request),
+    planOutage(snapshot, machine) ??
+      awaitPerson(snapshot, machine, request) ??
+      awaitTurn(snapshot, machine) ??
+      planWipe(snapshot, machine, request),
     withNodeCleanup(snapshot, machine, planRequestTeardown(request, true)),
   ];
 }
+
+const awaitPerson = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  request: MachineRequestView,
+): Contribution | undefined =>
+  isWorkerLeftToPerson(snapshot, machine)
+    ? waitFor({ on: machine.hostname, cause: 'LocalVolumes', since: removalBeganAt(request) })
+    : undefined;
 
 function record(
   snapshot: ClusterSnapshot,

@@ -1,6 +1,7 @@
 /**
  * Drains a machine before it reboots, within disruption budgets and a time limit, and uncordons machines that stay.
- * The platform's own upgrades and reboots are deferred if a budget still blocks them at the limit.
+ * The platform's own upgrades and reboots are deferred if a budget still blocks them at the limit. A tenant's reboot of a
+ * healthy worker keeps waiting for the budget.
  * A machine without a Node or a working kubelet reboots without a drain. See `plan-removal-drain.ts` for removals.
  */
 import { counted } from '../../shared/counted';
@@ -34,6 +35,7 @@ import type { BlockedDrain } from '../model/stored/rollout';
 import type { NodeDrain } from '../model/stored/machine-removal';
 import { rollbackOfImage } from '../observe/changes/observe-rollback';
 import { machinesToRenew } from '../observe/changes/observe-renewal';
+import { isMachineReady } from '../observe/health/machine-health';
 
 /** How long a drain may take, unless the machine's set has another limit. */
 export const DRAIN_LIMIT_MS = 5 * 60_000;
@@ -100,6 +102,48 @@ export function evictPods(
 export const drainLimitOf = ({ sets }: ClusterSnapshot, { setId }: MachineView): number =>
   sets.find(({ id }) => id === setId)?.drainLimitMs ?? DRAIN_LIMIT_MS;
 
+export const hasDrainTimeout = ({ sets }: ClusterSnapshot, { setId }: MachineView): boolean =>
+  sets.some(({ id, drainLimitMs }) => id === setId && drainLimitMs !== undefined);
+
+/** A failed attempt does not show that the budgets are satisfied. */
+export const isRefused = ({ budgets = [], failure }: NodeDrain): boolean =>
+  budgets.length > 0 || failure !== undefined;
+
+/** How long evictions have been tried. Pods get the whole time again after a setback, or an outage of the control plane. */
+export function triedForMs(
+  { cluster }: ClusterSnapshot,
+  { startedAt, triedAt }: NodeDrain,
+  setbacks: readonly (Date | undefined)[],
+): number {
+  const starts = [startedAt, cluster.availableSince, ...setbacks];
+  return triedAt.getTime() - Math.max(...starts.map((at) => at?.getTime() ?? 0));
+}
+
+/** Whether a tenant's reboot waits for budgets without a limit. No phase of a CA rotation may skip a machine. */
+const awaitsBudgets = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  reboot: BlockedDrain['kind'],
+): boolean =>
+  machine.role === 'worker' &&
+  isMachineReady(machine) &&
+  !hasDrainTimeout(snapshot, machine) &&
+  snapshot.cluster.caRotation === undefined &&
+  !isPlatformWork(snapshot, machine, reboot);
+
+/** Lists the workers that stay, and whose next reboot is a tenant's and waits for their budgets. */
+export const pendingWorkerReboots = (snapshot: ClusterSnapshot): MachineView[] =>
+  rolloutMachines(snapshot).filter((machine) => {
+    if (machine.role !== 'worker' || machine.locked || isUpgrading(machine)) {
+      return false;
+    }
+    const isForImage = isNextToUpgrade(snapshot, machine) || isNextToRollBack(snapshot, machine);
+    return (
+      (isForImage || isNextToReboot(snapshot, machine)) &&
+      awaitsBudgets(snapshot, machine, isForImage ? 'upgrade' : 'config')
+    );
+  });
+
 /** Ends a drain that has reached its time limit. */
 function endDrain(
   snapshot: ClusterSnapshot,
@@ -113,7 +157,10 @@ function endDrain(
   const isForced = keepsBudgets && areBudgetsOverridden(snapshot, reboot);
   const ownLimitMs = drainLimitOf(snapshot, machine);
   const limitMs = isForced ? Math.min(ownLimitMs, DRAIN_LIMIT_MS) : ownLimitMs;
-  if (!hasTimedOut(snapshot, startedAt, limitMs)) {
+  const isPatient =
+    awaitsBudgets(snapshot, machine, reboot) &&
+    (isRefused(drain) || triedForMs(snapshot, drain, [drain.blockedAt, drain.failedAt]) < limitMs);
+  if (isPatient || !hasTimedOut(snapshot, startedAt, limitMs)) {
     return undefined;
   }
   const because = describeTimeout(drain, limitMs);
@@ -194,22 +241,23 @@ export function planUncordon(snapshot: ClusterSnapshot): Contribution {
 function isToGo(snapshot: ClusterSnapshot, machine: MachineView): boolean {
   const set = snapshot.sets.find(({ id }) => id === machine.setId);
   const isDropped = set?.sourceKind === 'machines' && !set.wantedMachineIds.includes(machine.id);
-  const isNextToReboot =
-    waitsForReboot(machine) &&
-    !haltedRollouts(snapshot).has(machine.setId) &&
-    !isRebootDeferred(snapshot, machine) &&
-    rebootHoldOf(snapshot) === undefined;
   return (
     removalRecordedAt(snapshot, machine) !== undefined ||
     isDropped ||
     (!machine.locked &&
-      (isNextToReboot ||
+      (isNextToReboot(snapshot, machine) ||
         machinesToRenew(snapshot).includes(machine) ||
         isNextToUpgrade(snapshot, machine) ||
         isNextToRollBack(snapshot, machine))) ||
     (isUpgrading(machine) && !hasReturned(machine))
   );
 }
+
+const isNextToReboot = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
+  waitsForReboot(machine) &&
+  !haltedRollouts(snapshot).has(machine.setId) &&
+  !isRebootDeferred(snapshot, machine) &&
+  rebootHoldOf(snapshot) === undefined;
 
 /** Whether the machine awaits a Talos upgrade. False while the upgrade is halted or held, so that the machine is uncordoned. */
 function isNextToUpgrade(snapshot: ClusterSnapshot, machine: MachineView): boolean {

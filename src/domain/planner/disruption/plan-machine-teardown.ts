@@ -14,6 +14,7 @@ import { announceWipe } from './announce-wipe';
 import { keepsLocalVolumes } from './departure-transitions';
 import { isBeingRemoved } from '../observe/supply/read-departure';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
+import { keepsMemberVolumes } from '../observe/supply/repaired-volumes';
 
 /** How long an unreachable machine or an unconfirmed reset delays deprovisioning. */
 export const RESET_DEADLINE_MS = 5 * 60_000;
@@ -68,8 +69,15 @@ function chooseEnd(snapshot: ClusterSnapshot, machine: MachineView, requestedAt:
   ) {
     return 'ResetSkipped';
   }
-  const isKept = deleteRequestedAt === undefined && keepsLocalVolumes(snapshot, machine);
-  return isKept && (end === 'reset' || end === 'ResetSkipped') ? 'DisksKept' : end;
+  return deleteRequestedAt === undefined && keepsDisks(snapshot, machine, end) ? 'DisksKept' : end;
+}
+
+/** A provider may still have the disks of a machine that is gone. A worker's transition asks it to keep those. */
+function keepsDisks(snapshot: ClusterSnapshot, machine: MachineView, end: End): boolean {
+  const isUnwiped = end === 'reset' || end === 'ResetSkipped';
+  return machine.role === 'worker'
+    ? isUnwiped && keepsLocalVolumes(snapshot, machine)
+    : (isUnwiped || end === 'MachineGone') && keepsMemberVolumes(machine);
 }
 
 const latest = (one: Date, other: Date): Date => (other > one ? other : one);
@@ -115,7 +123,8 @@ export function planMachineTeardown(
 ): Contribution {
   const end = chooseEnd(snapshot, machine, requestedAt);
   const { id: machineId, hostname } = machine;
-  const wiping = machine.resetSentAt === undefined ? announceWipe(snapshot, machine) : {};
+  const isAnnounced = machine.resetSentAt !== undefined || keepsMemberVolumes(machine);
+  const wiping = isAnnounced ? {} : announceWipe(snapshot, machine);
   if (end === 'reset') {
     return {
       steps: [step('ResetMachine', hostname, 'no longer needed', { machineId, ...wiping })],
@@ -148,7 +157,10 @@ export function planMachineTeardown(
       };
 }
 
-/** Plans the teardown of a machine whose reset must not be skipped. A forced removal leaves the machine running. */
+/**
+ * Plans the teardown of a machine whose reset must not be skipped. One that keeps its volumes waits for more voters
+ * instead. A forced removal leaves the machine running.
+ */
 export function planWipe(
   snapshot: ClusterSnapshot,
   machine: MachineView,
@@ -158,7 +170,7 @@ export function planWipe(
   if (request.endForced !== undefined) {
     return forget(request, `removal was forced without a wipe: ${request.endForced.reason}`, true);
   }
-  return checkEnd(snapshot.now, machine, requestedAt) === 'reset'
+  return checkEnd(snapshot.now, machine, requestedAt) === 'reset' && !keepsMemberVolumes(machine)
     ? planMachineTeardown(snapshot, machine, request, requestedAt)
     : waitFor({ on: machine.hostname, cause: 'NotWiped', request });
 }

@@ -12,7 +12,15 @@ import { mayServe } from '../observe/health/is-available';
 import { isChangingWhileLeaving, isNodeDown, mayRunPods } from '../observe/health/observe-node';
 import { holdsData } from '../observe/supply/observe-data-disks';
 import { isBeingReplaced } from '../observe/supply/observe-turnover';
-import { describeTimeout, draining, drainLimitOf, evictPods } from './plan-drain';
+import {
+  describeTimeout,
+  draining,
+  drainLimitOf,
+  evictPods,
+  hasDrainTimeout,
+  isRefused,
+  triedForMs,
+} from './plan-drain';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import type { NodeDrain } from '../model/stored/machine-removal';
 
@@ -38,7 +46,7 @@ export function withDrain(snapshot: ClusterSnapshot, machine: MachineView, remov
   const limitMs = drainLimitOf(snapshot, machine);
   if (
     drain !== undefined &&
-    triedForMs(snapshot, machine, drain) >= limitMs &&
+    triedForMs(snapshot, drain, setbacksOf(snapshot, machine, drain)) >= limitMs &&
     hasTimedOut(snapshot, drain.startedAt, limitMs) &&
     !isHeldByBudget(snapshot, machine)
   ) {
@@ -66,19 +74,18 @@ const awaitsSuccess = ({ role }: MachineView): boolean => role === 'worker';
 
 /** A pool's own `drainTimeout` overrides a budget, but not for a worker that holds data or is being replaced. */
 function keepsBudgets(snapshot: ClusterSnapshot, machine: MachineView): boolean {
-  const hasOwnLimit = snapshot.sets.some(
-    ({ id, drainLimitMs }) => id === machine.setId && drainLimitMs !== undefined,
-  );
   return (
     machine.role === 'worker' &&
-    (!hasOwnLimit || isBeingReplaced(snapshot, machine) || holdsData(snapshot, machine))
+    (!hasDrainTimeout(snapshot, machine) ||
+      isBeingReplaced(snapshot, machine) ||
+      holdsData(snapshot, machine))
   );
 }
 
-/** A failed attempt does not show that the budgets are satisfied. */
 export const isHeldByBudget = (snapshot: ClusterSnapshot, machine: MachineView): boolean =>
   !hasDrainEnded(snapshot, machine) &&
-  ((machine.drain?.budgets?.length ?? 0) > 0 || machine.drain?.failure !== undefined) &&
+  machine.drain !== undefined &&
+  isRefused(machine.drain) &&
   keepsBudgets(snapshot, machine) &&
   whySkipDrain(snapshot, machine) === undefined;
 
@@ -106,11 +113,11 @@ function whySkipDrain(snapshot: ClusterSnapshot, machine: MachineView): string |
   return isKnown && isNodeDown(snapshot, machine) ? 'its Node is down' : undefined;
 }
 
-/** How long evictions have been tried. Pods get the whole time again after an outage of the control plane. */
-function triedForMs(snapshot: ClusterSnapshot, machine: MachineView, drain: NodeDrain): number {
-  // So do the pods that a budget has held back.
-  const blockedAt = keepsBudgets(snapshot, machine) ? drain.blockedAt : undefined;
-  const failedAt = awaitsSuccess(machine) ? drain.failedAt : undefined;
-  const starts = [drain.startedAt, blockedAt, failedAt, snapshot.cluster.availableSince];
-  return drain.triedAt.getTime() - Math.max(...starts.map((at) => at?.getTime() ?? 0));
-}
+const setbacksOf = (
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  { blockedAt, failedAt }: NodeDrain,
+): (Date | undefined)[] => [
+  keepsBudgets(snapshot, machine) ? blockedAt : undefined,
+  awaitsSuccess(machine) ? failedAt : undefined,
+];

@@ -39,6 +39,8 @@ import { isBootstrapAbandoned } from '../observe/etcd/observe-bootstrap';
 import { mayBeKept } from '../observe/etcd/kept-successors';
 import type { Wait } from '../model/wait';
 import { isBeingRemoved } from '../observe/supply/read-departure';
+import { findServerForRemoval } from '../observe/health/find-api-server';
+import { isMemberLeftToPerson, mayLoseVolumesUnasked } from '../observe/supply/repaired-volumes';
 
 /** How long a machine may try to leave etcd by itself before a peer removes its member. */
 export const LEAVE_LIMIT_MS = 2 * 60_000;
@@ -95,20 +97,39 @@ function planTeardownAfterLeave(
   snapshot: ClusterSnapshot,
   { machine, request, requestedAt }: ControlPlaneRemoval,
 ): Contribution {
-  const { id: machineId, hostname, removal } = machine;
+  const { removal } = machine;
   const isKept = isProtected(machine) && mayBeKept(machine, request);
   if (
     removal?.leftAt === undefined &&
     (hasConfig(machine) || isKept) &&
     request?.gateOpenedAt === undefined
   ) {
-    const because = 'the machine is no longer an etcd member';
-    return { steps: [step('RecordLeft', hostname, because, { machineId })], waiting: [] };
+    return recordLeft(snapshot, machine);
   }
   if (isKept) {
-    return planShutDown(snapshot, machine);
+    return planShutDown(snapshot, machine, 'it has failed, and is protected');
   }
-  const since = removal?.leftAt ?? requestedAt;
+  return isMemberLeftToPerson(machine, request)
+    ? planShutDown(snapshot, machine, 'its provider would delete its local volumes')
+    : planEnd(snapshot, machine, request, removal?.leftAt ?? requestedAt);
+}
+
+function recordLeft(snapshot: ClusterSnapshot, machine: MachineView): Contribution {
+  const via = findServerForRemoval(snapshot, machine);
+  const fields = {
+    machineId: machine.id,
+    ...(mayLoseVolumesUnasked(snapshot, machine) && { listsVolumes: via ? { viaMachineId: via.id } : {} }),
+  };
+  const because = 'the machine is no longer an etcd member';
+  return { steps: [step('RecordLeft', machine.hostname, because, fields)], waiting: [] };
+}
+
+function planEnd(
+  snapshot: ClusterSnapshot,
+  machine: MachineView,
+  request: MachineRequestView | undefined,
+  since: Date,
+): Contribution {
   if (request !== undefined && awaitingWipe(snapshot).some((one) => one.machine === machine)) {
     return withNodeCleanup(snapshot, machine, planWipe(snapshot, machine, request, since));
   }
@@ -124,9 +145,9 @@ function planTeardownAfterLeave(
 function planShutDown(
   { now }: ClusterSnapshot,
   { id: machineId, hostname, facts, removal }: MachineView,
+  because: string,
 ): Contribution {
   const isDue = now.getTime() - (removal?.shutDownAt?.getTime() ?? 0) >= SHUT_DOWN_AGAIN_MS;
-  const because = 'it has failed, and is protected';
   return facts?.contact === 'configured' && isDue
     ? { steps: [step('ShutDownMachine', hostname, because, { machineId, isKept: true })], waiting: [] }
     : waitFor({ on: hostname, cause: 'ShuttingDown' });

@@ -136,8 +136,10 @@ export interface MachineRequestView {
   /** The input of `readDeparture`. Rules use the machine's `departure`. */
   readonly storedDeparture?: Departure;
   readonly gateOpenedAt?: Date;
-  /** The worker was handed to its provider without a reset, so that its local volumes are kept. */
+  /** The machine was handed to its provider without a reset, so that its local volumes are kept. */
   readonly keepsLocalVolumes?: true;
+  /** Its provider has no power operations, and so deletes a machine's disks with it. */
+  readonly keepsNoDisks?: true;
   /** The provider must not destroy the machine while it may be running. */
   readonly onlyIfStopped?: true;
   readonly providerHealth?: ProviderHealth;
@@ -223,6 +225,8 @@ export interface SetAsideMachine {
   readonly requestId: string;
   readonly hostname: string;
   readonly since: Date;
+  /** It stays for its claimed local volumes, and not for a protection. */
+  readonly hasVolumes?: true;
 }
 
 export interface ClusterSnapshot {

@@ -248,7 +248,14 @@ export type ClusterStep =
     >
   /** Removes an etcd member that cannot leave by itself, through another member. */
   | Of<'RemoveMember', { readonly memberId: string; readonly viaMachineId: string } & WithoutDrain>
-  | Of<'RecordLeft', { readonly machineId: string }>
+  | Of<
+      'RecordLeft',
+      {
+        readonly machineId: string;
+        /** The same step decides whether the machine keeps its disks for claimed local volumes. */
+        readonly listsVolumes?: { readonly viaMachineId?: string };
+      }
+    >
   | Of<'BeginEtcdUpkeep', { readonly cause: EtcdUpkeep['cause'] }>
   /** Makes an etcd learner a voter, as Talos would some time later. */
   | Of<'PromoteLearner', { readonly viaMachineId: string; readonly memberId: string }>

@@ -178,7 +178,7 @@ export const STEP_RULES = {
   // Leaving etcd includes a leadership transfer.
   LeaveEtcd: { ...GIVES_UP, deadlineMs: 5 * MINUTE_MS, isParallel: false, effect: 'discardsData' },
   RemoveMember: { ...GIVES_UP, deadlineMs: 2 * MINUTE_MS, isParallel: false },
-  RecordLeft: { ...UNGUARDED, deadlineMs: 10 * SECOND_MS, isParallel: false },
+  RecordLeft: { ...UNGUARDED, deadlineMs: 30 * SECOND_MS, isParallel: false },
 
   // etcd maintenance
   BeginEtcdUpkeep: { ...ROUTINE, deadlineMs: 10 * SECOND_MS, isParallel: false },

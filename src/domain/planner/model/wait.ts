@@ -80,12 +80,13 @@ export type RemovalWait = Readonly<
         | 'ChecksInUse'
         | 'StandIn'
         | 'ListingVolumes'
+        | 'LocalVolumes'
         | 'ResetUnreachable'
         | 'ResetNotConfirmed'
         | 'ShuttingDown';
     }
   | { cause: 'Draining'; drain: NodeDrain }
-  | { cause: 'DrainFailing' | 'DisruptionBudget'; machine: MachineView; drain: NodeDrain }
+  | { cause: 'DrainFailing' | 'DisruptionBudget' | 'RebootBlocked'; machine: MachineView; drain: NodeDrain }
   | {
       cause: 'KubernetesApi' | 'HealthCheck' | 'DataDisk' | 'VolumeFailed' | 'VolumesUnknown';
       machine: MachineView;

@@ -13,7 +13,7 @@ import {
 import { observeMembership } from '../observe/etcd/observe-membership';
 import { blockedWork } from '../observe/changes/platform-work';
 import { currentInstallFailure } from '../observe/health/observe-installation';
-import { heldRemovals } from './stuck-drains';
+import { heldReboots, heldRemovals } from './stuck-drains';
 import { overloadedMachines } from '../observe/health/observe-overload';
 import { lateRenewal } from './stuck-renewal';
 import { failedRollouts } from './stuck-rollouts';
@@ -25,6 +25,7 @@ import { activeMachines } from '../observe/supply/member-machines';
 export function findLastingWaits(snapshot: ClusterSnapshot, conditions: readonly ConditionDraft[]): Wait[] {
   return [
     ...heldRemovals(snapshot),
+    ...heldReboots(snapshot),
     ...resetting(snapshot),
     ...unwiped(snapshot),
     ...withoutQuorum(snapshot),

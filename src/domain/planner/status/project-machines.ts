@@ -20,6 +20,7 @@ import { volumesCondition } from './volume-status';
 import { describeInstalledImage } from './describe-installed-image';
 import { HALT_CAUSES } from './causes/halt-causes';
 import { isBeingRemoved } from '../observe/supply/read-departure';
+import { REMOVAL_CAUSES } from './causes/removal-causes';
 
 export function projectMachines(snapshot: ClusterSnapshot): MachineProjection[] {
   return snapshot.sets.flatMap((set) => {
@@ -180,7 +181,10 @@ function describe(machine: MachineView): string {
 
 const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-const fromSetAside = (set: MachineSetView, { requestId, hostname }: SetAsideMachine): MachineProjection => ({
+const fromSetAside = (
+  set: MachineSetView,
+  { requestId, hostname, hasVolumes }: SetAsideMachine,
+): MachineProjection => ({
   id: requestId,
   setName: set.name,
   name: hostname,
@@ -188,7 +192,7 @@ const fromSetAside = (set: MachineSetView, { requestId, hostname }: SetAsideMach
   managed: set.sourceKind === 'managed',
   state: 'Deleting',
   ready: false,
-  message: HALT_CAUSES.Kept.summary,
+  message: (hasVolumes ? REMOVAL_CAUSES.LocalVolumes : HALT_CAUSES.Kept).summary,
   conditions: [exists('True', 'Exists', 'the machine exists at the provider')],
 });
 

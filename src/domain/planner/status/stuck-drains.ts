@@ -1,4 +1,4 @@
-/** Finds the removals whose drain waits for a disruption budget, a health check, an API server or a worker that is down. */
+/** Finds the removals whose drain waits for a disruption budget, a health check, an API server or a worker that is down, and such reboots. */
 import { isDepartureUnderWay } from '../../machines/departure';
 import { awaitRemovalChecks } from '../disruption/await-turn';
 import { awaitsApiServer, isDrainFailing, isHeldByBudget } from '../disruption/plan-removal-drain';
@@ -8,6 +8,7 @@ import { currentDeparture } from '../observe/supply/observe-data-disks';
 import { poolRequests } from '../observe/supply/observe-turnover';
 import type { Wait, WaitCause } from '../model/wait';
 import { isBeingRemoved } from '../observe/supply/read-departure';
+import { isRefused, pendingWorkerReboots } from '../disruption/plan-drain';
 
 export const STRANDED_DATA = 'DataDisk';
 
@@ -23,6 +24,19 @@ export const heldRemovals = (snapshot: ClusterSnapshot): Wait[] =>
   snapshot.cluster.deleteRequestedAt === undefined
     ? [...stranded(snapshot), ...heldByBudgets(snapshot), ...heldByChecks(snapshot), ...withoutApi(snapshot)]
     : [];
+
+export function heldReboots(snapshot: ClusterSnapshot): Wait[] {
+  const isDraining = snapshot.machines.some(({ drain }) => drain !== undefined);
+  if (!isDraining || snapshot.cluster.deleteRequestedAt !== undefined) {
+    return [];
+  }
+  return pendingWorkerReboots(snapshot).flatMap((machine) => {
+    const { drain, hostname: on } = machine;
+    return drain !== undefined && drain.endedAt === undefined && isRefused(drain)
+      ? { on, cause: 'RebootBlocked', since: drain.startedAt, machine, drain }
+      : [];
+  });
+}
 
 function stranded(snapshot: ClusterSnapshot): Wait[] {
   return snapshot.machines

@@ -28,7 +28,11 @@ function failedListedMachine(snapshot: ClusterSnapshot): Wait[] {
 }
 
 const keptMachines = ({ setAside = [] }: ClusterSnapshot): Wait[] =>
-  setAside.map(({ hostname: on, since }) => ({ on, cause: 'Kept', since }));
+  setAside.map(({ hostname: on, since, hasVolumes }) => ({
+    on,
+    cause: hasVolumes ? 'LocalVolumes' : 'Kept',
+    since,
+  }));
 
 /** A retried upgrade that may not reboot the only machine waits without a limit. */
 function awaitedMachine(snapshot: ClusterSnapshot): Wait[] {

@@ -10,6 +10,8 @@ import type { MaintenanceView } from '../model/cluster-view';
 import { planCluster } from '../plan-cluster';
 import { isSettled } from '../status/condition-queries';
 import type { BlockedDrain } from '../model/stored/rollout';
+import type { NodeDrain } from '../model/stored/machine-removal';
+import { previewRotation } from '../../preview/describe-rotation';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -131,8 +133,13 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
   const rebooting = (
     maintenance: Partial<MaintenanceView> = {},
     more: Partial<ClusterView> = {},
+    limitMs?: number,
   ): SnapshotBuilder =>
-    withWorker(cluster({}, maintenance, more)).marked('w', { ...NEEDS_REBOOT, ...drainedFor(5) });
+    withWorker(cluster({}, maintenance, more), limitMs).marked('w', { ...NEEDS_REBOOT, ...drainedFor(5) });
+  const tried = (drain: Partial<NodeDrain>): SnapshotBuilder =>
+    rebooting(ASKED).marked('w', {
+      drain: { startedAt: ago(30 * MINUTE), triedAt: ago(MINUTE), left: ['shop/db-0'], ...drain },
+    });
   const leaving = (minutes: number, limitMs?: number): SnapshotBuilder =>
     withWorker(cluster({}), limitMs)
       .marked('w', drainedFor(minutes + 1))
@@ -163,24 +170,46 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
       upgrading().marked('w', drainedFor(5, [])),
       'GiveUpDrain',
     ],
-    ["the tenant's upgrade", upgrading({ ...ASKED, platformVersions: [] }), 'GiveUpDrain'],
-    ["the tenant's config", rebooting(ASKED), 'GiveUpDrain'],
+    ["the tenant's upgrade", upgrading({ ...ASKED, platformVersions: [] }), 'DrainNode'],
+    ["the tenant's config", rebooting(ASKED), 'DrainNode'],
+    ["the tenant's config, in a pool with a drainTimeout", rebooting(ASKED, {}, MINUTE), 'GiveUpDrain'],
+    ["the platform's config, in a pool with a drainTimeout", rebooting({}, {}, MINUTE), 'DeferDrain'],
+    ["the tenant's config, before a CA rotation", rebooting(ASKED, { caRotation: word }), 'GiveUpDrain'],
+    [
+      "the tenant's config, on an unhealthy worker",
+      rebooting(ASKED)
+        .seen('w', { ready: false })
+        .marked('w', { history: { healthyAt: T0, unhealthySince: ago(HOUR) } }),
+      'GiveUpDrain',
+    ],
+    [
+      "the tenant's config, if the budget has just let go",
+      tried({ blockedAt: ago(2 * MINUTE) }),
+      'DrainNode',
+    ],
+    [
+      "the tenant's config, if other work has interrupted the drain",
+      tried({ triedAt: ago(29 * MINUTE) }),
+      'DrainNode',
+    ],
+    ["the tenant's config, if the attempts fail", tried({ failure: 'denied' }), 'DrainNode'],
+    ["the tenant's config, if only slow pods are left", tried({}), 'GiveUpDrain'],
     ["the platform's config that a tenant's change started", rebooting(CARRIED), 'DeferDrain'],
     [
       'that change, on a machine for which the platform has none',
       rebooting(CARRIED).marked('w', { goodConfigHash: 'hash' }),
-      'GiveUpDrain',
+      'DrainNode',
     ],
     ["the platform's blocked reboot, after a tenant's change", rebooting(CHANGED_SINCE), 'DeferDrain'],
     [
       "the platform's blocked reboot, after an override and a tenant's change",
       rebooting({ ...CHANGED_SINCE, budgetsOverriddenAt: ago(6 * MINUTE) }),
-      'GiveUpDrain',
+      'DrainNode',
     ],
     [
       "the tenant's config, while another set is blocked",
       rebooting({ ...blocked({ kind: 'config', machineId: 'a' }), ...ASKED }),
-      'GiveUpDrain',
+      'DrainNode',
     ],
     ["the platform's config, before a CA rotation", rebooting({}, { caRotation: word }), 'DeferDrain'],
     ['a phase of a CA rotation', rebooting({}, { caRotation: { ...word, turnsLeft: 2 } }), 'GiveUpDrain'],
@@ -189,6 +218,30 @@ describe('a drain that a disruption budget has blocked for 5 minutes', () => {
     ['a removal from a pool that allows 2 minutes', leaving(2, 2 * MINUTE), 'GiveUpDrain'],
   ])('for %s leads to the expected step', (_, given, step) => {
     expect(stepsOf(given).filter((one) => /Drain|Upgrade|Reboot/.test(one))).toEqual([`${step} w`]);
+  });
+
+  test.each([
+    ['config', rebooting(ASKED)],
+    ['upgrade', upgrading({ ...ASKED, platformVersions: [] })],
+  ])("for the tenant's %s is stuck, and only the tenant sees the budget's name", (_, given) => {
+    expect(planCluster(given.build()).stuck).toMatchObject([
+      {
+        name: 'w',
+        waitsFor: 'DisruptionBudget',
+        message: 'its reboot waits, because of PodDisruptionBudget shop/db',
+        operatorMessage: expect.not.stringContaining('shop/db'),
+        forceable: false,
+      },
+    ]);
+  });
+
+  test("for the tenant's config is named in the preview of a CA rotation, unlike the platform's", () => {
+    const topicsOf = (given: SnapshotBuilder): unknown[] =>
+      previewRotation(given.build(), {}).filter(({ topic }) => topic === 'Pending reboots');
+    expect(topicsOf(rebooting(ASKED))).toMatchObject([
+      { what: expect.stringMatching(/reboot w\..*against a disruption budget/) },
+    ]);
+    expect(topicsOf(rebooting())).toEqual([]);
   });
 
   test.each<[string, Partial<MaintenanceView>, boolean]>([

@@ -273,8 +273,13 @@ export class PrismaClusterStateRepository extends MachineRemovalWrites {
     return this.write(lease, (tx) => markMachine(tx, lease.id, machineId, 'requestedAt', at));
   }
 
-  recordLeft(lease: Lease, machineId: string, at: Date): Promise<void> {
-    return this.write(lease, (tx) => markMachine(tx, lease.id, machineId, 'leftAt', at));
+  recordLeft(lease: Lease, machineId: string, at: Date, keepsVolumes: boolean): Promise<void> {
+    return this.write(lease, async (tx) => {
+      await markMachine(tx, lease.id, machineId, 'leftAt', at);
+      if (keepsVolumes) {
+        await markMachine(tx, lease.id, machineId, 'volumesKeptAt', at);
+      }
+    });
   }
 
   markStrays(lease: Lease, clusterId: string, memberIds: readonly string[], at: Date): Promise<void> {

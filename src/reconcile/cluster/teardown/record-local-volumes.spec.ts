@@ -5,6 +5,7 @@ import { DomainError } from '../../../domain/shared/errors';
 import type { ClusterNodes } from '../../ports/cluster-nodes';
 import type { Lease } from '../../runtime/lease';
 import { executeStep } from '../execute-step';
+import type { StepTools } from '../step-tools';
 
 const volumes = [
   { name: 'spare', node: 'renamed' },
@@ -42,5 +43,34 @@ test.each<[string, string | undefined, ClusterNodes['listLocalVolumes'], string[
     const release = step('ReleaseMachine', 'w', '', { machineId: 'w', wipes });
     await executeStep(tools, release, clusterRows({ sets: [aSetRow()], machines }), {} as Lease);
     expect(done).toEqual([...events, 'released']);
+  },
+);
+
+test.each<[string, ClusterNodes['listLocalVolumes'], unknown[]]>([
+  [
+    'a claim',
+    async () => volumes,
+    [expect.stringMatching(/^LocalVolumesKept .*pv-1 \(claim shop\/orders\)/), true],
+  ],
+  ['only a free volume', async () => volumes.slice(0, 1), [false]],
+  ['an API server that fails', fail, [expect.stringMatching(/^LocalVolumesKept .*did not list/), true]],
+])(
+  'a repaired member with %s is recorded as having left, with the fate of its disks',
+  async (_, listLocalVolumes, expected) => {
+    const done: unknown[] = [];
+    const tools: StepTools = stepTools({
+      nodes: { listLocalVolumes },
+      store: {
+        recordLeft: async (_lease, _id, _at, keepsVolumes) => void done.push(keepsVolumes),
+        withEvent: ({ reason, message }) => {
+          done.push(`${reason} ${message}`);
+          return tools.store;
+        },
+      },
+    });
+    const machines = [aMachineRow('cp'), aMachineRow('old', { history: { nodeName: 'renamed' } })];
+    const left = step('RecordLeft', 'old', '', { machineId: 'old', listsVolumes: { viaMachineId: 'cp' } });
+    await executeStep(tools, left, clusterRows({ sets: [aSetRow()], machines }), {} as Lease);
+    expect(done).toEqual(expected);
   },
 );

@@ -11,6 +11,8 @@ export const Removal = z.object({
   leaveAskedAt: z.date().optional(),
   /** When the machine was first seen missing from the etcd member list. */
   leftAt: z.date().optional(),
+  /** When it was found to have claimed local volumes, or they could not be listed. It is then not reset. */
+  volumesKeptAt: z.date().optional(),
   /** When it was given up as a new machine that had failed. */
   failedAt: z.date().optional(),
   /** When such a machine, which is protected, was last told to shut down. */

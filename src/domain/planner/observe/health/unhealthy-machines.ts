@@ -29,6 +29,7 @@ import { hasTimedOut } from './has-timed-out';
 import { removalRecordedAt } from '../supply/read-departure';
 import { isReleaseProven } from '../changes/observe-release';
 import { rollbackOfRelease } from '../changes/observe-rollback';
+import { keepsMemberVolumes } from '../supply/repaired-volumes';
 
 /** How long a machine that was once healthy may stay unhealthy before it is repaired or replaced. */
 export const UNHEALTHY_LIMIT_MS = 5 * 60_000;
@@ -112,6 +113,7 @@ export function needsRestartForWipe(snapshot: ClusterSnapshot, machine: MachineV
   const membership = observeMembership(snapshot);
   return (
     awaitingWipe(snapshot).some((one) => one.machine === machine) &&
+    !keepsMemberVolumes(machine) &&
     power !== undefined &&
     removal?.leaveAskedAt === undefined &&
     remediationPaused !== true &&

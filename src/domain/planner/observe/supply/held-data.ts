@@ -6,6 +6,7 @@ import { findServerForRemoval } from '../health/find-api-server';
 import { isNodeDown } from '../health/observe-node';
 import { maxUnhealthyWorkers, unhealthyLimitOf } from '../health/unhealthy-machines';
 import { holdsData, mayServeData } from './observe-data-disks';
+import { isWorkerLeftToPerson } from './repaired-volumes';
 
 /** Whether a disruption budget or a health check holds the worker's data, or has held it. */
 export function isDataHeld(snapshot: ClusterSnapshot, machine: MachineView): boolean {
@@ -44,6 +45,9 @@ export function whyDataStays(snapshot: ClusterSnapshot, machine: MachineView): s
   }
   if (isDataHeld(snapshot, machine)) {
     return 'a disruption budget or a health check was holding it';
+  }
+  if (isWorkerLeftToPerson(snapshot, machine)) {
+    return 'its provider keeps no disks';
   }
   // A repair was checked against the same rules when it began, and a requested replacement overrides them.
   const mayLoseData = departure.reason === 'Repair' || departure.reason === 'Replacement';

@@ -13,10 +13,12 @@ import { tenantActs } from '../remedies';
 import { offerForce, adviseReplacement, adviseForcing, adviseOnMachine } from '../stuck-advice';
 import { NOTIFY_DELAY_MS, type CauseRules, type Advised } from './cause-rule';
 import { PROVIDER_LIMIT_MS } from './supply-causes';
+import { isWorkerLeftToPerson, keepsMemberVolumes } from '../../observe/supply/repaired-volumes';
 
 /** How long a machine may take to return to maintenance mode after a reset before it is reported as stuck. */
 export const RESET_LIMIT_MS = 2 * MINUTE_MS;
 
+const COPY_VOLUMES = 'Copy the data that you need from its disks.';
 const NO_SURGE = 'To remove an old worker first, set maxSurge: 0';
 
 export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
@@ -57,6 +59,18 @@ export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
     stuck: { kind: 'Machine', after: 'drainTimeout' },
     notifyAfterMs: 0,
   },
+  RebootBlocked: {
+    summary: "a PodDisruptionBudget or a failing drain holds the worker's reboot",
+    tenantText: ({ drain }) =>
+      drain.failure === undefined
+        ? `its reboot waits${blockedBy(drain)}`
+        : `its reboot waits, because the drain fails: ${drain.failure}`,
+    actor: 'tenant',
+    remedy:
+      "Let the budget allow an eviction, or delete its pods on that Node yourself. To reboot regardless, set the pool's drainTimeout.",
+    stuck: { kind: 'Machine', after: DRAIN_LIMIT_MS, waitsFor: () => 'DisruptionBudget' },
+    notifyAfterMs: 0,
+  },
   HealthCheck: {
     summary: "its removal waits for the template's health checks",
     actor: 'tenant',
@@ -71,9 +85,30 @@ export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
     actor: 'tenant',
     remedy: 'Recover the machine, or force its removal, which deletes its data.',
     advise: ({ machine }, snapshot) =>
-      offerForce(snapshot, machine, 'The removal goes on when the machine returns.'),
+      offerForce(
+        snapshot,
+        machine,
+        isWorkerLeftToPerson(snapshot, machine)
+          ? COPY_VOLUMES
+          : 'The removal goes on when the machine returns.',
+      ),
     stuck: { kind: 'Machine', after: 0 },
     notifyAfterMs: NOTIFY_DELAY_MS,
+  },
+  LocalVolumes: {
+    summary:
+      'the replaced machine stays, because it may have claimed local volumes and its provider keeps no disks',
+    actor: 'tenant',
+    remedy: 'Copy the data that you need, and then force its removal.',
+    advise: ({ on }, { cluster }) => ({
+      ...tenantActs(
+        `${COPY_VOLUMES} To delete the machine and its data now:`,
+        TENANT_COMMANDS.forceDelete(cluster.name, on),
+      ),
+      forceable: true,
+    }),
+    stuck: { kind: 'Machine', after: 0, waitsFor: () => 'DataDisk' },
+    notifyAfterMs: 0,
   },
   DataDiskQueue: {
     summary: 'workers that hold data go down one at a time',
@@ -163,7 +198,14 @@ export const REMOVAL_CAUSES: CauseRules<RemovalWait> = {
     actor: 'either',
     remedy: 'Make the machine reachable, delete it at its provider, or force its removal.',
     advise: ({ on, request }, snapshot) =>
-      adviseForcing(snapshot, request, on, 'Make the machine reachable, or delete it at its provider.'),
+      adviseForcing(
+        snapshot,
+        request,
+        on,
+        snapshot.machines.some((machine) => machine.hostname === on && keepsMemberVolumes(machine))
+          ? 'It is not wiped, because of its local volumes, and its removal goes on when etcd has another voter.'
+          : 'Make the machine reachable, or delete it at its provider.',
+      ),
     stuck: { kind: 'Machine', after: PROVIDER_LIMIT_MS },
     notifyAfterMs: 0,
   },

@@ -24,7 +24,7 @@ export const ROTATION_CAUSES: CauseRules<RotationWait> = {
   RotationAwaitsKept: {
     summary: 'the CA rotation goes on once the failed machines that are kept are gone',
     text: ({ hostnames }) =>
-      `CA rotation is waiting for failed machines to be unprotected and removed: ${firstFew(hostnames)}`,
+      `CA rotation is waiting for the removal of failed machines, which quorate stuck lists: ${firstFew(hostnames)}`,
     actor: 'nobody',
   },
   RotationAwaitsRestore: { summary: 'CA rotation is waiting for the restore', actor: 'nobody' },
