@@ -100,6 +100,18 @@ describe.each(Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[])('%s', (section
   );
 });
 
+test('a watch without a resource version lists the objects of a quiet resource, whichever etcd was found', async () => {
+  const watch = '/api/v1/services?watch=1&fieldSelector=metadata.name=kubernetes&timeoutSeconds=5';
+  await until('the Service exists', () =>
+    server.admin.call('GET', '/api/v1/namespaces/default/services/kubernetes'),
+  );
+  // The watch cache of Services does not see this revision.
+  await server.admin.call('POST', '/api/v1/namespaces/default/configmaps', {
+    metadata: { generateName: 'later-' },
+  });
+  expect(await server.admin.call('GET', watch)).toMatchObject({ type: 'ADDED', object: { kind: 'Service' } });
+});
+
 describe('the flags that Talos adds', () => {
   // The cases above run with those of Talos 1.13.
   const minors = IS_SOAK ? [8, 9, 10, 11, 12, 13, 14] : [14];

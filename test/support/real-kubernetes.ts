@@ -74,6 +74,7 @@ export async function startRealApiServer(options: RealApiServerOptions = {}): Pr
     port,
     upstreamUrl: socketUrl(seat.clientPort),
     talosMinor,
+    etcdVersion: engine.version,
   });
   const output: string[] = [];
   const server = new SupervisedProcess([program, ...args, ...flags], (line) => output.push(line));

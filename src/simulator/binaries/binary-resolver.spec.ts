@@ -68,6 +68,14 @@ function publish(content = printing('Kubernetes v1.34.3')): void {
   }
 }
 
+function publishEtcd(system: string, type: string): void {
+  const name = `etcd-v3.5.21-${system}-arm64`;
+  install(name, ['etcd', 'etcdutl', 'README.md'], printing('etcd Version: 3.5.21'));
+  const archive = execFileSync('tar', ['-czf', '-', name], { cwd: dir });
+  files.set(`/v3.5.21/${name}.${type}`, archive);
+  files.set('/v3.5.21/SHA256SUMS', `${sha256('')}  other.zip\n${sha256(archive)}  ${name}.${type}\n`);
+}
+
 test('takes the first directory that has all servers in exactly that version', async () => {
   const searchPath = [
     install('other', STATIC_PODS, printing('Kubernetes v1.34.30')),
@@ -137,13 +145,29 @@ test.each([
   ['linux', 'tar.gz'],
   ['darwin', 'zip'],
 ])('on %s it skips an old etcd, and unpacks the %s release with its restore tool', async (os, type) => {
-  const name = `etcd-v3.5.21-${os}-arm64`;
-  install(name, ['etcd', 'etcdutl', 'README.md'], printing('etcd Version: 3.5.21'));
-  const archive = execFileSync('tar', ['-czf', '-', name], { cwd: dir });
-  files.set(`/v3.5.21/${name}.${type}`, archive);
-  files.set('/v3.5.21/SHA256SUMS', `${sha256('')}  other.zip\n${sha256(archive)}  ${name}.${type}\n`);
+  publishEtcd(os, type);
   const searchPath = [install('old', ['etcd'], printing('etcd Version: 3.3.25'))];
   expect(readdirSync(path.dirname(await resolver({ searchPath, os }).etcd()))).toEqual(['etcd', 'etcdutl']);
+});
+
+describe('with an old etcd on conda-forge', () => {
+  const versionOf = (etcd: string): string => execFileSync(etcd).toString().trim();
+  function withConda(): BinaryResolver {
+    const source = install('source', ['etcd'], printing('etcd Version: 3.4.16'));
+    const script = `#!/bin/sh\nwhile [ "$1" != -p ]; do shift; done\nmkdir "$2" && cp -r '${source}' "$2/bin"`;
+    return resolver({ searchPath: [install('path', ['conda'], script)] });
+  }
+
+  test('the official release is preferred', async () => {
+    publishEtcd('linux', 'tar.gz');
+    expect(versionOf(await withConda().etcd())).toBe('etcd Version: 3.5.21');
+  });
+
+  test('that one is used if the download fails, and stays for the data that it has written', async () => {
+    expect(versionOf(await withConda().etcd())).toBe('etcd Version: 3.4.16');
+    publishEtcd('linux', 'tar.gz');
+    expect(versionOf(await resolver().etcd())).toBe('etcd Version: 3.4.16');
+  });
 });
 
 test('a malformed download URL is refused by name', () => {

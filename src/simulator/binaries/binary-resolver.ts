@@ -1,4 +1,4 @@
-/** Finds etcd and the Kubernetes servers: on the search path, in the cache, on conda-forge, then as official releases. */
+/** Finds etcd and the Kubernetes servers: on the search path, in the cache, then on conda-forge or as official releases. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
@@ -66,9 +66,9 @@ export class BinaryResolver {
       download: (prefix: string) => this.download(wanted, path.join(prefix, 'bin')),
     };
     const failures = ['not in KUBERNETES_BIN_PATH or PATH'];
-    for (const [source, install] of Object.entries(sources)) {
+    for (const source of wanted.sources) {
       try {
-        await this.fillCache(cached, wanted, install);
+        await this.fillCache(cached, wanted, sources[source]);
         this.transfer.progress(`${wanted.title} is cached in ${cached}`);
         return cached;
       } catch (error) {

@@ -16,6 +16,8 @@ export interface BinaryPackage {
   /** Optional programs, cached if the source has them. */
   readonly tools: readonly string[];
   readonly condaSpec: string;
+  /** Where it is fetched from, in order of preference. */
+  readonly sources: readonly ('conda-forge' | 'download')[];
   /** Checks the output of `--version`. */
   accepts(output: string): boolean;
   /** The operating systems for which there is an official release. */
@@ -30,6 +32,7 @@ export const kubernetesPackage = (version: string): BinaryPackage => ({
   programs: STATIC_PODS,
   tools: [],
   condaSpec: `kubernetes-server==${version}`,
+  sources: ['conda-forge', 'download'],
   accepts: (output) => output.trim() === `Kubernetes v${version}`,
   systems: ['linux'],
   async download(baseUrl, { arch }, dir, transfer) {
@@ -48,6 +51,8 @@ export const ETCD_PACKAGE: BinaryPackage = {
   programs: ['etcd'],
   tools: ['etcdctl', 'etcdutl'],
   condaSpec: 'etcd>=3.4',
+  // conda-forge has only etcd 3.4.
+  sources: ['download', 'conda-forge'],
   accepts: isSupportedEtcd,
   systems: ['linux', 'darwin'],
   async download(baseUrl, { os, arch }, dir, transfer) {

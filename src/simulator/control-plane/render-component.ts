@@ -8,6 +8,7 @@ import { decodePem, type ClusterSection, type NodeConfig, type StaticPod } from 
 import type { KeyPairPem } from '../pki/certificates';
 import { issueClientCertificate, issueServingCertificate } from '../pki/kubernetes-certificates';
 import { filterExtraArgs, toArguments, type Flags } from './extra-args';
+import { oldEtcdFlags } from './old-etcd-flags';
 import { flaggedChain } from './serving-chain';
 import { refuseDeniedFlags, talosFlags } from './talos-flags';
 
@@ -18,6 +19,7 @@ export interface ComponentPlacement {
   /** etcd for the API server; the API server for the other components. */
   readonly upstreamUrl: string;
   readonly talosMinor: number;
+  readonly etcdVersion?: string | undefined;
 }
 
 interface Rendering extends ComponentPlacement {
@@ -88,8 +90,10 @@ export async function renderComponent(
     'kube-scheduler': scheduler,
   }[name];
   const { allowed } = filterExtraArgs(config.cluster, name);
+  const ofTalos = talosFlags(name, config, placement.talosMinor, allowed);
   return toArguments({
-    ...talosFlags(name, config, placement.talosMinor, allowed),
+    ...ofTalos,
+    ...(name === 'kube-apiserver' && oldEtcdFlags(placement.etcdVersion, ofTalos)),
     'bind-address': '127.0.0.1',
     'secure-port': String(placement.port),
     'tls-cert-file': file('serving.crt', serving.certPem),

@@ -38,6 +38,10 @@ export class EngineChooser implements EtcdEngine {
     this.modelled = new ModelledEtcd(path.join(stateDir, 'etcd'));
   }
 
+  get version(): string | undefined {
+    return this.real?.version;
+  }
+
   hasData(seat: EtcdSeat): boolean {
     return hasEtcdData(seat) || this.modelled.hasData(seat);
   }

@@ -65,6 +65,8 @@ export interface RunningEtcdMember {
 
 export interface EtcdEngine {
   readonly kind: 'real' | 'modelled';
+  /** The version of the real etcd, once one is in use. */
+  readonly version?: string | undefined;
   hasData(seat: EtcdSeat): boolean;
   bootstrap(seat: EtcdSeat): Promise<RunningEtcdMember>;
   /** Adds a learner through `via`, then starts it. The caller promotes it. */

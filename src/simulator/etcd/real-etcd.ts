@@ -27,11 +27,12 @@ const START_DEADLINE_MS = 30_000;
 const DEFRAGMENT_MS = 5 * 60_000;
 const POLL_MS = 100;
 
+const askVersion = (binary: string): string => spawnSync(binary, ['--version'], { encoding: 'utf8' }).stdout;
+
 /** The etcd binary to use: ETCD_BIN, or `etcd` on the PATH. */
 export function findEtcd(binary: string | undefined): string | undefined {
   const candidate = binary ?? 'etcd';
-  const result = spawnSync(candidate, ['--version'], { encoding: 'utf8' });
-  return isSupportedEtcd(result.stdout) ? candidate : undefined;
+  return isSupportedEtcd(askVersion(candidate)) ? candidate : undefined;
 }
 
 /** Checks the output of `etcd --version` for 3.4 or newer, which learners need. */
@@ -51,6 +52,7 @@ const storedBytes = ({ dataDir }: EtcdSeat): number =>
 
 export class RealEtcd implements EtcdEngine {
   readonly kind = 'real';
+  readonly version: string | undefined;
   private readonly members = new Set<RealMember>();
   private readonly sites = new Map<bigint, string | undefined>();
 
@@ -58,7 +60,9 @@ export class RealEtcd implements EtcdEngine {
   constructor(
     private readonly binary: string,
     private readonly partition?: SitePartition,
-  ) {}
+  ) {
+    this.version = /etcd Version: (\S+)/.exec(askVersion(binary))?.[1];
+  }
 
   hasData(seat: EtcdSeat): boolean {
     return hasEtcdData(seat);

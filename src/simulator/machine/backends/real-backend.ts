@@ -133,7 +133,8 @@ export class RealBackend implements KubeBackend {
   ): Promise<Container> {
     const dir = path.join(this.machine.world.files.kubernetesDir(this.machine.record.ref), name);
     const { talosMinor } = this.machine;
-    const args = await this.render(name, config, { dir, port, upstreamUrl, talosMinor });
+    const etcdVersion = this.machine.world.engine.version;
+    const args = await this.render(name, config, { dir, port, upstreamUrl, talosMinor, etcdVersion });
     const command =
       name === 'kube-apiserver'
         ? [program, ...args]
