@@ -76,6 +76,7 @@ const FLOORS = {
 const MODULES = [
   'audit',
   'client-setup',
+  'filters',
   'freeze',
   'idempotency',
   'installation',

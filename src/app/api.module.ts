@@ -53,6 +53,7 @@ import { WorkloadIdentityModule } from '../modules/workload-identity/workload-id
 import { HttpModule } from '../platform/http/http.module';
 import { Lifecycle } from '../platform/lifecycle/lifecycle';
 import { CapacityModule } from '../modules/capacity/capacity.module';
+import { FiltersModule } from '../modules/filters/filters.module';
 import { ApiAdaptersModule } from './api-adapters.module';
 
 @Module({
@@ -60,6 +61,7 @@ import { ApiAdaptersModule } from './api-adapters.module';
     ApiAdaptersModule,
     HttpModule,
     AccessModule,
+    FiltersModule,
     TenancyModule,
     TenantsModule,
     IdentityModule,

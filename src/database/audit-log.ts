@@ -1,3 +1,4 @@
+import type { AuditAction } from '../domain/audit/audit-actions';
 import type { TenantTx } from './tenant-unit-of-work';
 
 export interface AuditEntry {
@@ -22,7 +23,7 @@ export abstract class AuditLog {
   allowed(
     tx: TenantTx,
     { actor, requestId }: Pick<AuditEntry, 'actor' | 'requestId'>,
-    action: string,
+    action: AuditAction,
     object: string,
     detail?: AuditEntry['detail'],
   ): Promise<void> {

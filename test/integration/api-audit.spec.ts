@@ -1,6 +1,7 @@
 /** Tests the audit log: lists, exports and tamper detection. */
 import { AuditLog } from '../../src/database/audit-log';
 import { TenantUnitOfWork } from '../../src/database/tenant-unit-of-work';
+import type { AuditAction } from '../../src/domain/audit/audit-actions';
 import { DenialLog } from '../../src/modules/access/denial-log';
 import { newId } from '../../src/platform/ids';
 import { createTestApi, type Answered, type TestApi, managedTemplate } from '../support/api';
@@ -35,7 +36,7 @@ describe('the audit log', () => {
   test('lists newest first, by page and by filter', async () => {
     expect(await objects('action=token.create')).toEqual(['token/three', 'token/two', 'token/one']);
     expect(await objects('object=token/two')).toEqual(['token/two', 'token/two']);
-    expect(await objects('action=token.create&actor=token:nobody')).toEqual([]);
+    expect(await objects('action=token.create&actor=token:one')).toEqual([]);
     expect(await objects('outcome=denied&action=token.create')).toEqual([]);
     expect(await objects(`to=${new Date(0).toISOString()}`)).toEqual([]);
     expect((await objects(`from=${new Date(0).toISOString()}`)).length).toBeGreaterThan(3);
@@ -193,7 +194,7 @@ describe('the audit log', () => {
 
   test("an operator's change is in the platform's log too, without the tenant's names, and only if it commits", async () => {
     const requestId = newId();
-    const record = (actor: string, action: string, fails = false): Promise<void> =>
+    const record = (actor: string, action: AuditAction, fails = false): Promise<void> =>
       api.app.get(TenantUnitOfWork).run(api.tenantIds.acme, async (tx) => {
         const detail = { changed: ['patches.secret-name'] };
         await api.app.get(AuditLog).allowed(tx, { actor, requestId }, action, 'cluster/copied', detail);
@@ -243,7 +244,7 @@ describe('the audit log', () => {
   });
 
   describe('names the IDs in its entries', () => {
-    const write = (tenantId: string, action: string, object: string, detail = {}): Promise<void> =>
+    const write = (tenantId: string, action: AuditAction, object: string, detail = {}): Promise<void> =>
       api.app
         .get(TenantUnitOfWork)
         .run(tenantId, (tx) =>
@@ -295,8 +296,8 @@ describe('the audit log', () => {
 
   test('denials are written later if the database is unavailable', async () => {
     const denied = api.app.get(DenialLog);
-    const written = () => objects('action=cluster.wait');
-    denied.note({ ...NOTED, tenantId: api.tenantIds.acme, action: 'cluster.wait' });
+    const written = () => objects('action=cluster.timeline');
+    denied.note({ ...NOTED, tenantId: api.tenantIds.acme, action: 'cluster.timeline' });
     await api.sql
       .query(`CREATE FUNCTION stop() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'it stops' USING ERRCODE = '57P01'; END $$;
       CREATE TRIGGER stops BEFORE INSERT ON audit_events EXECUTE FUNCTION stop()`);

@@ -98,6 +98,7 @@ module.exports = [
   'modules/capacity/provider-alert.repository.ts',
   'modules/clusters/backup-store.repository.ts',
   'modules/clusters/expiry/expiry.repository.ts',
+  'modules/filters/filter-target.repository.ts',
   'modules/fleet-upgrades/config-upgrade.repository.ts',
   'modules/fleet-upgrades/fleet-upgrade-run.repository.ts',
   'modules/fleet-upgrades/rollout-members.repository.ts',

@@ -38,6 +38,7 @@ export function declareFleetCommands(program: Command): void {
     about: 'List clusters of all tenants, longest waiting first',
     examples: [
       'quorate fleet clusters --signal quorum-unconfirmed',
+      "quorate fleet clusters --talos '<1.14.9'",
       'quorate fleet clusters --provider rack-1 --failure-domain pve2',
       'quorate fleet clusters --state Degraded,Provisioning --order -createdAt',
     ],
@@ -54,10 +55,10 @@ export function declareFleetCommands(program: Command): void {
       ),
       option('--waits-for <reason>', 'wait reason, as shown by fleet status'),
       option(
-        '--talos <version>',
-        'only clusters in which a machine runs this Talos version or minor version, or unknown',
+        '--talos <versions>',
+        'only clusters in which a machine runs one of these (comma-separated): a Talos release, a minor version, either after < for older ones, or unknown',
       ),
-      option('--kubernetes <version>', 'the same for Kubernetes'),
+      option('--kubernetes <versions>', 'the same for Kubernetes'),
       option('--search <text>', 'substring of TENANT/CLUSTER'),
       SELECTOR(),
       option('--provider <name>', 'only clusters with a machine on this provider of the platform'),

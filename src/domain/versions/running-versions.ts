@@ -13,12 +13,6 @@ export const NONE_RUNNING: RunningVersions = { talos: [], kubernetes: [] };
 /** Stands for the version of a cluster whose machines have reported none. */
 export const UNKNOWN_VERSION = 'unknown';
 
-/** Selects the clusters in which any machine runs the version. */
-export interface RunningFilter {
-  readonly runningTalosVersion?: string | undefined;
-  readonly runningKubernetesVersion?: string | undefined;
-}
-
 /** While no machine reports a version, those from `before` stay. */
 export function runningVersions(machines: readonly AskedVersions[], before = NONE_RUNNING): RunningVersions {
   const of = (part: keyof RunningVersions): readonly string[] => {

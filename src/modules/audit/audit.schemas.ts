@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nameFilter } from '../../platform/http/filters';
 import { Count, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery, type Cursor } from '../../platform/http/paging';
 import { declareRoute, type ResponseOf } from '../../platform/http/route';
@@ -6,7 +7,6 @@ import type { NamedAuditRow } from './name-ids';
 import { AUDIT_FAULTS, type AuditCheckpoint, type AuditVerdict } from './verify-audit.query';
 
 const Hash = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');
-const Text = z.string().max(253).optional();
 
 const fields = {
   seq: Count.describe('Per-tenant sequence number, starting at 1, with no gaps.'),
@@ -54,24 +54,33 @@ export const listAudit = declareRoute({
   summary: 'Lists audit log entries, newest first',
   access: { resource: 'audit', verb: 'list' },
   params: TenantParams,
-  query: z.strictObject({
-    ...PageQuery,
-    from: Time.optional(),
-    to: Time.optional().describe('Exclusive.'),
-    actor: Text.describe('An actor such as `token:ci`, or the name of a user or token without that prefix.'),
-    action: Text,
-    object: Text,
-    outcome: fields.outcome.optional(),
-    only: z
-      .enum(['changes', 'reads'])
-      .optional()
-      .describe(
-        '`reads` lists the reads that were allowed, and `changes` all other entries, denials included.',
+  query: z
+    .strictObject({
+      ...PageQuery,
+      from: Time.optional(),
+      to: Time.optional().describe('Exclusive.'),
+      actor: nameFilter(
+        'audit-actor',
+        'An actor such as `token:ci`, or the name of a user or token without that prefix.',
       ),
-    session: Text.describe(
-      'The ID of a support session. Lists its opening, its end and what was done in it.',
-    ),
-  }),
+      action: nameFilter('audit-action'),
+      object: nameFilter('audit-object'),
+      outcome: fields.outcome.optional(),
+      only: z
+        .enum(['changes', 'reads'])
+        .optional()
+        .describe(
+          '`reads` lists the reads that were allowed, and `changes` all other entries, denials included.',
+        ),
+      session: nameFilter(
+        'support-session',
+        'The ID of a support session. Lists its opening, its end and what was done in it.',
+      ),
+    })
+    .refine(({ from = '', to = '' }) => !(Date.parse(from) >= Date.parse(to)), {
+      path: ['from'],
+      error: 'must be before the end of the period',
+    }),
   response: pageOf(AuditView),
 });
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nameFilter } from '../../platform/http/filters';
 import { Count, optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { API_PREFIX, declareRoute, type ResponseOf } from '../../platform/http/route';
@@ -80,7 +81,7 @@ export const listBackups = declareRoute({
   summary: 'Lists etcd backups, newest first, including those of deleted clusters',
   access: { resource: 'backup', verb: 'list' },
   params: TenantParams,
-  query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
+  query: z.strictObject({ ...PageQuery, cluster: nameFilter('backup-cluster') }),
   response: pageOf(BackupView),
 });
 
@@ -92,7 +93,7 @@ export const summarizeBackups = declareRoute({
   summary: 'Shows daily backup coverage for the last 14 days and the latest test restore',
   access: { resource: 'backup', verb: 'list' },
   params: TenantParams,
-  query: z.strictObject({ cluster: z.string().max(253).optional() }),
+  query: z.strictObject({ cluster: nameFilter('backup-cluster') }),
   response: z
     .strictObject({
       days: z

@@ -75,13 +75,20 @@ export async function listOverviews(
   { size, after }: PageRequest,
   input: ClusterFilter,
 ): Promise<Page<ClusterOverview>> {
-  const { order = 'name', search, states, verdicts, talosVersion, kubernetesVersion } = input;
+  const { order = 'name', search, states, verdicts } = input;
   // Cluster IDs are time-ordered, so sorting by ID also sorts by creation time.
   const key = order.endsWith('name') ? 'name' : 'id';
   const column = Prisma.raw(key);
   const [follows, direction] = order.startsWith('-') ? [sql`<`, sql`DESC`] : [sql`>`, sql`ASC`];
   const filters = [
-    runsVersions(sql`running_versions`, input),
+    runsVersions(
+      {
+        running: sql`running_versions`,
+        talos: sql`spec -> 'talosVersion'`,
+        kubernetes: sql`spec -> 'kubernetesVersion'`,
+      },
+      input,
+    ),
     matchesLabels(sql`spec -> 'labels'`, input.labelSelector),
     after !== undefined && sql`${column} ${follows} ${after[0] ?? ''}`,
     search !== undefined && sql`name ILIKE ${`%${partOfName(search).contains}%`}`,
@@ -89,8 +96,6 @@ export async function listOverviews(
       sql`CASE WHEN delete_requested_at IS NULL THEN state ELSE 'Deleting' END = ANY(${states}::text[])`,
     verdicts !== undefined &&
       sql`(SELECT ${VERDICT_STATUS} FROM (SELECT ${currentVerdict()} AS verdict) shown) = ANY(${verdicts}::text[])`,
-    talosVersion !== undefined && sql`spec ->> 'talosVersion' = ${talosVersion}`,
-    kubernetesVersion !== undefined && sql`spec ->> 'kubernetesVersion' = ${kubernetesVersion}`,
   ].filter((filter) => filter !== false);
   const rows = await select(
     reader,

@@ -1,4 +1,5 @@
 import type { TransferProgress } from '../../domain/backups/transfer-progress';
+import type { VersionFilters } from '../../database/statements/runs-versions';
 import type { LastRestore } from '../../domain/backups/find-lost-writes';
 import type { BackupSpec } from '../../domain/clusters/backup-interval';
 import type { ClusterSpec, MachineSetSpec } from '../../domain/clusters/cluster-spec';
@@ -11,7 +12,7 @@ import type { Explain } from '../../domain/planner/model/plan';
 import type { Condition } from '../../domain/shared/condition';
 import type { Hold } from '../../domain/shared/hold';
 import type { StoredVerdict, VerdictStatus } from '../../domain/planner/model/verdict';
-import type { RunningFilter, RunningVersions } from '../../domain/versions/running-versions';
+import type { RunningVersions } from '../../domain/versions/running-versions';
 import type { UpgradeHold } from '../../domain/planner/model/stored/rollout';
 import type { ConfigFeatures } from '../../domain/templates/config-features';
 import type { VersionSpan } from '../../domain/versions/version-verdict';
@@ -144,15 +145,13 @@ export interface ReplacementRow {
 export const CLUSTER_ORDERS = ['name', '-name', 'createdAt', '-createdAt'] as const;
 
 /** The filters and order of a cluster list. The default is all clusters by name. */
-export interface ClusterFilter extends RunningFilter {
+export interface ClusterFilter extends VersionFilters {
   readonly order?: (typeof CLUSTER_ORDERS)[number];
   /** A substring of the cluster name. */
   readonly search?: string | undefined;
   readonly labelSelector?: LabelSelector | undefined;
   readonly states?: readonly string[] | undefined;
   readonly verdicts?: readonly string[] | undefined;
-  readonly talosVersion?: string | undefined;
-  readonly kubernetesVersion?: string | undefined;
 }
 
 /** A count of clusters with the same state, verdict and versions. */

@@ -25,6 +25,7 @@ import {
 } from './evaluate-cluster-actions';
 import { presentTransfer, TransferView } from './transfer.schemas';
 import { presentVerdict, StateFilter, VerdictFilter, VerdictView } from './verdict.schemas';
+import { VersionFilters } from './version-filters.schemas';
 import { withReadableSpec } from './with-readable-spec';
 import type { RunningVersions } from '../../domain/versions/running-versions';
 import { visibleMachine, visibleOverview } from './visible-rows';
@@ -294,18 +295,6 @@ export function presentClusterMachine(
 export const TtlSeconds = z.int().min(TTL_SECONDS.min).max(TTL_SECONDS.max);
 
 export const ClusterParams = z.strictObject({ tenant: PathName, cluster: PathName });
-
-const VersionFilter = z.string().max(128).optional();
-const TargetFilter = VersionFilter.describe("The template's version, which the machines may not run yet.");
-const RunningFilter = VersionFilter.describe(
-  'A version or minor version that any machine of the cluster runs, or `unknown` if none has reported one.',
-);
-export const VersionFilters = {
-  talosVersion: TargetFilter,
-  kubernetesVersion: TargetFilter,
-  runningTalosVersion: RunningFilter,
-  runningKubernetesVersion: RunningFilter,
-};
 
 export const listClusters = declareRoute({
   id: 'listClusters',

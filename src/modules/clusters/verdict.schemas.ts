@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { CLUSTER_STATES } from '../../domain/planner/model/cluster-plan';
 import {
   NOT_PROBED,
   VERDICT_ACTIONS,
@@ -7,6 +8,7 @@ import {
   type StoredVerdict,
 } from '../../domain/planner/model/verdict';
 import { whileSuspended } from '../../domain/planner/status/verdict/while-suspended';
+import { CommaSeparated } from '../../platform/http/filters';
 import { Count, Time } from '../../platform/http/names';
 
 export const VerdictView = z
@@ -54,14 +56,9 @@ export function presentVerdict(
   };
 }
 
-const CommaSeparated = z
-  .string()
-  .max(200)
-  .transform((text) => text.split(','));
-
-export const StateFilter = CommaSeparated.optional().describe(
-  'Comma-separated: clusters in any of these states.',
-);
+export const StateFilter = CommaSeparated.pipe(z.array(z.enum(CLUSTER_STATES)))
+  .optional()
+  .describe('Comma-separated: clusters in any of these states.');
 
 export const VerdictFilter = CommaSeparated.pipe(z.array(z.enum(VERDICT_STATUSES)))
   .optional()

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { nameFilter } from '../../platform/http/filters';
 import { Count, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -39,6 +40,6 @@ export const listEvents = declareRoute({
   summary: 'Lists events, newest first; repeated events are aggregated',
   access: { resource: 'event', verb: 'list' },
   params: TenantParams,
-  query: z.strictObject({ ...PageQuery, cluster: z.string().max(253).optional() }),
+  query: z.strictObject({ ...PageQuery, cluster: nameFilter('cluster') }),
   response: pageOf(EventView),
 });

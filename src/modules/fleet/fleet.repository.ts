@@ -9,8 +9,8 @@ import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
 import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
-import type { RunningFilter, RunningVersions } from '../../domain/versions/running-versions';
-import { runsVersions } from '../../database/statements/runs-versions';
+import type { RunningVersions } from '../../domain/versions/running-versions';
+import { runsVersions, type VersionFilters } from '../../database/statements/runs-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import { BOOT_BLOCKED } from '../../domain/planner/observe/health/unhealthy-machines';
 import { VOLUME_FAILED, VOLUMES_UNKNOWN } from '../../domain/planner/status/volume-status';
@@ -114,7 +114,7 @@ const ORDERS = ['name', 'waitsSince', 'passedAt', 'createdAt'] as const;
 /** A leading minus reverses the sort order. */
 export const FLEET_ORDERS = [...ORDERS, ...ORDERS.map((order) => `-${order}` as const)] as const;
 
-export interface FleetFilter extends RunningFilter {
+export interface FleetFilter extends VersionFilters {
   readonly order: (typeof FLEET_ORDERS)[number];
   /** A substring of the tenant or cluster name. */
   readonly search?: string | undefined;
@@ -124,8 +124,6 @@ export interface FleetFilter extends RunningFilter {
   readonly waitsFor?: string | undefined;
   readonly signal?: FleetSignal | undefined;
   readonly needsAttention?: 'true' | undefined;
-  readonly talosVersion?: string | undefined;
-  readonly kubernetesVersion?: string | undefined;
   /** The name of a platform provider. */
   readonly provider?: string | undefined;
   readonly failureDomain?: string | undefined;
@@ -350,12 +348,19 @@ const labelled = ({ labelSelector }: FleetFilter): Prisma.Sql =>
     : Prisma.sql`id IN (SELECT id FROM clusters WHERE ${matchesLabels(Prisma.sql`spec -> 'labels'`, labelSelector)})`;
 
 function wanted(input: FleetFilter): Prisma.Sql {
-  const { search, states, verdicts, waitsFor, signal, talosVersion, kubernetesVersion } = input;
+  const { search, states, verdicts, waitsFor, signal } = input;
   return Prisma.join(
     [
       placedAt(input),
       labelled(input),
-      runsVersions(Prisma.sql`"runningVersions"`, input),
+      runsVersions(
+        {
+          running: Prisma.sql`"runningVersions"`,
+          talos: Prisma.sql`"talosVersion"`,
+          kubernetes: Prisma.sql`"kubernetesVersion"`,
+        },
+        input,
+      ),
       ...(search === undefined
         ? []
         : [Prisma.sql`position(lower(${search}) IN lower(tenant || '/' || name)) > 0`]),
@@ -364,8 +369,6 @@ function wanted(input: FleetFilter): Prisma.Sql {
       ...(waitsFor === undefined ? [] : [Prisma.sql`"waitsFor" = ${waitsFor}`]),
       ...(signal === undefined ? [] : [Prisma.sql`signals ->> ${signal} IS NOT NULL`]),
       ...(input.needsAttention === undefined ? [] : [NEEDS_ATTENTION]),
-      ...(talosVersion === undefined ? [] : [Prisma.sql`"talosVersion" = ${talosVersion}`]),
-      ...(kubernetesVersion === undefined ? [] : [Prisma.sql`"kubernetesVersion" = ${kubernetesVersion}`]),
     ],
     ' AND ',
   );

@@ -1,10 +1,13 @@
 import { z } from 'zod';
+import { OPERATION_KINDS } from '../../domain/operations/step-table';
 import { PROVIDER_HEALTH, evaluateHeartbeat } from '../../domain/providers/evaluate-heartbeat';
+import { VersionFilters } from '../clusters/version-filters.schemas';
+import { nameFilter } from '../../platform/http/filters';
 import { Count, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import { ClusterSummaryView, presentClusterSummary } from '../clusters/cluster-summary.schemas';
-import { presentRunning, RunningVersionsView, VersionFilters } from '../clusters/clusters.schemas';
+import { presentRunning, RunningVersionsView } from '../clusters/clusters.schemas';
 import {
   FLEET_ORDERS,
   FLEET_SIGNALS,
@@ -198,7 +201,7 @@ export const listFleetClusters = declareRoute({
     labelSelector: LabelSelectorQuery,
     state: StateFilter,
     verdict: VerdictFilter,
-    waitsFor: z.string().max(100).optional(),
+    waitsFor: nameFilter('wait-reason'),
     signal: Signal.optional(),
     needsAttention: z
       .literal('true')
@@ -207,16 +210,8 @@ export const listFleetClusters = declareRoute({
         'Only clusters that are at risk, unavailable or Degraded without planned work, or have the signal inquorate, not-backed-up, stuck or failing.',
       ),
     ...VersionFilters,
-    provider: z
-      .string()
-      .max(63)
-      .optional()
-      .describe('Only clusters with a machine on this platform provider.'),
-    failureDomain: z
-      .string()
-      .max(63)
-      .optional()
-      .describe('Only clusters with such a machine in this failure domain.'),
+    provider: nameFilter('platform-provider', 'Only clusters with a machine on this platform provider.'),
+    failureDomain: nameFilter('failure-domain', 'Only clusters with such a machine in this failure domain.'),
   }),
   response: pageOf(FleetClusterView),
 });
@@ -228,7 +223,7 @@ export const listFleetOperations = declareRoute({
   tag: 'Fleet',
   summary: 'Operators only: lists operations that ended in the last 24 hours, slowest first',
   access,
-  query: z.strictObject({ ...PageQuery, kind: z.string().max(100).optional() }),
+  query: z.strictObject({ ...PageQuery, kind: z.enum(OPERATION_KINDS).optional() }),
   response: pageOf(FleetOperationView),
 });
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { KEEP_KERNEL_LOG_MS } from '../../domain/machines/removed-machine';
 import { DAY_MS } from '../../domain/shared/units';
+import { nameFilter } from '../../platform/http/filters';
 import { optionalTimeOf, PathName, Time } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -34,7 +35,7 @@ export const listFleetKernelLogs = declareRoute({
   summary: "Operators only: lists the platform's linked machines, whose kernel logs can be read",
   description: `In name order. A machine stays listed for ${KEEP_KERNEL_LOG_MS / DAY_MS} days after its removal.`,
   access: { resource: 'kernel-log', verb: 'list' },
-  query: z.strictObject({ ...PageQuery, tenant: PathName.optional(), cluster: PathName.optional() }),
+  query: z.strictObject({ ...PageQuery, tenant: nameFilter('tenant'), cluster: nameFilter('fleet-cluster') }),
   response: pageOf(LoggedMachineView),
 });
 

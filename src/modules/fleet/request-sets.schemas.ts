@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { redactText } from '../../domain/machine-config/secrets/redact-text';
-import { Bytes, Count, optionalTimeOf, PathName, Time, timeOf } from '../../platform/http/names';
+import { nameFilter } from '../../platform/http/filters';
+import { Bytes, Count, optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
 import type { MachineRequestRow, RequestSetRow } from './request-set.repository';
@@ -90,9 +91,9 @@ export const listMachineRequestSets = declareRoute({
   access: { resource: 'fleet', verb: 'get' },
   query: z.strictObject({
     ...PageQuery,
-    tenant: PathName.optional(),
-    cluster: PathName.optional(),
-    provider: PathName.optional().describe('Also matches a set that is moving away from it.'),
+    tenant: nameFilter('tenant'),
+    cluster: nameFilter('fleet-cluster'),
+    provider: nameFilter('platform-provider', 'Also matches a set that is moving away from it.'),
   }),
   response: pageOf(MachineRequestSetView),
 });

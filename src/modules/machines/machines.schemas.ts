@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LINK_STATES } from '../../domain/link/link-state';
 import { GIB } from '../../domain/shared/units';
+import { nameFilter } from '../../platform/http/filters';
 import { Name, optionalTimeOf, PathName, TenantParams, Time, timeOf } from '../../platform/http/names';
 import { pageOf, PageQuery } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -125,7 +126,7 @@ export const listMachines = declareRoute({
   query: z.strictObject({
     ...PageQuery,
     search: z.string().max(253).optional().describe('Hostname substring or machine ID.'),
-    provider: z.string().max(63).optional(),
+    provider: nameFilter('provider'),
     contact: z.enum(CONTACTS).optional(),
     free: z
       .enum(['true', 'false'])

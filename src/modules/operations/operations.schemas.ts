@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { endSteps } from '../../domain/operations/end-steps';
 import type { OperationStep } from '../../domain/operations/operation-step';
 import { stepLabel } from '../../domain/shared/display-labels';
+import { nameFilter } from '../../platform/http/filters';
 import { PathName, TenantParams, Time, optionalTimeOf, timeOf } from '../../platform/http/names';
 import { PageQuery, pageOf } from '../../platform/http/paging';
 import { declareRoute } from '../../platform/http/route';
@@ -105,7 +106,7 @@ export const listOperations = declareRoute({
   params: TenantParams,
   query: z.strictObject({
     ...PageQuery,
-    cluster: z.string().max(253).optional(),
+    cluster: nameFilter('cluster'),
     state: z.enum(OPERATION_STATES).optional(),
   }),
   response: pageOf(OperationView),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Breaker } from '../../domain/remediation/remediation-breaker';
+import { nameFilter } from '../../platform/http/filters';
 import { optionalTimeOf, Time, timeOf } from '../../platform/http/names';
 import { declareRoute } from '../../platform/http/route';
 import { Reason } from '../../platform/http/reason.schemas';
@@ -42,11 +43,7 @@ export const listBreakers = declareRoute({
   summary: 'Lists the circuit breakers that pause automatic repair and replacement',
   access: { resource: 'fleet', verb: 'get' },
   query: z.strictObject({
-    provider: z
-      .string()
-      .max(63)
-      .optional()
-      .describe('Only those that cover machines of this platform provider.'),
+    provider: nameFilter('platform-provider', 'Only those that cover machines of this platform provider.'),
   }),
   response: BreakerList,
 });

@@ -109,7 +109,7 @@ export class InstallationRepository {
     return inTenant(this.prisma, tenantId, async (tx) => {
       const { provider, providerJoinToken: tokens } = clientOf(tx);
       const { name } = await provider.findUniqueOrThrow({ where: { id: providerId } });
-      const audit = (action: string, id: string): Promise<void> =>
+      const audit = (action: `join-token.${'create' | 'revoke'}`, id: string): Promise<void> =>
         new PrismaAuditLog(this.prisma).allowed(
           tx,
           { actor: 'seed', requestId: newId() },

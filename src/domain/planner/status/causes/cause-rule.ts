@@ -1,4 +1,6 @@
 /** The columns of the table of causes. */
+import type { ConditionReason } from '../../../shared/condition-names';
+import type { RefusalReason } from '../../model/refusal';
 import { MINUTE_MS } from '../../../shared/units';
 import type { StuckObject } from '../../model/cluster-plan';
 import type { ClusterSnapshot } from '../../model/cluster-snapshot';
@@ -20,11 +22,19 @@ interface Texts<W> {
   readonly covers?: From<W, readonly WaitCause[]>;
 }
 
+/** The names of stuck objects that are neither a cause nor another reason. */
+export const STUCK_NAMES = [
+  'InstallFailed',
+  'ImagePullFailed',
+  'KubernetesApi',
+  'WaitingForProvider',
+] as const;
+
 export interface StuckRule<W> {
   readonly kind: StuckObject['kind'];
   readonly after: number | 'drainTimeout';
   /** The name in the list of stuck objects, if it is not the cause's. */
-  readonly waitsFor?: From<W, string>;
+  readonly waitsFor?: From<W, (typeof STUCK_NAMES)[number] | ConditionReason | RefusalReason>;
   /** Replaces the texts in that list, for every reader. */
   readonly text?: From<W, string>;
 }

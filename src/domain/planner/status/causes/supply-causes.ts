@@ -21,7 +21,7 @@ const WAIT_OR_CONTACT = "Wait, or contact the provider's operator.";
 const AT_PROVIDER = {
   kind: 'MachineRequest',
   after: PROVIDER_LIMIT_MS,
-  waitsFor: () => 'WaitingForProvider',
+  waitsFor: () => 'WaitingForProvider' as const,
 } as const;
 
 export const SUPPLY_CAUSES: CauseRules<SupplyWait> = {
