@@ -1,6 +1,16 @@
 /** The life of the guide's cluster under real OpenTofu or Terraform. The tests run in order. */
 import { KubeconfigClient } from '../support/kubeconfig-client';
-import { APPLY, DESTROY, example, get, post, startInstallation, untilMatch, type Body } from './fixture';
+import {
+  APPLY,
+  DESTROY,
+  example,
+  get,
+  installation,
+  post,
+  startInstallation,
+  untilMatch,
+  type Body,
+} from './fixture';
 import type { Workspace } from './tofu';
 
 startInstallation();
@@ -10,6 +20,15 @@ describe("the guide's example", () => {
   const workers = async (): Promise<number> =>
     ((await get(`${SHOP}/machines`))['items'] as Body[]).filter(({ role }) => role === 'worker').length;
   let shop: Workspace;
+  let workloads: Workspace | undefined;
+
+  async function expectNamespace(status: number): Promise<void> {
+    const kubernetes = new KubeconfigClient(String((await post(`${SHOP}/kubeconfig`, {}))['kubeconfig']));
+    expect(await kubernetes.call('GET', '/api/v1/namespaces/web')).toMatchObject({ status });
+  }
+
+  // The Kubernetes provider can read its objects after every change of the cluster, and while one is pending.
+  afterEach(() => workloads?.expectNoChanges());
 
   test.each([
     ['cluster.yaml', 'size: xs', 'sise: xs', /cluster\.yaml:11:3: .*sise.* Fix: .*size/],
@@ -40,8 +59,8 @@ describe("the guide's example", () => {
     expect(await (await example()).tofu('plan', env)).toMatch(error);
   });
 
-  test('one apply creates the cluster, and a namespace in it with the ephemeral credentials', async () => {
-    shop = await example('kubernetes.tf');
+  test('one apply creates the cluster, and another a namespace in it with the ephemeral credentials', async () => {
+    shop = await example();
     // This apply uses TLS to the providers, as a user's does.
     expect(await shop.succeed(APPLY, { TF_DISABLE_PLUGIN_TLS: '' })).toMatch(
       /Warning: Changes to cluster shop .*Creates 2 workers/,
@@ -51,20 +70,21 @@ describe("the guide's example", () => {
       id: shop.attributes('quorate_cluster.shop')?.['id'],
     });
     expect(await workers()).toBe(2);
-    const kubernetes = new KubeconfigClient(String((await post(`${SHOP}/kubeconfig`, {}))['kubeconfig']));
-    expect(await kubernetes.call('GET', '/api/v1/namespaces/web')).toMatchObject({ status: 200 });
+    workloads = await example(['workloads/main.tf']);
+    await workloads.succeed(APPLY);
+    await expectNamespace(200);
   });
 
   test('a second plan is empty, and neither it nor the state holds the credentials', async () => {
-    expect(await shop.expectNoChanges('-out=saved')).toMatch(/quorate_kubeconfig\.shop: Open(ing)? complete/);
-    for (const stored of [shop.unzip('saved'), shop.read('terraform.tfstate')]) {
-      expect(stored).toContain('vm.max_map_count');
+    await shop.expectNoChanges();
+    expect(await workloads?.expectNoChanges('-out=saved')).toMatch(
+      /quorate_kubeconfig\.shop: Open(ing)? complete/,
+    );
+    for (const stored of [workloads?.unzip('saved'), workloads?.read('terraform.tfstate')]) {
+      expect(stored).toContain('kubernetes_namespace_v1');
       // PEM, as text and in base64.
       expect(stored).not.toMatch(/-----BEGIN|LS0tLS1CRUdJT/);
     }
-    // The Kubernetes provider is slow to start, and the other tests do not need it.
-    await shop.succeed('state rm kubernetes_namespace_v1.web');
-    shop.remove('kubernetes.tf');
   });
 
   test('a state that has the removed attribute allow_downgrade opens, and gives an empty plan', async () => {
@@ -162,6 +182,26 @@ describe("the guide's example", () => {
     await other.expectNoChanges();
   });
 
+  test('an upgrade of Kubernetes is one update', async () => {
+    shop.edit('cluster.yaml', 'version: v1.34', 'version: v1.35');
+    expect(await shop.succeed(APPLY)).toContain('0 added, 1 changed, 0 destroyed');
+  });
+
+  test.each([
+    ['a replacement', `${APPLY} -replace=quorate_cluster.shop`],
+    ['the end of its lifetime', APPLY],
+  ])('after %s, the cluster and its namespace are created again', async (_, apply) => {
+    if (apply === APPLY) {
+      await installation.api(SHOP, { method: 'DELETE' });
+      await untilMatch(SHOP, /CLUSTER_NOT_FOUND/);
+      expect(await workloads?.tofu('plan')).toMatch(/^exit 1 .*Cannot get a kubeconfig for cluster shop/);
+    }
+    await shop.succeed(apply);
+    await expectNamespace(404);
+    await workloads?.succeed(APPLY);
+    await expectNamespace(200);
+  });
+
   test('a new name in the template plans a replacement', async () => {
     shop.edit('cluster.yaml', '"shop"', 'store');
     expect(await shop.succeed('plan')).toContain('quorate_cluster.shop must be replaced');
@@ -191,6 +231,9 @@ describe("the guide's example", () => {
   });
 
   test('an interrupted destroy can be repeated, and ends when the cluster is gone', async () => {
+    await workloads?.succeed(DESTROY);
+    await expectNamespace(404);
+    workloads = undefined;
     await post(`${SHOP}:pause`, { reason: 'holds the deletion' });
     const first = shop.start(DESTROY);
     await untilMatch(SHOP, /"deleteRequestedAt":"/);

@@ -51,9 +51,9 @@ function workspace(token = installation.quickstart.token): Workspace {
   return new Workspace(home, { QUORATE_ENDPOINT: installation.quickstart.url, QUORATE_TOKEN: token });
 }
 
-export async function example(...more: string[]): Promise<Workspace> {
+export async function example(files = ['main.tf', 'cluster.yaml', 'sysctls.yaml']): Promise<Workspace> {
   const created = workspace();
-  created.copyExample('main.tf', 'cluster.yaml', 'sysctls.yaml', ...more);
+  created.copyExample(...files);
   await created.succeed('init');
   return created;
 }

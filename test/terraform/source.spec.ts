@@ -19,12 +19,14 @@ describe('the source', () => {
 
   test('is formatted by gofmt and tofu fmt', async () => {
     expect(await inProviderDir('gofmt', '-l', '.')).toBe('');
-    expect(await inProviderDir('tofu', 'fmt', '-diff', '-write=false', 'example')).toBe('');
+    expect(await inProviderDir('tofu', 'fmt', '-diff', '-write=false', '-recursive', 'example')).toBe('');
   });
 
   test('the guide shows each file of the example unchanged', () => {
     const guide = readFileSync(join(__dirname, '../../docs/how-to/terraform.md'), 'utf8');
-    for (const name of readdirSync(EXAMPLE_DIR).filter((file) => /\.(tf|yaml)$/.test(file))) {
+    for (const name of readdirSync(EXAMPLE_DIR, { recursive: true, encoding: 'utf8' }).filter((file) =>
+      /\.(tf|yaml)$/.test(file),
+    )) {
       expect(guide).toContain(`\n${readFileSync(join(EXAMPLE_DIR, name), 'utf8')}\`\`\`\n`);
     }
   });

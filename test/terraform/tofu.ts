@@ -1,7 +1,7 @@
 /** Runs OpenTofu or Terraform with the provider. A filesystem mirror is the only source of providers. */
 import { spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { buildProvider, PROVIDER_DIR } from './build-provider';
 
@@ -53,7 +53,7 @@ export class Workspace {
   }
 
   copyExample(...names: string[]): void {
-    names.forEach((name) => cpSync(join(EXAMPLE_DIR, name), join(this.dir, name)));
+    names.forEach((name) => cpSync(join(EXAMPLE_DIR, name), join(this.dir, basename(name))));
   }
 
   read(name: string): string {

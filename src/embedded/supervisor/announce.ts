@@ -3,7 +3,8 @@ import type { Installation } from '../child-env';
 import { writePrivateJson } from '../data-directory';
 import type { Network } from '../network';
 import { PACKAGE_ROOT } from '../paths';
-import { cliCommand, shellQuote } from './cli-command';
+import { shellQuote } from '../../platform/plumbing/shell-quote';
+import { cliCommand } from './cli-command';
 import { DEFAULT_KUBERNETES, type Binaries } from './find-binaries';
 
 const CLI = path.join(PACKAGE_ROOT, 'bin/quorate.mjs');

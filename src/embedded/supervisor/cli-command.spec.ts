@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { cliCommand, shellQuote } from './cli-command';
+import { shellQuote } from '../../platform/plumbing/shell-quote';
+import { cliCommand } from './cli-command';
 
 const dir = mkdtempSync(path.join(tmpdir(), 'quorate-command-'));
 afterAll(() => rmSync(dir, { recursive: true }));

@@ -1,8 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-
-export const shellQuote = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+import { shellQuote } from '../../platform/plumbing/shell-quote';
 
 /** The command that runs the CLI at `script` from a new shell in `cwd`. */
 export function cliCommand(script: string, cwd: string, searchPath: string): string {

@@ -12,6 +12,7 @@ import {
 import type { ClusterSecrets } from '../../reconcile/ports/cluster-secrets';
 import { CertificateAuthority, type LeafRequest } from '../pki/certificate-authority';
 import type { StoredAccessCa } from '../pki/stored-access-ca';
+import { kubeconfigServer } from './kubeconfig-server';
 
 export interface BundleKubeconfigIssuerOptions {
   readonly secrets: ClusterSecrets;
@@ -62,14 +63,15 @@ export class BundleKubeconfigIssuer extends KubeconfigIssuer {
             ca: await accessCa.caPem(),
             client: await accessCa.issueClientCertificate(leaf, { grant, issuedAt: at.getTime(), upstream }),
           };
+    const server = await kubeconfigServer(gatewayAddress, credential.serverName);
     return {
-      kubeconfig: kubeconfigText(request.clusterName, context, `https://${gatewayAddress}`, credential),
+      kubeconfig: kubeconfigText(request.clusterName, context, server, credential),
       expiresAt: new Date(at.getTime() + ttlMs),
     };
   }
 }
 
-/** Sets tls-server-name, because clients dial the gateway's address and it routes by the cluster's name. */
+/** Sets tls-server-name, because clients may dial the gateway's address, and it routes by the cluster's name. */
 function kubeconfigText(
   clusterName: string,
   context: string,

@@ -39,7 +39,7 @@ const RevisionView = z
   .strictObject({
     generation: z.int(),
     until: Time,
-    changedBy: z.string().describe('Who made the change.'),
+    changedBy: z.string().describe('Who replaced this revision, and so wrote the next one.'),
   })
   .meta({ id: 'ClusterRevision' });
 

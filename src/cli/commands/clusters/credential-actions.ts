@@ -63,7 +63,12 @@ export async function kubeconfig(
   });
   const dataDir = path.dirname(quickstartPath(session.terminal));
   const text = renews
-    ? await execKubeconfig(issued.kubeconfig, { cluster: name, target, dataDir })
+    ? await execKubeconfig(issued.kubeconfig, {
+        cluster: name,
+        target,
+        dataDir,
+        searchPath: session.terminal.env['PATH'] ?? '',
+      })
     : issued.kubeconfig;
   // A guest may not list nodes, but every user may ask for their own rights.
   const firstCommand = issued.guest ? 'auth can-i --list --namespace NAMESPACE' : LIST_NODES;

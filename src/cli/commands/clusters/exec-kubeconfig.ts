@@ -1,6 +1,7 @@
 /** Builds a kubeconfig that holds no secret and fetches its credentials through an exec plugin. */
 import type { Target } from '../../api/target';
 import { COMMAND_PATH } from '../../package-files';
+import { pluginCommand } from './plugin-command';
 
 interface Kubeconfig {
   readonly users: readonly { readonly name: string }[];
@@ -11,22 +12,24 @@ export interface ExecKubeconfigOptions {
   readonly target: Target;
   /** The data directory that holds a local installation's token. */
   readonly dataDir: string;
+  readonly searchPath: string;
 }
 
 /** Replaces the credential in a server-issued kubeconfig with an exec plugin. */
 export async function execKubeconfig(
   kubeconfig: string,
-  { cluster, target, dataDir }: ExecKubeconfigOptions,
+  { cluster, target, dataDir, searchPath }: ExecKubeconfigOptions,
 ): Promise<string> {
   const { parse, stringify } = await import('yaml');
   const config = parse(kubeconfig) as Kubeconfig;
   const { endpoint, tenant, context } = target;
+  const [command, ...first] = pluginCommand({ node: process.execPath, script: COMMAND_PATH, searchPath });
   const execFor = (user: string): object => ({
     apiVersion: 'client.authentication.k8s.io/v1',
     interactiveMode: 'Never',
-    command: process.execPath,
+    command,
     args: [
-      COMMAND_PATH,
+      ...first,
       'credential',
       'kubernetes',
       '--cluster',

@@ -128,7 +128,7 @@ test('a kubeconfig with --exec holds no secret and names the same server and ten
   expect(await terminal.run('cluster', 'kubeconfig', 'shop', '--exec')).toBe(0);
   expect(terminal.stdout).not.toContain(base64('first'));
   const { users } = parse(terminal.stdout) as { users: { user: { exec: { args: string[] } } }[] };
-  const args = users[0]?.user.exec.args.slice(1) ?? [];
+  const args = users[0]?.user.exec.args.slice(3) ?? [];
   expect(args.join(' ')).toBe(
     `credential kubernetes --cluster shop --endpoint ${server.url} --tenant acme --user me@shop`,
   );
@@ -138,7 +138,7 @@ test('a kubeconfig with --exec holds no secret and names the same server and ten
 
 test('a kubeconfig with --exec refuses a token of another user, even with a cached certificate', async () => {
   await terminal.run('cluster', 'kubeconfig', 'shop', '--exec');
-  const args: string[] = parse(terminal.stdout).users[0].user.exec.args.slice(1);
+  const args: string[] = parse(terminal.stdout).users[0].user.exec.args.slice(3);
   terminal.env['QUORATE_TOKEN'] = 'another';
   issue('other', 'admin@shop');
   await fetched();

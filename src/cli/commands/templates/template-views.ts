@@ -117,8 +117,8 @@ const revisionShape = (now: number): ListShape<ClusterRevision> => ({
   none: 'No earlier revisions.',
   columns: [
     { title: 'GENERATION', cell: ({ generation }) => String(generation) },
-    { title: 'CHANGED', cell: ({ until }) => relativeAge(until, now) },
-    { title: 'BY', cell: ({ changedBy }) => changedBy },
+    { title: 'REPLACED', cell: ({ until }) => relativeAge(until, now) },
+    { title: 'REPLACED BY', cell: ({ changedBy }) => changedBy },
   ],
 });
 

@@ -1,5 +1,11 @@
+terraform {
+  required_providers {
+    quorate = { source = "quorate.local/quorate/quorate" }
+  }
+}
+
 ephemeral "quorate_kubeconfig" "shop" {
-  cluster = quorate_cluster.shop.name
+  cluster = "shop"
 }
 
 provider "kubernetes" {
