@@ -24,6 +24,7 @@ interface Texts<W> {
 
 /** The names of stuck objects that are neither a cause nor another reason. */
 export const STUCK_NAMES = [
+  'DataDisk',
   'InstallFailed',
   'ImagePullFailed',
   'KubernetesApi',
