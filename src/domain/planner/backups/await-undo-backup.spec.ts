@@ -2,6 +2,8 @@ import { A_SPEC, aCluster, later, T0 } from '../../../../test/support/a-cluster'
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { planCluster } from '../plan-cluster';
 import type { BackupView } from '../model/stored/backups';
+import { STEP } from '../../operations/operation-step';
+import { restoreProgress } from './restore-progress';
 
 const NOW = later(3_600_000);
 const ago = (minutes: number): Date => new Date(NOW.getTime() - minutes * 60_000);
@@ -103,6 +105,16 @@ test('a restore that fails for its safety backup names the cause and the waiver'
   expect(planCluster(given.machine('a', 'ready').build()).steps).toMatchObject([
     { type: 'FailRestore', because: expect.stringMatching(/store is full.*--allow-unprotected/) },
   ]);
+});
+
+test.each([
+  [restore, 'due'],
+  [{ ...restore, allowUnprotected: true } as const, 'skipped'],
+])('a failed safety backup counts as skipped only if the restore goes on: %#', (requested, state) => {
+  const given = cluster(FAILING, { restore: requested, spec: withInterval(300) }).machine('a', 'ready');
+  expect(restoreProgress(given.build())).toContainEqual(
+    expect.objectContaining({ name: STEP.safetyBackup, state }),
+  );
 });
 
 test('a restore is not complete while it waits for its backup', () => {

@@ -3,7 +3,7 @@ import { STEP, type Work } from '../../operations/operation-step';
 import { counted } from '../../shared/counted';
 import type { ClusterSnapshot } from '../model/cluster-snapshot';
 import { unwipedMachines } from '../observe/etcd/observe-restore';
-import { undoBackupState } from './await-undo-backup';
+import { undoBackupState, whyUnprotected } from './await-undo-backup';
 
 const SAFETY_BACKUP = {
   Due: { state: 'due', message: '' },
@@ -19,13 +19,16 @@ export function restoreProgress(snapshot: ClusterSnapshot): Work[] {
     return [];
   }
   if (restore.begunAt === undefined) {
+    // A backup that fails the restore stays open, so that the failure is shown on its step.
+    const state =
+      whyUnprotected(snapshot, restore) === undefined ? undoBackupState(snapshot, restore) : 'Running';
     return [
       {
         name: STEP.checkBackup,
         state: restore.checkedAt === undefined ? 'due' : 'done',
         message: restore.readFailure?.message ?? '',
       },
-      { name: STEP.safetyBackup, ...SAFETY_BACKUP[undoBackupState(snapshot, restore)] },
+      { name: STEP.safetyBackup, ...SAFETY_BACKUP[state] },
       { name: STEP.wipeControlPlane, state: 'due', message: '' },
     ];
   }
