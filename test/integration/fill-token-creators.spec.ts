@@ -52,7 +52,7 @@ const audit = (at: Date, entry: string, detail = {}): Promise<unknown> =>
     [v7({ msecs: at.getTime() + 30 }), TENANT, at.getTime(), at, ...entry.split(' '), detail],
   );
 
-test('an owner who is no superuser fills them from behind a long log, and those of later tokens', async () => {
+test('an owner who is no superuser fills them from behind a long log', async () => {
   await migrate((migration) => migration < FIRST);
   await sql.query(`INSERT INTO tenants (id, name, display_name) VALUES ($1, 'acme', 'Acme')`, [TENANT]);
   await store('seeded', day(1));
@@ -101,12 +101,4 @@ test('an owner who is no superuser fills them from behind a long log, and those 
   expect((await sql.query('SELECT created_by FROM provider_join_tokens')).rows).toEqual([
     { created_by: 'token:ci' },
   ]);
-
-  // A server of the previous release goes on, and writes only the audit entries.
-  await store('late', day(401));
-  await audit(day(401), 'token:first token.create token/late allowed');
-  await audit(day(402), 'token:ci token.rotate token/late allowed');
-  expect((await sql.query(`SELECT created_by, rotated_by FROM api_tokens WHERE name = 'late'`)).rows).toEqual(
-    [{ created_by: 'token:first', rotated_by: ['token:ci'] }],
-  );
-}, 120_000);
+});

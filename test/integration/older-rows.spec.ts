@@ -327,3 +327,31 @@ test("a deleted cluster's labels are copied from its backups, and an upgrade of 
   ]);
   expect((await read('clusters')).map((row) => row['expiry'])).toEqual([expiry]);
 });
+
+test("a guest's token loses its start, a shared name cannot be claimed, and a rotation dates its secret", async () => {
+  const first = '20270110124500_credentials_end_with_secrets';
+  const names = readdirSync(MIGRATIONS_DIR).sort();
+  await applyAsOwner(names.filter((name) => name >= ROWS && name < first));
+  const { sql } = database;
+  await sql.query(
+    `INSERT INTO api_tokens (id, tenant_id, name, role, hash, valid_from, subject, rotated_at) VALUES
+       (gen_random_uuid(), $1, 'guest', 'guest', 'a', '9999-01-01Z', NULL, NULL),
+       (gen_random_uuid(), $1, 'login', 'viewer', 'b', NULL, 'corp:unreadable', $2),
+       (gen_random_uuid(), $1, 'recovery', 'admin', 'c', $2, NULL, $2)`,
+    [TENANT, AT],
+  );
+  await sql.query(
+    `INSERT INTO role_bindings (id, tenant_id, issuer, "group", personal, role, created_by, created_at)
+     VALUES (gen_random_uuid(), $1, 'corp', 'user:unreadable', true, 'admin', 'ada', now())`,
+    [TENANT],
+  );
+
+  await applyAsOwner(names.filter((name) => name >= first && /^\d/.test(name)));
+
+  expect((await sql.query('SELECT valid_from, subject, secret_since FROM api_tokens ORDER BY name')).rows).toEqual([
+    { valid_from: null, subject: null, secret_since: null },
+    { valid_from: null, subject: 'corp:unreadable~000000000000', secret_since: null },
+    { valid_from: new Date(AT), subject: null, secret_since: new Date(AT) },
+  ]);
+  expect((await sql.query('SELECT "group" FROM role_bindings')).rows).toEqual([{ group: 'user:unreadable~000000000000' }]);
+});

@@ -231,61 +231,12 @@ describe('a role with an end', () => {
   });
 });
 
-describe('after a rollback, release 0.8.0', () => {
-  /** Whether it would admit the token. It reads these columns as they are. */
-  async function admits(name: string): Promise<boolean> {
-    const { rows } = await api.sql.query(
-      `SELECT FROM api_tokens WHERE name = $1 AND (valid_from IS NULL OR valid_from <= now())
-         AND (expires_at IS NULL OR expires_at > now())`,
-      [name],
-    );
-    return rows.length === 1;
-  }
-
-  /** Stores a login of 12 hours as it does. */
-  async function storeLogin(name: string, bindingIds: string[]): Promise<Date> {
-    const { rows } = await api.sql.query(
-      `INSERT INTO api_tokens (id, tenant_id, name, role, hash, expires_at, subject, binding_ids)
-       VALUES (gen_random_uuid(), $1, $2, 'operator', $3, now() + interval '12 hours', 'corp:eve', $4) RETURNING expires_at`,
-      [api.tenantIds.acme, name, hashToken(name), bindingIds],
-    );
-    return rows[0].expires_at;
-  }
-
-  test("refuses a token for as long as it is a guest's, which this release admits from its creation", async () => {
-    const { body } = await call('POST', 'tokens', { name: 'visitor', role: 'guest' });
-    const setRole = (role: string): Promise<Answered> =>
-      api.send('PATCH', 'tenants/acme/tokens/visitor', { token: admin, body: { role } });
-    expect([await admits('visitor'), body.validFrom]).toEqual([false, null]);
-    expect((await api.send('GET', 'whoami', { token: body.token })).body.role).toBe('guest');
-    expect((await call('GET', 'access')).text).not.toContain('9999-');
-    await setRole('viewer');
-    expect(await admits('visitor')).toBe(true);
-    await setRole('guest');
-    expect(await admits('visitor')).toBe(false);
-  });
-
-  test("gives no login that outlasts a member's end, or rests on a guest's role", async () => {
-    const lasting = (await add('devs')).body;
-    const ending = (await add('temps', { ttlSeconds: 600 })).body;
-    const guest = (await add('visitors', { role: 'guest' })).body;
-    expect(await storeLogin('ending', [lasting.id, ending.id])).toEqual(new Date(ending.expiresAt));
-    await storeLogin('lasting', [lasting.id]);
-    await storeLogin('mixed', [lasting.id, guest.id]);
-    expect([await admits('lasting'), await admits('mixed')]).toEqual([true, false]);
-  });
-
-  test.each([
-    [{}, 1],
-    [{ clusters: ['pr-*'] }, 0],
-    [{ accessTtlSeconds: 600 }, 0],
-  ])('finds an invitation with the limits %j %i times', async (limits, times) => {
-    const { body } = await call('POST', 'invitations', { name: 'later', role: 'operator', ...limits });
-    const code = body.url.split('=')[1];
-    const { rows } = await api.sql.query('SELECT FROM invitations WHERE hash = $1', [hashToken(code)]);
-    expect(rows).toHaveLength(times);
-    expect((await api.send('POST', 'invitations:inspect', { body: { code } })).status).toBe(200);
-  });
+test('an invitation with limits works with the hash that release 0.9.0 stores', async () => {
+  const { body } = await call('POST', 'invitations', { name: 'later', role: 'operator', accessTtlSeconds: 600 });
+  const code = body.url.split('=')[1];
+  const stored = await api.sql.query(`UPDATE invitations SET hash = hash || '\\x01' WHERE hash = $1`, [hashToken(code)]);
+  expect(stored.rowCount).toBe(1);
+  expect((await api.send('POST', 'invitations:inspect', { body: { code } })).status).toBe(200);
 });
 
 describe('a person', () => {
@@ -369,8 +320,8 @@ describe('a person', () => {
       { sub: 'gil@example.com', email: 'gil@example.com', email_verified: false },
     ],
     ['an address that looks like its sub', 'u-1', verified('other', 'u-1')],
-    ['an unreadable sub', 'unreadable', { sub: 'two words' }],
-    ['the sub "unreadable"', 'unreadable', { sub: 'unreadable' }],
+    ['an unreadable sub', 'unreadable~000000000000', { sub: 'two words' }],
+    ['its generated name as the sub', 'unreadable~000000000000', { sub: 'unreadable~000000000000' }],
   ])('cannot take a stored role with %s', async (_, name, claims) => {
     await storeRole(name);
     expect(await logIn(claims)).toMatchObject(NOT_ALLOWED);

@@ -129,16 +129,6 @@ describe.each<[string, string, () => Promise<Member>]>([
       'TENANT_HAS_ADMIN',
     );
   });
-
-  test('the database refuses the first-admin token of a server that does not know the rule', async () => {
-    await revoke(person);
-    const audited = api.sql.query(
-      `INSERT INTO audit_events (id, tenant_id, seq, at, actor, action, object, outcome, request_id, prev_hash, hash)
-       VALUES ($1, $1, 1000, now(), 'platform:olga', 'token.create', 'token/in', 'allowed', '', '', '')`,
-      [tenant.id],
-    );
-    await expect(audited).rejects.toThrow('only a recovery token');
-  });
 });
 
 test('revoking a viewer who once created the only admin token gives the platform no way in', async () => {

@@ -23,7 +23,6 @@ test.each<[string, Partial<PersonClaims>, Partial<NamesInUse>, string]>([
   ['an issuer that names users by address', { sub: dana, subIsAddress: true }, { stored: [dana] }, dana],
   ['a sub that looks generated', { sub: 'id~ffffffffffff' }, {}, `id${SUFFIX}`],
   ['an unreadable sub', { sub: 'dana smith' }, { stored: ['unreadable'] }, `id${SUFFIX}`],
-  ['the sub "unreadable"', { sub: 'unreadable' }, { stored: ['unreadable'] }, `id${SUFFIX}`],
 ])('the name of a new person with %s', (_, claims, inUse, name) => {
   const person = { issuer: 'corp', sub: 'u-1', address: null, subIsAddress: false, ...claims };
   expect(chooseName(person, { stored: [], others: [], ...inUse }, DIGEST)).toBe(name);

@@ -18,14 +18,12 @@ export interface NamedPerson {
   readonly address: string | null;
 }
 
-/** Logins and roles of release 0.8.0 or earlier have this name for every user without a readable one. */
-const SHARED_NAME = 'unreadable';
 const SUFFIX_LENGTH = 12;
 const GENERATED = /~[0-9a-f]{12}$/i;
 
 /** One word without look-alike characters, which cannot be taken for a generated name. */
 const isPlainName = (text: string): boolean =>
-  /^[\x21-\x7e]{1,200}$/.test(text) && !GENERATED.test(text) && text !== SHARED_NAME;
+  /^[\x21-\x7e]{1,200}$/.test(text) && !GENERATED.test(text);
 
 export const isAddress = (text: string): boolean => isPlainName(text) && text.includes('@');
 
@@ -38,8 +36,6 @@ export const sameName = (a: string, b: string): boolean => a === b || sameAddres
 export const subjectOf = (issuer: string, name: string): string => `${issuer}:${name}`;
 
 export const nameIn = (subject: string): string => subject.slice(subject.indexOf(':') + 1);
-
-export const isSharedName = (name: string): boolean => name === SHARED_NAME;
 
 /** Whether a name that was stored without a `sub` can be this person's. A `sub` must not pass for somebody's address. */
 export function mayClaim({ sub, address, subIsAddress }: PersonClaims, stored: string): boolean {

@@ -3,7 +3,6 @@ import { DomainError } from '../shared/errors';
 import type { Binding } from './choose-binding';
 import {
   isAddress,
-  isSharedName,
   mayClaim,
   nameIn,
   sameAddress,
@@ -71,7 +70,7 @@ export function admitGrantee(issuer: string, grantee: string, known: readonly Na
   const found = known.filter(({ name, address }) => sameName(name, grantee) || sameAddress(address, grantee));
   const [first] = found;
   if (!isAddress(grantee)) {
-    if (first === undefined || isSharedName(grantee)) {
+    if (first === undefined) {
       refuse('is neither an email address nor the name of one person who has logged in to this tenant');
     }
   } else if (first !== undefined && found.some(({ name }) => !sameName(name, first.name))) {

@@ -12,7 +12,6 @@ import {
 import { Prisma } from '../../generated/prisma/client';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { refusalOf } from '../../database/prisma/prisma-errors';
-import { startOf } from '../../database/token-start';
 import { TOKEN_SECRETS } from '../../database/token-secrets';
 import { secretIdOf } from '../../platform/api-token';
 import { batched } from '../../platform/batching';
@@ -254,7 +253,7 @@ function storedToken(row: Row, origin: Origin): StoredToken {
   return {
     principal: { ...principalOf(row), ...(secret && { secretId: secret.secretId }) },
     hash: row.hash,
-    validFrom: startOf({ role: row.role, validFrom: row.valid_from }),
+    validFrom: row.valid_from,
     expiresAt: secret === undefined ? row.expires_at : endWithSecret(row.expires_at, secret),
     revokedAt: secret === undefined ? now : row.revoked_at,
     lastUsedAt: row.last_used_at,

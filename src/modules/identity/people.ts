@@ -54,7 +54,7 @@ export class People {
       return;
     }
     const own = personalGroup(name);
-    // A role that was granted to a name keeps it, because servers of release 0.8.0 match logins by that name.
+    // A role that was granted to a name keeps it, because commands and Terraform's state refer to it by that name.
     const keepsGroup = role.address === null || all.some((one) => one.issuer === issuer && one.group === own);
     const subject = subjectOf(issuer, name);
     await this.bindings.bind(tx, id, { group: keepsGroup ? role.group : own, subject, address });

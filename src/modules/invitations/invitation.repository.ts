@@ -33,7 +33,7 @@ export interface NewInvitation extends Pick<
 const omit = { hash: true } as const;
 const UNUSED = { acceptedAt: null, revokedAt: null };
 
-/** Release 0.8.0 would grant a limited role without its limits, so such an invitation has a hash that it cannot find. */
+/** How release 0.9.0 stores the hash of an invitation with limits. Those last 30 days at most. */
 const limitedHash = (hash: Uint8Array): Uint8Array<ArrayBuffer> => Uint8Array.of(...hash, 1);
 
 @Injectable()
@@ -90,8 +90,7 @@ export class InvitationRepository {
   async create(tx: TenantTx, invitation: NewInvitation): Promise<InvitationRow> {
     const { clusters, ...rest } = invitation;
     const named = clusters?.map(({ id, name }) => ({ id, name }));
-    const hash = clusters === null && rest.accessSeconds === null ? rest.hash : limitedHash(rest.hash);
-    const data = { ...rest, hash, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) };
+    const data = { ...rest, id: newId(), tenantId: tx.tenantId, ...(named && { clusters: named }) };
     return (await clientOf(tx).invitation.create({ data, omit })) as unknown as InvitationRow;
   }
 

@@ -1,7 +1,6 @@
 import { describeExpiry, TOKEN_EXPIRING, TOKEN_WARNING_MS } from '../../domain/notifications/token-warning';
 import type { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { INSERT_OUTBOX } from '../../database/statements/write-outbox';
-import { TOKEN_START } from '../../database/token-start';
 import { newId } from '../../platform/ids';
 
 interface ExpiringToken {
@@ -22,7 +21,7 @@ export class TokenWarningRepository {
       SELECT id::text, name, expires_at AS "expiresAt" FROM api_tokens
       WHERE expires_at > ${now} AND expires_at <= ${new Date(now.getTime() + TOKEN_WARNING_MS)}
         AND subject IS NULL AND revoked_at IS NULL AND warned_of_expiry IS DISTINCT FROM expires_at
-        AND expires_at - greatest(created_at, reissued_at, ${TOKEN_START}) > ${TOKEN_WARNING_MS} * interval '1 millisecond'
+        AND expires_at - greatest(created_at, reissued_at, valid_from) > ${TOKEN_WARNING_MS} * interval '1 millisecond'
       ORDER BY expires_at LIMIT ${TOKENS_AT_ONCE}`;
     if (tokens.length === 0) {
       return;

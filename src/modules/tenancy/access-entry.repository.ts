@@ -2,7 +2,6 @@ import { Injectable } from '@nestjs/common';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { TOKEN_START } from '../../database/token-start';
 import { ACCESS_KINDS, type AccessEntry } from '../../domain/access/access-entry';
 import { Prisma } from '../../generated/prisma/client';
 import { cutPage, type Page, type PageRequest } from '../../platform/http/paging';
@@ -31,7 +30,7 @@ const selectEntries = (identity: IdentityProviders): Prisma.Sql => Prisma.sql`
     FROM api_tokens WHERE subject IS NOT NULL AND revoked_at IS NULL AND expires_at > now()
     UNION ALL
     SELECT tenant_id, 'token', name, name, 'token:' || name, NULL, role, clusters,
-           created_by, coalesce(rotated_by, '{}'), personal, created_at, last_used_at, ${TOKEN_START}, expires_at, preview
+           created_by, coalesce(rotated_by, '{}'), personal, created_at, last_used_at, valid_from, expires_at, preview
     FROM api_tokens WHERE subject IS NULL AND revoked_at IS NULL AND (expires_at IS NULL OR expires_at > now())
     UNION ALL
     SELECT tenant_id, 'invitation', id::text, name, 'invitation:' || name, NULL, role, clusters,

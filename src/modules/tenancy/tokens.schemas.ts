@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { startOf } from '../../database/token-start';
 import type { DeletedClusters } from '../../database/deleted-clusters';
 import type { Principal } from '../../domain/access/principal';
 import { ROLES, TOKEN_ROLES } from '../../domain/access/roles';
@@ -47,7 +46,7 @@ export function presentToken(token: TokenRow & Partial<DeletedClusters>): z.outp
     preview: token.preview,
     createdBy: token.createdBy,
     createdAt: timeOf(token.createdAt),
-    validFrom: optionalTimeOf(startOf(token)),
+    validFrom: optionalTimeOf(token.validFrom),
     expiresAt: optionalTimeOf(token.expiresAt),
     revokedAt: optionalTimeOf(token.revokedAt),
     lastUsedAt: optionalTimeOf(token.lastUsedAt),

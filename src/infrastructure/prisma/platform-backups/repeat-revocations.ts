@@ -17,13 +17,14 @@ const revoke = (table: string, isSame: string): [string, string] => [
 /** A reissue or a new role changes a token's ID, and a new registration changes an agent's. Their names stay. */
 const SAME_TOKEN = 't.tenant_id = o.tenant_id AND t.name = o.name';
 
+/** In the rows of release 0.9.0, a guest's `valid_from` is a date that never comes. */
 const UPDATES: readonly (readonly [table: string, statement: string])[] = [
   [
     'api_tokens',
     `UPDATE api_tokens t
      SET (id, hash, former_hash, former_until, rotated_at, role, clusters, valid_from, expires_at, rotated_by, preview) =
-         (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters, o.valid_from, o.expires_at,
-          coalesce(o.rotated_by, t.rotated_by), coalesce(o.preview, false))
+         (o.id, o.hash, o.former_hash, o.former_until, o.rotated_at, o.role, o.clusters,
+          CASE WHEN o.role <> 'guest' THEN o.valid_from END, o.expires_at, coalesce(o.rotated_by, t.rotated_by), coalesce(o.preview, false))
      FROM ${otherRows('api_tokens')}
      WHERE ${SAME_TOKEN} AND (t.hash, t.id) <> (o.hash, o.id) AND coalesce(o.rotated_at, o.created_at) >= coalesce(t.rotated_at, t.created_at)`,
   ],
