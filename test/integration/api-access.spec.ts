@@ -224,17 +224,18 @@ describe('a revocation', () => {
   });
 });
 
-test('with keepAdmin, the last admin role stays, even beside an admin token that expires', async () => {
+test('the last admin role stays, even beside an admin token that expires', async () => {
   const binding = await ann('POST', 'role-bindings', { issuer: 'mail', group: 'admins', role: 'admin' });
   const { body } = await ann('POST', 'tokens', { name: 'brief', role: 'admin', ttlSeconds: 3600 });
   const remove = (path: string): Promise<Answered> =>
     api.send('DELETE', `tenants/${tenant.name}/${path}`, { token: body.token });
-  expect((await remove('tokens/ann?keepAdmin=true')).status).toBe(204);
-  expect((await remove(`role-bindings/${binding.body.id}?keepAdmin=true`)).body).toMatchObject({
+  await tenant.logIn('mail:ada', binding.body.id);
+  expect((await remove('tokens/ann')).status).toBe(204);
+  expect((await remove(`role-bindings/${binding.body.id}`)).body).toMatchObject({
     code: 'LAST_ADMIN',
     detail: expect.stringContaining('once the other admins expire'),
   });
-  expect((await remove(`role-bindings/${binding.body.id}`)).status).toBe(204);
+  expect((await remove(`role-bindings/${binding.body.id}?keepAdmin=false`)).status).toBe(204);
 });
 
 describe('the CLI', () => {

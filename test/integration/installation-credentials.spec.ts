@@ -90,7 +90,7 @@ test('a rotated operator token keeps its new secret after a restart', async () =
 
 test('a revoked operator token stays revoked, and recovery is audited', async () => {
   await seed();
-  await api.send('DELETE', 'tenants/platform/tokens/operator', { token });
+  await api.send('DELETE', 'tenants/platform/tokens/operator?keepAdmin=false', { token });
   await seed();
   const program = new Command();
   const lines = [] as string[];

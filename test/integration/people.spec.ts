@@ -211,6 +211,7 @@ describe('a role with an end', () => {
     expect((await send('PATCH', `tokens/${name}`, { role: 'viewer' })).code).toBe('LAST_ADMIN');
     expect((await send('PATCH', `tokens/${name}`, { ttlSeconds: 600 })).code).toBe('LAST_ADMIN');
     await send('PATCH', `role-bindings/${id}`, { ttlSeconds: null });
+    await logIn({ sub: 'tim', groups: ['temps'] }, { tenant: 'globex' });
     expect((await send('PATCH', `tokens/${name}`, { ttlSeconds: 600 })).expiresAt).toEqual(
       expect.any(String),
     );

@@ -35,6 +35,8 @@ export interface AccessEntry {
   readonly rotatedBy: readonly string[];
   /** A first-admin, recovery or invitation token, which belongs to its holder. */
   readonly isPersonal: boolean;
+  /** A member's admin role with which nobody is known to have signed in. Its group or address may be mistyped. */
+  readonly isUnproven: boolean;
   readonly createdAt: Date;
   readonly lastUsedAt: Date | null;
   readonly validFrom: Date | null;

@@ -75,12 +75,13 @@ const isAdmin = ({ kind, role, validFrom }: AccessEntry, now: Date): boolean =>
   (kind === 'group' || kind === 'person' || kind === 'token') &&
   (validFrom === null || validFrom <= now);
 
+/** An unproven role is no substitute for another admin. */
 export function endsLastAdmin(
   entries: readonly AccessEntry[],
   ending: ReadonlySet<AccessEntry>,
   now: Date,
 ): boolean {
-  const admins = entries.filter((entry) => isAdmin(entry, now));
+  const admins = entries.filter((entry) => isAdmin(entry, now) && (!entry.isUnproven || ending.has(entry)));
   const lasting = admins.filter(({ expiresAt }) => expiresAt === null);
   const needed = lasting.length > 0 ? lasting : admins;
   return needed.length > 0 && needed.every((entry) => ending.has(entry));
@@ -98,10 +99,13 @@ export function refuseLockout(
     return;
   }
   const tenant = before[0]?.tenant ?? '';
-  const when = after.some((entry) => isAdmin(entry, now)) ? ' once the other admins expire' : '';
+  const others = after.filter((entry) => isAdmin(entry, now));
+  const when = others.some(({ isUnproven }) => !isUnproven) ? ' once the other admins expire' : '';
+  const unproven = others.filter(({ isUnproven }) => isUnproven).map(({ name }) => name);
+  const why = unproven.length === 0 ? '' : `; nobody has signed in as ${unproven.join(' or ')}`;
   const rescuer = tenant === 'platform' ? "somebody with the servers' database" : 'a platform operator';
-  throw new DomainError('refused', 'LAST_ADMIN', `this would leave ${tenant} without an admin${when}`, {
-    help: `First give the role to another member or API token. If you go on, as to end a leak, only ${rescuer} can restore admin access.`,
+  throw new DomainError('refused', 'LAST_ADMIN', `this would leave ${tenant} without an admin${when}${why}`, {
+    help: `First give the role to another API token, or to a member who then signs in. If you go on, as to end a leak, only ${rescuer} can restore admin access.`,
   });
 }
 

@@ -77,9 +77,9 @@ export type RemovalAnswer = z.output<typeof RemovalView> | undefined;
 export const RemovalQuery = z.strictObject({
   keepAdmin: z
     .enum(['true', 'false'])
-    .default('false')
+    .default('true')
     .describe(
-      "Refuses with LAST_ADMIN to end the tenant's last admin. The CLI and the console try that first.",
+      "Unless it is false, ending the tenant's last admin is refused with LAST_ADMIN.",
     ),
 });
 

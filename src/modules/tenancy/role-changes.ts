@@ -73,7 +73,7 @@ export class RoleChanges {
       throw new DomainError(
         'refused',
         'LAST_ADMIN',
-        `no other member or valid API token has the role ${from.role}${lasting}`,
+        `no other valid API token, and no member who has signed in, has the role ${from.role}${lasting}`,
       );
     }
   }

@@ -67,6 +67,11 @@ export function hasAdmin(tenantId: Prisma.Sql): Prisma.Sql {
     OR EXISTS (SELECT FROM tenants a WHERE a.id = ${tenantId} AND a.admin_revoked_at IS NOT NULL))`;
 }
 
+/** Whether somebody has signed in with the row `b` of `role_bindings`. For a group, only the logins on record show that. */
+export const IS_PROVEN = Prisma.sql`(b.subject IS NOT NULL OR EXISTS (
+  SELECT FROM api_tokens login WHERE login.tenant_id = b.tenant_id AND login.subject IS NOT NULL
+    AND (b.id = ANY (login.binding_ids) OR (NOT b.personal AND b.issuer || ':' || b."group" = ANY (login.groups)))))`;
+
 @Injectable()
 export class TokenRepository {
   async list(tx: TenantTx, { size, after }: PageRequest): Promise<Page<TokenRow>> {
@@ -108,11 +113,11 @@ export class TokenRepository {
     return found;
   }
 
-  /** Whether a role binding or an API token that works now has the role. A login does not count, because it soon ends. */
+  /** Whether a proven role binding or an API token that works now has the role. A login does not count, because it soon ends. */
   async hasHolder(tx: TenantTx, role: TokenRole, kind: 'lasting' | 'any'): Promise<boolean> {
     const counts = Prisma.sql`role = ${role} AND (expires_at IS NULL OR (${kind === 'any'} AND expires_at > now()))`;
     const [{ found }] = await clientOf(tx).$queryRaw<[{ found: boolean }]>`
-      SELECT EXISTS (SELECT FROM role_bindings WHERE ${counts}) OR EXISTS (
+      SELECT EXISTS (SELECT FROM role_bindings b WHERE ${counts} AND ${IS_PROVEN}) OR EXISTS (
         SELECT FROM api_tokens WHERE ${counts} AND subject IS NULL AND revoked_at IS NULL
           AND (valid_from IS NULL OR valid_from <= now())) AS found`;
     return found;

@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query';
 import { api, unwrap, type Schemas } from '../../api/client';
 import { useRefusals } from '../../api/permissions';
+import { sessionQuery } from '../../api/session';
 import type { Role } from '../../ui/roles';
 import { RevokeInvitation } from '../invitations/invitations';
 import { ChangeRole } from './change-role';
@@ -67,6 +69,8 @@ function TokenActions({
 }: EntryActionsProps) {
   const refused = useRefusals(tenant);
   const path = { tenant, name: id };
+  const caller = useQuery(sessionQuery).data?.principal;
+  const isInUse = kind === 'token' && caller?.tenant === tenant && caller.name === name;
   return (
     <>
       {kind === 'token' && (
@@ -89,6 +93,7 @@ function TokenActions({
         send={(query) => unwrap(api.DELETE(TOKEN, { params: { path, header, query } }))}
         onRemoval={onRemoval}
       >
+        {isInUse && <strong>You are signed in with this token. </strong>}
         It stops working within five seconds, with its kubeconfigs, talosconfigs and open connections. Its
         owner’s open invitations end too. The tokens that they created keep working, and are listed
         afterwards.

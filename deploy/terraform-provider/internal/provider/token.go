@@ -104,7 +104,12 @@ func (s *session) tokenAt(at tokenPlace) object[tokenModel] {
 			return err
 		},
 		remove: func(ctx context.Context, name string) error {
-			_, err := at.api.DeleteTokenWithResponse(ctx, at.tenant, name, nil)
+			var params api.DeleteTokenParams
+			// A first token is often its tenant's only admin, and is destroyed before the tenant.
+			if at.tenant != s.home {
+				params.KeepAdmin = new(api.DeleteTokenParamsKeepAdmin("false"))
+			}
+			_, err := at.api.DeleteTokenWithResponse(ctx, at.tenant, name, &params)
 			return err
 		},
 	}

@@ -212,7 +212,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   LAST_ADMIN: {
     status: 409,
     title: 'No other admin would be left',
-    help: 'First give the role to another member or API token, without an end. quorate access list shows who has which role.',
+    help: 'First give the role to another API token or member, without an end. A member counts once somebody has signed in with its role. quorate access list shows who has which role.',
   },
 
   // Support session errors.
