@@ -116,7 +116,7 @@ export function Invite({ tenant, isFirstAdmin = false }: { tenant: string; isFir
 }
 
 export function InvitationLink({
-  invitation: { name, role, url, expiresAt },
+  invitation: { name, role, url, expiresAt, accessTtlSeconds },
   wanted = name,
   close,
 }: {
@@ -128,7 +128,8 @@ export function InvitationLink({
   return (
     <ShownOnce title={`Invitation for ${name}`} secret={url} close={close}>
       <p>
-        Send this link privately: the first person to accept it gets the role {role}. It expires at{' '}
+        Send this link privately: the first person to accept it gets the role {role}
+        {accessTtlSeconds === null ? ', with no end' : ' for a limited time'}. The link expires at{' '}
         <Moment at={expiresAt} />.
       </p>
       {wanted !== name && <p>{renamingText(wanted, name)}</p>}

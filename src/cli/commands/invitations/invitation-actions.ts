@@ -19,7 +19,7 @@ const SHAPE: ListShape<Invitation> = {
     { title: 'CLUSTERS', cell: (i) => i.clusters?.join(',') ?? 'all' },
     { title: 'METHOD', cell: (i) => i.method },
     { title: 'STATE', cell: (i) => i.state },
-    { title: 'EXPIRES', cell: (i) => i.expiresAt },
+    { title: 'LINK EXPIRES', cell: (i) => i.expiresAt },
     { title: 'BY', cell: (i) => i.createdBy, wide: true },
   ],
 };
@@ -33,10 +33,18 @@ export interface CreateFlags {
   readonly cluster?: string;
   readonly accessTtl?: string;
   readonly method?: string;
-  readonly ttl: string;
+  readonly linkTtl: string;
+  readonly ttl?: string;
 }
 
 export async function create(session: Session, name: string, flags: CreateFlags): Promise<void> {
+  // In every other command that grants a role, --ttl ends the role.
+  if (flags.ttl !== undefined) {
+    throw usageError(
+      '--ttl could mean the role or the link',
+      'use --access-ttl to end the role, or --link-ttl to end the link',
+    );
+  }
   const body = {
     name,
     role: flags.role,
@@ -45,15 +53,17 @@ export async function create(session: Session, name: string, flags: CreateFlags)
       accessTtlSeconds: secondsFlag('--access-ttl', flags.accessTtl, '365d'),
     }),
     method: flags.method,
-    ttlSeconds: secondsFlag('--ttl', flags.ttl, '30d'),
+    ttlSeconds: secondsFlag('--link-ttl', flags.linkTtl, '30d'),
   };
   const created = await session.api.post('invitations', { body });
   await printOne<CreatedInvitation>(session, created, SHAPE, ({ url }) => `${url}\n`);
   if (created.name !== name) {
     session.terminal.err(`${renamingText(name, created.name)}\n`);
   }
+  const end = flags.accessTtl === undefined ? 'has no end' : `ends ${flags.accessTtl} after the acceptance`;
   session.terminal.err(
-    `Send this link to ${name}. It works once, until ${created.expiresAt}, and will not be shown again.\n`,
+    `Send this link to ${name}. It works once, until ${created.expiresAt}, and will not be shown again.\n` +
+      `The role ${flags.role} ${end}.\n`,
   );
 }
 
