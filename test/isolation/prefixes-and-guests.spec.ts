@@ -160,6 +160,16 @@ describe('a role for a prefix', () => {
     expect((await sync(previews, 'pr-metal', naming(free))).status).toBeLessThan(300);
   });
 
+  test("cannot add a class that selects the tenant's own machines, but keeps one that is stored", async () => {
+    await post(admin, 'machine-classes', { name: 'storage', selector: { role: 'storage' } });
+    const pool = (name: string): string =>
+      `---\nkind: Workers\nname: ${name}\nmachineClass: {name: storage, size: unlimited}\n`;
+    expect(codesOf(await sync(previews, 'pr-disks', pool('a')))).toEqual(['MACHINE_OUT_OF_SCOPE']);
+    await sync(admin, 'pr-disks', pool('a'));
+    expect((await sync(previews, 'pr-disks', pool('a'))).status).toBeLessThan(300);
+    expect(codesOf(await sync(previews, 'pr-disks', pool('a') + pool('b')))).toEqual(['MACHINE_OUT_OF_SCOPE']);
+  });
+
   test("takes a machine class, also for an autoscaled pool, but no other cluster's released address", async () => {
     await post(admin, 'providers', { name: 'metal' });
     await post(admin, 'machine-classes', {

@@ -50,7 +50,7 @@ function machineLosses({ before, after, machines, storage, isScaling }: Template
     ...removalConsequences(
       storage.filter(({ hostname }) => names.includes(hostname)),
       candidates,
-    ),
+    ).filter(({ destructive }) => destructive),
   ];
   const isAskedFor = isScaling && held.length === 0;
   return [

@@ -31,8 +31,14 @@ export function removalConsequences(
   const withDisks = machines.filter(({ hasDataDisk }) => hasDataDisk);
   const isChoice = withDisks.some(({ hostname }) => candidates.includes(hostname));
   const what = `The data disks of ${isChoice ? 'those chosen from ' : ''}${namesOf(withDisks)} are deleted with their machines`;
+  const joined = machines.filter(({ isJoined }) => isJoined === true);
+  const conditionOf = (hostname: string): string =>
+    (candidates.includes(hostname) ? ' if it is chosen' : '') +
+    (joined.some((machine) => machine.hostname === hostname) ? ', except on user volumes' : '');
+  const kept = `User volumes and other disks on ${namesOf(joined)} are not wiped: the next cluster that takes a machine can read them`;
   return [
-    ...volumeConsequences(machines, (hostname) => (candidates.includes(hostname) ? ' if it is chosen' : '')),
+    ...volumeConsequences(machines, conditionOf),
+    ...(joined.length === 0 ? [] : [{ what: kept, destructive: false }]),
     ...(withDisks.length === 0 ? [] : [{ what, destructive: true }]),
   ];
 }

@@ -11,6 +11,8 @@ export interface LocalVolume {
 export interface MachineStorage {
   readonly hostname: string;
   readonly hasDataDisk: boolean;
+  /** The tenant joined it, so it is reset and not deleted. A reset leaves user volumes and other disks as they are. */
+  readonly isJoined?: boolean;
   /** Undefined if the Kubernetes API did not list them, which does not mean that there are none. */
   readonly volumes: readonly LocalVolume[] | undefined;
 }

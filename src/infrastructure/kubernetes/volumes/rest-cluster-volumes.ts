@@ -41,6 +41,7 @@ export class RestClusterVolumes extends ClusterVolumes {
     return machines.map((machine) => ({
       hostname: machine.hostname,
       hasDataDisk: machine.hasDataDisk === true,
+      ...(machine.requestId === undefined && { isJoined: true }),
       volumes: volumes?.filter(({ node }) => node === nodeNameOf(machine)),
     }));
   }
