@@ -122,7 +122,7 @@ kubevirt:
   # An existing namespace that holds only the virtual machines.
   namespace: quorate-machines
   site: kubevirt
-  # Default: the token of the provider for managed control planes, from migration.existingSecret.
+  # Default: the token of the provider for managed control planes, from migration.existingSecret. No two agents may share one.
   joinToken: { name: '', key: HIDDEN_PROVIDER_JOIN_TOKEN }
   settings: {}
 
@@ -131,7 +131,7 @@ proxmoxAgents: {}
 #  platform:
 #    # The API token, as USER@REALM!NAME=SECRET.
 #    apiToken: { name: proxmox, key: token }
-#    # Default: the token of the provider for managed control planes, from migration.existingSecret.
+#    # Default: the token of the provider for managed control planes, from migration.existingSecret. No two agents may share one.
 #    joinToken: { name: workers, key: token }
 #    # The volume for the agent's identity. Default: the default StorageClass.
 #    storageClass: standard
@@ -152,6 +152,6 @@ omniBridges: {}
 #    # A Secret with the provider's config.yaml. It is mounted at /omni.
 #    configSecret: proxmox
 #    template: { data: { cores: '${cpus}', memory: '${memoryMiB}', disk_size: '${diskGiB}', storage_selector: 'name == "local-lvm"' } }
-#    # Default: the token of the provider for managed control planes, from migration.existingSecret.
+#    # Default: the token of the provider for managed control planes, from migration.existingSecret. No two agents may share one.
 #    joinToken: { name: workers, key: token }
 #    settings: {}

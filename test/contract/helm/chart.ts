@@ -106,6 +106,10 @@ export function describeValues(cluster: HostCluster): void {
     ['settings.LISTEN_HOST=127.0.0.1', /:: for IPv6/],
     ['wireguardService.enabled=true', /needs settings.LINK_WIREGUARD_ADDRESS/],
     ['kubevirt.namespace=quorate', /must differ/],
+    [
+      'omniBridges.a.image=a,omniBridges.a.configSecret=a,omniBridges.a.template.data.a=1',
+      /kubevirt and omniBridges.a have the same join token/,
+    ],
   ])('reject %s', async (value, message) => {
     await expect(cluster.helm('template', CHART, ...VALUES, '--set', value)).rejects.toThrow(message);
   });

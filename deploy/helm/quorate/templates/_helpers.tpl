@@ -168,3 +168,9 @@ securityContext:
 {{- define "quorate.items" -}}
 {{ with . }}{{ toYaml . }}{{ end }}
 {{- end }}
+
+{{/* The Secret and key of an agent's join token, as JSON. Takes the root and the agent's values. */}}
+{{- define "quorate.joinToken" -}}
+{{- $token := (last .).joinToken | default dict }}
+{{- dict "name" ($token.name | default (first .).Values.migration.existingSecret) "key" ($token.key | default "HIDDEN_PROVIDER_JOIN_TOKEN") | toJson }}
+{{- end }}

@@ -1,6 +1,7 @@
 {{- if .Values.kubevirt.enabled }}
 {{- $agent := .Values.kubevirt }}
 {{- $id := list $ "kubevirt" }}
+{{- $token := include "quorate.joinToken" (list $ $agent) | fromJson }}
 {{- $prefix := include "quorate.name" . }}
 {{- if eq $agent.namespace .Release.Namespace }}
 {{- fail "kubevirt.namespace must differ from the release's namespace, because the agent manages Secrets and policies there" }}
@@ -57,8 +58,8 @@ spec:
             - name: AGENT_JOIN_TOKEN
               valueFrom:
                 secretKeyRef:
-                  name: {{ $agent.joinToken.name | default .Values.migration.existingSecret | quote }}
-                  key: {{ quote $agent.joinToken.key }}
+                  name: {{ quote $token.name }}
+                  key: {{ quote $token.key }}
             {{- include "quorate.env" (list (mergeOverwrite $defaults $agent.settings) $env) | indent 12 }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }

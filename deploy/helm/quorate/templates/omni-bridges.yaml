@@ -8,7 +8,7 @@
 {{- $_ := set $defaults "AGENT_CA_URL" (printf "http://%s-api.%s.svc:8080/api/v1/provider-ca" $prefix $.Release.Namespace) }}
 {{- $_ := set $defaults "OMNI_PROVIDER_COMMAND" "omni-provider --config-file=/omni/config.yaml --id={id}" }}
 {{- $settings := mergeOverwrite $defaults ($bridge.settings | default dict) }}
-{{- $token := $bridge.joinToken | default (dict "name" $.Values.migration.existingSecret "key" "HIDDEN_PROVIDER_JOIN_TOKEN") }}
+{{- $token := include "quorate.joinToken" (list $ $bridge) | fromJson }}
 {{- $container := include "quorate.container" $id | fromYaml }}
 ---
 apiVersion: v1

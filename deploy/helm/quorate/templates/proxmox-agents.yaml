@@ -5,7 +5,7 @@
   "AGENT_ENDPOINT" (printf "%s-providers.%s.svc:8081" $prefix $.Release.Namespace) }}
 {{- $defaults := pick $.Values.settings "IMAGE_FACTORY_URL" "LOG_LEVEL" }}
 {{- $_ := set $defaults "AGENT_CA_URL" (printf "http://%s-api.%s.svc:8080/api/v1/provider-ca" $prefix $.Release.Namespace) }}
-{{- $token := $agent.joinToken | default (dict "name" $.Values.migration.existingSecret "key" "HIDDEN_PROVIDER_JOIN_TOKEN") }}
+{{- $token := include "quorate.joinToken" (list $ $agent) | fromJson }}
 ---
 # The agent keeps its certificate here, so that it does not need its join token again.
 apiVersion: v1
