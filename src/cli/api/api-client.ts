@@ -259,11 +259,11 @@ export class ApiClient {
 
   private async *pieces(url: URL, headers: Headers, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
     try {
-      const { ca } = await this.configured();
+      const { ca, remedy } = await this.configured();
       yield* await retryWhileBusy(this.clock, { kind: 'read', signal }, async () => {
         const response = await sendRequest(url, { headers, signal, tls: { ca } });
         if (!isOk(response)) {
-          throw toApiError(response, await textOf(response));
+          throw toApiError(response, await textOf(response)).forToken(remedy);
         }
         return response as AsyncIterable<Uint8Array>;
       });
@@ -276,7 +276,7 @@ export class ApiClient {
 
   private async call<T>(method: string, route: string, input: AnyInput = {}): Promise<T> {
     const url = await this.urlOf(route, input);
-    const { token } = await this.configured();
+    const { token, remedy } = await this.configured();
     const headers = await headersOf(method, token, input);
     const terms = {
       kind: input.isRepeatable ? 'keyed-write' : kindOf(method, token),
@@ -290,7 +290,7 @@ export class ApiClient {
         return readResult(response, text) as T;
       });
     } catch (error) {
-      throw error instanceof ApiError ? error.about(input.cluster) : error;
+      throw error instanceof ApiError ? error.about(input.cluster).forToken(remedy) : error;
     }
   }
 

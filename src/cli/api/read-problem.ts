@@ -65,6 +65,13 @@ export class ApiError extends CliError {
       : new ApiError(this.status, { ...this.problem, help: help.replace(placeholder, () => cluster) });
   }
 
+  /** The server refuses every token in the same words, but the CLI knows where its own came from. */
+  forToken(remedy: string | undefined): ApiError {
+    return remedy === undefined || this.problem.code !== 'TOKEN_INVALID'
+      ? this
+      : new ApiError(this.status, { ...this.problem, help: remedy });
+  }
+
   /** Returns the error with other violations in place of its own. */
   restate(change: (errors: readonly Violation[]) => readonly Violation[]): ApiError {
     const { errors } = this.problem;

@@ -8,6 +8,8 @@ export interface Target extends Server {
   readonly source: string;
   /** The context that supplied the token, if any. */
   readonly context?: string;
-  /** When a job must replace its login, in Unix milliseconds. */
+  /** What to do if the server refuses the token. Absent if its kind is unknown. */
+  readonly remedy?: string;
+  /** When a job must renew its login, in Unix milliseconds. */
   readonly renewAt?: number;
 }

@@ -7,6 +7,7 @@ import type { Terminal } from '../terminal/terminal';
 import { readConfigFile, type ConfigFile, type Context } from './config-file';
 import type * as jobLogins from './job-login';
 import { quickstartPath, readQuickstart, type Quickstart } from './quickstart';
+import { contextRemedy, ENVIRONMENT_REMEDY, JOB_REMEDY } from './token-remedies';
 
 export interface TargetFlags {
   readonly endpoint?: string;
@@ -126,7 +127,7 @@ async function fromJob(
   const loginTenant = terminal.env['QUORATE_TENANT'] === 'platform' ? 'platform' : tenant;
   const { logInJob } = require('./job-login') as typeof jobLogins;
   const login = await logInJob(terminal, server, loginTenant, idToken.trim());
-  return { ...server, ...login, tenant, source: 'QUORATE_ID_TOKEN' };
+  return { ...server, ...login, tenant, source: 'QUORATE_ID_TOKEN', remedy: JOB_REMEDY };
 }
 
 export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Promise<Target> {
@@ -155,6 +156,6 @@ export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Pro
   );
   const server = { endpoint, ...savedCaOf(file.contexts, endpoint) };
   return context?.token === token
-    ? { ...server, tenant, token, source: `context ${context.name}`, context: context.name }
-    : { ...server, tenant, token, source: 'the environment' };
+    ? { ...server, tenant, token, source: `context ${context.name}`, context: context.name, remedy: contextRemedy(context) }
+    : { ...server, tenant, token, source: 'the environment', ...(token === read('QUORATE_TOKEN') && { remedy: ENVIRONMENT_REMEDY }) };
 }

@@ -10,7 +10,7 @@ export const ACCESS_CODES: Readonly<Record<string, ProblemCode>> = {
   TOKEN_INVALID: {
     status: 401,
     title: 'The token is not valid',
-    help: 'The token is incorrect, expired or revoked. Ask a tenant admin for a new one.',
+    help: 'The token is incorrect, expired or revoked. If it came from a login, log in again. For an API token, ask an admin for a new one.',
   },
   BROWSER_SESSION_ENDED: {
     status: 401,
