@@ -71,7 +71,11 @@ export function admitGrantee(issuer: string, grantee: string, known: readonly Na
   const [first] = found;
   if (!isAddress(grantee)) {
     if (first === undefined) {
-      refuse('is neither an email address nor the name of one person who has logged in to this tenant');
+      refuse(
+        /\P{ASCII}/u.test(grantee)
+          ? 'has non-ASCII characters, so Quorate cannot use it as an address'
+          : 'is neither an email address nor the name of one person who has logged in to this tenant',
+      );
     }
   } else if (first !== undefined && found.some(({ name }) => !sameName(name, first.name))) {
     refuse(`can mean several people: ${found.map(({ name }) => name).join(', ')}`);

@@ -1,3 +1,4 @@
+import type { AddressFault, SentClaims } from '../../domain/access/describe-groups';
 import { isAddress } from '../../domain/access/person';
 import { DomainError } from '../../domain/shared/errors';
 import type { Person } from '../../modules/access/identity-providers';
@@ -6,6 +7,25 @@ import type { OidcPeopleIssuer } from '../../platform/config/oidc-issuers';
 /** `xms_edov` is Entra ID's optional claim that the owner of the address's domain is verified. It can be a string. */
 function verificationOf({ email_verified: standard, xms_edov: entra }: Record<string, unknown>): unknown {
   return standard ?? (entra === '1' || entra === 'true' ? true : entra);
+}
+
+function addressFaultOf(email: unknown, isVerified: boolean): AddressFault {
+  if ((email ?? '') === '') {
+    return 'absent';
+  }
+  if (!isVerified) {
+    return 'unverified';
+  }
+  return typeof email === 'string' && /\P{ASCII}/u.test(email) ? 'not-ascii' : 'malformed';
+}
+
+function groupsOf(claimed: unknown): Pick<SentClaims, 'groups' | 'groupsFault'> {
+  if (claimed === undefined || claimed === null) {
+    return { groups: [], groupsFault: 'absent' };
+  }
+  const sent = [claimed].flat();
+  const groups = sent.filter((group): group is string => typeof group === 'string');
+  return groups.length === 0 && sent.length > 0 ? { groups, groupsFault: 'not-text' } : { groups };
 }
 
 export function personOf(
@@ -26,13 +46,14 @@ export function personOf(
       `${issuer} left your groups out of the token because there are too many`,
     );
   }
-  const groups = [claimed].flat().filter((group): group is string => typeof group === 'string');
+  const address = typeof email === 'string' && isAddress(email) ? email : null;
   return {
     issuer,
-    groups,
+    ...groupsOf(claimed),
+    groupsClaim,
     sub,
-    address: typeof email === 'string' && isAddress(email) ? email : null,
+    address,
     subIsAddress: (verificationOf(claims) ?? null) === null && claims['email'] === sub,
-    ...(claimed === undefined && { missingClaim: groupsClaim }),
+    ...(address === null && { addressFault: addressFaultOf(claims['email'], verification === true) }),
   };
 }

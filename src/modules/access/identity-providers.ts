@@ -1,3 +1,4 @@
+import type { SentClaims } from '../../domain/access/describe-groups';
 import type { PersonClaims } from '../../domain/access/person';
 import type { IssuerRules } from '../../domain/access/personal-role';
 
@@ -16,11 +17,7 @@ export interface LoginChecks {
   readonly verifier: string;
 }
 
-export interface Person extends PersonClaims {
-  readonly groups: readonly string[];
-  /** The name of the groups claim, if the issuer did not send it. */
-  readonly missingClaim?: string;
-}
+export type Person = PersonClaims & SentClaims;
 
 /** The user code and device code of a device login (RFC 8628). */
 export interface DeviceLogin {

@@ -1,7 +1,7 @@
 import { hasExpired } from '../../domain/access/change-role';
 import { chooseGrant } from '../../domain/access/choose-binding';
 import { clusterFlag, isPattern } from '../../domain/access/cluster-patterns';
-import { describeGroups } from '../../domain/access/describe-groups';
+import { describeClaims } from '../../domain/access/describe-groups';
 import { DomainError } from '../../domain/shared/errors';
 import type { Person } from '../access/identity-providers';
 import type { OfferedRole } from './sign-in.repository';
@@ -76,14 +76,10 @@ function refuseEnded(
 export function refuseLogin(person: Person, { tenant, cluster }: LoginScope): DomainError {
   const where = tenant === undefined ? 'any tenant' : `tenant ${tenant}`;
   const what = cluster === undefined ? 'a role' : `a role scoped to cluster ${cluster}`;
-  const unverified =
-    person.address === null && person.missingClaim !== 'email'
-      ? '; it sent no verified email address, so no role for your address applies'
-      : '';
   return new DomainError(
     'forbidden',
     'LOGIN_NOT_ALLOWED',
-    `none of your groups has ${what} in ${where}; ${describeGroups(person, person.missingClaim)}${unverified}`,
+    `none of your groups has ${what} in ${where}; ${describeClaims(person)}`,
     { cause: new Error(`the user is ${person.issuer}:${person.address ?? person.sub}`) },
   );
 }
