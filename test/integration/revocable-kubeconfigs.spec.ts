@@ -170,6 +170,7 @@ describe('access ends for new and open connections, and for nobody else', () => 
       body: { ttlSeconds: 86_400 },
     });
     expect(Date.parse(day.body.expiresAt) - Date.now()).toBeLessThan(13 * 3_600_000);
+    expect(day.body.warning).toContain('because your browser session ends then');
     await expectEnd(await fixture.issue(shop, { headers }), () =>
       fixture.api.send('DELETE', 'session', { headers }),
     );

@@ -48,14 +48,6 @@ export function openerOf({ tokenId, secretId }: Principal): Opener {
   return { tokenId, secretId };
 }
 
-/** Shortens a credential's lifetime so that it does not outlive the caller's token. */
-export const lifetimeFor = (
-  { expiresAt }: Pick<Principal, 'expiresAt'>,
-  seconds: number,
-  now: Date,
-): number =>
-  Math.min(seconds, Math.max(1, Math.floor(((expiresAt?.getTime() ?? Infinity) - now.getTime()) / 1000)));
-
 /** The caller's role on one cluster. A support session may be elevated on some clusters only. */
 export const roleOn = ({ role, support }: Principal, cluster: ClusterRef): AccessRole =>
   support === undefined ? role : supportRoleOn(support, cluster);

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { Opener } from '../../domain/access/principal';
+import { endOfLink } from '../../domain/access/lifetime';
+import { openerOf, type Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { newId } from '../../platform/ids';
 import { hashToken, newApiToken } from '../../platform/api-token';
@@ -33,7 +34,7 @@ export class BackupLinks {
     return backup;
   }
 
-  async create(tx: TenantTx, backup: BackupRow, opener: Opener): Promise<BackupDownload> {
+  async create(tx: TenantTx, backup: BackupRow, creator: Principal): Promise<BackupDownload> {
     if (backup.broken !== null) {
       throw new DomainError('refused', 'BACKUP_UNREADABLE', `backup ${backup.id}: ${backup.broken}`);
     }
@@ -44,8 +45,8 @@ export class BackupLinks {
     }
     const code = newApiToken('download');
     const now = new Date();
-    const expiresAt = new Date(now.getTime() + LINK_MS);
-    const link = { id: newId(), backupId: backup.id, ...opener, hash: hashToken(code), expiresAt };
+    const expiresAt = endOfLink(creator, LINK_MS, now);
+    const link = { id: newId(), backupId: backup.id, ...openerOf(creator), hash: hashToken(code), expiresAt };
     await this.backups.addDownload(tx, link, now);
     return { code, expiresAt, backup };
   }

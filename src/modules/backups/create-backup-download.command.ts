@@ -1,6 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
 import { decideAccess } from '../../domain/access/decide-access';
-import { openerOf, type Principal } from '../../domain/access/principal';
+import type { Principal } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { AuditLog } from '../../database/audit-log';
 import type { Invocation } from '../../platform/http/invocation';
@@ -35,7 +35,7 @@ export class CreateBackupDownloadHandler implements ICommandHandler<CreateBackup
         const help = `Restore it with quorate backup restore ${backup.clusterName} ${id}, or export it with quorate cluster export ${backup.clusterName} --backup ${id} --dir DIR.`;
         throw new DomainError('forbidden', 'MANAGED_RESOURCE', message, { help });
       }
-      const download = await this.links.create(tx, backup, openerOf(principal));
+      const download = await this.links.create(tx, backup, principal);
       await this.audit.allowed(tx, invocation, 'backup-download.create', `backup/${id}`, {
         cluster: backup.clusterName,
       });

@@ -2,7 +2,6 @@ import { Controller, Req } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
 import type { FastifyRequest } from 'fastify';
 import type { z } from 'zod';
-import { openerOf } from '../../domain/access/principal';
 import { DomainError } from '../../domain/shared/errors';
 import { Config } from '../../platform/config/config';
 import { HttpResponse } from '../../platform/http/http-response';
@@ -85,7 +84,7 @@ export class BrowserSessionsController {
     if (!isOn || typeof this.credentials.read(request) === 'object') {
       throw new DomainError('refused', 'SIGN_IN_LINKS_DISABLED', '');
     }
-    const command = new CreateSignInLink(invocationOf(call), openerOf(call.principal));
+    const command = new CreateSignInLink(invocationOf(call), call.principal);
     const { code, expiresAt } = await this.commands.execute(command);
     // A URL fragment stays out of server logs and Referer headers.
     return { url: new URL(`/#sign-in=${code}`, url).href, expiresAt: expiresAt.toISOString() };

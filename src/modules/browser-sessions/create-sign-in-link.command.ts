@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import type { Opener } from '../../domain/access/principal';
+import { endOfLink } from '../../domain/access/lifetime';
+import { openerOf, type Principal } from '../../domain/access/principal';
 import { newId } from '../../platform/ids';
 import { hashToken, newApiToken } from '../../platform/api-token';
 import { AuditLog } from '../../database/audit-log';
@@ -18,7 +19,7 @@ export interface SignInLink {
 export class CreateSignInLink extends Command<SignInLink> {
   constructor(
     readonly invocation: Invocation,
-    readonly opener: Opener,
+    readonly caller: Principal,
   ) {
     super();
   }
@@ -32,15 +33,15 @@ export class CreateSignInLinkHandler implements ICommandHandler<CreateSignInLink
     private readonly audit: AuditLog,
   ) {}
 
-  async execute({ invocation, opener }: CreateSignInLink): Promise<SignInLink> {
+  async execute({ invocation, caller }: CreateSignInLink): Promise<SignInLink> {
     const code = newApiToken('link');
     const id = newId();
     const seenAt = new Date();
-    const expiresAt = new Date(seenAt.getTime() + LINK_MS);
+    const expiresAt = endOfLink(caller, LINK_MS, seenAt);
     await this.work.run(invocation.tenantId, async (tx) => {
       await this.sessions.create(tx, {
         id,
-        ...opener,
+        ...openerOf(caller),
         hash: hashToken(code),
         openedAt: null,
         seenAt,

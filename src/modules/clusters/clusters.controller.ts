@@ -99,7 +99,7 @@ export class ClustersController {
     @Checked() call: Call<typeof createKubeconfig>,
   ): Promise<ResponseOf<typeof createKubeconfig>> {
     const command = new IssueKubeconfig(invocationOf(call), call.principal, call.params.cluster, call.body);
-    const { kubeconfig, expiresAt } = await this.commands.execute(command);
-    return { kubeconfig, expiresAt: expiresAt.toISOString(), guest: isGuest(call.principal.role) };
+    const { expiresAt, ...issued } = await this.commands.execute(command);
+    return { ...issued, expiresAt: expiresAt.toISOString(), guest: isGuest(call.principal.role) };
   }
 }

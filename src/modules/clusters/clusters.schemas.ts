@@ -391,6 +391,7 @@ export const createKubeconfig = declareRoute({
     .strictObject({
       kubeconfig: z.string(),
       expiresAt: Time,
+      warning: z.string().optional().describe('Says why it ends earlier than ttlSeconds asks, if it does.'),
       guest: z.boolean().describe("It has only the rights that the cluster's own RBAC gives its user."),
     })
     .meta({ id: 'Kubeconfig' }),

@@ -1,5 +1,5 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import type { Opener } from '../../domain/access/principal';
+import type { Principal } from '../../domain/access/principal';
 import {
   EXPORT_WARNING,
   exportInstructions,
@@ -27,7 +27,7 @@ export interface ClusterExport {
 export class ExportBackup extends Command<ClusterExport> {
   constructor(
     readonly invocation: Invocation,
-    readonly opener: Opener,
+    readonly caller: Principal,
     readonly backup: string,
   ) {
     super();
@@ -47,7 +47,7 @@ export class ExportBackupHandler implements ICommandHandler<ExportBackup> {
   ) {}
 
   /** The export is recorded last, so that one that fails notifies nobody, and none is returned without a record. */
-  async execute({ invocation, opener, backup: id }: ExportBackup): Promise<ClusterExport> {
+  async execute({ invocation, caller, backup: id }: ExportBackup): Promise<ClusterExport> {
     const { tenantId } = invocation;
     const { backup, cluster } = await this.work.run(tenantId, async (tx) => {
       const found = await this.links.find(tx, id);
@@ -67,7 +67,7 @@ export class ExportBackupHandler implements ICommandHandler<ExportBackup> {
       ...(cluster && (await this.templateFiles(tenantId, cluster))),
     };
     return this.work.run(tenantId, async (tx) => {
-      const snapshot = await this.links.create(tx, backup, opener);
+      const snapshot = await this.links.create(tx, backup, caller);
       await this.log.record(tx, invocation, backup);
       return { snapshot, files, warnings };
     });

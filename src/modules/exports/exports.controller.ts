@@ -1,6 +1,5 @@
 import { Controller } from '@nestjs/common';
 import { CommandBus } from '@nestjs/cqrs';
-import { openerOf } from '../../domain/access/principal';
 import { Config } from '../../platform/config/config';
 import { timeOf } from '../../platform/http/names';
 import { Checked, Route, type Call, type ResponseOf } from '../../platform/http/route';
@@ -25,7 +24,7 @@ export class ExportsController {
 
   @Route(exportBackup)
   async export(@Checked() call: Call<typeof exportBackup>): Promise<ResponseOf<typeof exportBackup>> {
-    const command = new ExportBackup(invocationOf(call), openerOf(call.principal), call.params.backup);
+    const command = new ExportBackup(invocationOf(call), call.principal, call.params.backup);
     const { snapshot, ...rest } = await this.commands.execute(command);
     return { snapshot: presentDownload(snapshot, this.config.values.PUBLIC_URL), ...rest };
   }

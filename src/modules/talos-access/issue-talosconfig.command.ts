@@ -1,5 +1,6 @@
 import { Command, CommandHandler, type ICommandHandler } from '@nestjs/cqrs';
-import { lifetimeFor, openerOf, type Principal } from '../../domain/access/principal';
+import { callerLimit, lifetimeOf, type Lifetime } from '../../domain/access/lifetime';
+import { openerOf, type Principal } from '../../domain/access/principal';
 import { Config } from '../../platform/config/config';
 import { ClusterRepository } from '../clusters/cluster.repository';
 import { existing } from '../clusters/existing-cluster';
@@ -9,7 +10,7 @@ import { TenantUnitOfWork } from '../../database/tenant-unit-of-work';
 import { proxyTalosconfig } from './proxy-configs';
 import { TalosProxyCa } from './talos-proxy-ca';
 
-export interface IssuedTalosconfig {
+export interface IssuedTalosconfig extends Pick<Lifetime, 'warning'> {
   readonly talosconfig: string;
   readonly expiresAt: Date;
 }
@@ -43,13 +44,14 @@ export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig
     ttlSeconds: wanted,
   }: IssueTalosconfig): Promise<IssuedTalosconfig> {
     const { tenantId } = invocation;
-    const ttlSeconds = lifetimeFor(principal, wanted, new Date());
+    const now = new Date();
+    const { ttlSeconds, ...notice } = lifetimeOf(wanted, [callerLimit(principal, now)], now);
     const cluster = await this.work.run(tenantId, async (tx) => {
       const found = existing(await this.clusters.find(tx, name), name);
       await this.audit.allowed(tx, invocation, 'talosconfig.create', `cluster/${name}`, { ttlSeconds });
       return found;
     });
-    const expiresAt = new Date(Date.now() + ttlSeconds * 1000);
+    const expiresAt = new Date(now.getTime() + ttlSeconds * 1000);
     const id = { tenantId, clusterId: cluster.id, ...openerOf(principal) };
     const talosconfig = proxyTalosconfig({
       ...(await this.ca.issueCallerCertificate(id, ttlSeconds)),
@@ -57,6 +59,6 @@ export class IssueTalosconfigHandler implements ICommandHandler<IssueTalosconfig
       address: this.config.values.TALOS_PROXY_ADDRESS,
       caPem: await this.ca.caPem(),
     });
-    return { talosconfig, expiresAt };
+    return { talosconfig, expiresAt, ...notice };
   }
 }

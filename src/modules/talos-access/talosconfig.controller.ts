@@ -14,9 +14,9 @@ export class TalosconfigController {
     @Checked() call: Call<typeof createTalosconfig>,
   ): Promise<ResponseOf<typeof createTalosconfig>> {
     const { cluster } = call.params;
-    const { talosconfig, expiresAt } = await this.commands.execute(
+    const { expiresAt, ...issued } = await this.commands.execute(
       new IssueTalosconfig(invocationOf(call), call.principal, cluster, call.body.ttlSeconds),
     );
-    return { talosconfig, expiresAt: expiresAt.toISOString() };
+    return { ...issued, expiresAt: expiresAt.toISOString() };
   }
 }

@@ -71,6 +71,7 @@ export function Kubeconfig({ context: { tenant, cluster, found } }: { context: C
                 Download
               </Button>
             </div>
+            {issue.data?.warning !== undefined && <Notice tone="warn">{issue.data.warning}</Notice>}
             {issue.error !== null && <ProblemNotice error={issue.error} />}
             {issue.data !== undefined && (
               <Notice tone="ok">

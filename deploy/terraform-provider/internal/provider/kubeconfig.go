@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"errors"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/ephemeral"
 	"github.com/hashicorp/terraform-plugin-framework/ephemeral/schema"
@@ -11,6 +12,9 @@ import (
 
 	"quorate/terraform-provider/internal/api"
 )
+
+// Without ttl_seconds, only a kubeconfig shorter than this gets a warning. A job's login never has the whole default hour left.
+const shortDefault = 30 * time.Minute
 
 // kubeconfig is the ephemeral resource quorate_kubeconfig.
 type kubeconfig struct{ *session }
@@ -56,9 +60,13 @@ func (k kubeconfig) Open(ctx context.Context, req ephemeral.OpenRequest, resp *e
 	if err == nil {
 		err = m.set(issued.JSON201)
 	}
-	if !reported(&resp.Diagnostics, "Cannot get a kubeconfig for cluster "+m.Cluster, err) {
-		resp.Diagnostics.Append(resp.Result.Set(ctx, m)...)
+	if reported(&resp.Diagnostics, "Cannot get a kubeconfig for cluster "+m.Cluster, err) {
+		return
 	}
+	if warning := issued.JSON201.Warning; warning != nil && (m.TTLSeconds != nil || time.Until(issued.JSON201.ExpiresAt) < shortDefault) {
+		warn(&resp.Diagnostics, "The kubeconfig for cluster "+m.Cluster+" ends early", *warning)
+	}
+	resp.Diagnostics.Append(resp.Result.Set(ctx, m)...)
 }
 
 // pemData is a base64 field of a kubeconfig.

@@ -84,6 +84,7 @@ export async function kubeconfig(
   await writeCredentialFile(session.terminal, flags.file, {
     text,
     expiresAt: renews ? undefined : issued.expiresAt,
+    warning: renews ? undefined : issued.warning,
     ...FILES.kubeconfig,
     next: (file) => kubectl(file, firstCommand),
   });
@@ -98,6 +99,7 @@ export async function talosconfig(session: Session, name: string, flags: Credent
   await writeCredentialFile(session.terminal, flags.file, {
     text: issued.talosconfig,
     expiresAt: issued.expiresAt,
+    warning: issued.warning,
     ...FILES.talosconfig,
   });
 }

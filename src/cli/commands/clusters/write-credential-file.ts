@@ -9,6 +9,8 @@ import { realPath } from './kubeconfig-files';
 export interface HandedOut {
   readonly text: string;
   readonly expiresAt: string | undefined;
+  /** Why it ends earlier than was asked. */
+  readonly warning?: string | undefined;
   /** What messages call this kind of credential file, such as `kubeconfig`. */
   readonly kind: string;
   /** Extracts the cluster names from a parsed kubeconfig or talosconfig. */
@@ -20,8 +22,11 @@ export interface HandedOut {
 export async function writeCredentialFile(
   terminal: Terminal,
   target: string | undefined,
-  { text, expiresAt, next, ...config }: HandedOut,
+  { text, expiresAt, warning, next, ...config }: HandedOut,
 ): Promise<void> {
+  if (warning !== undefined) {
+    terminal.err(`Warning: ${warning}\n`);
+  }
   if (target === undefined) {
     terminal.out(text.endsWith('\n') ? text : `${text}\n`);
     return;

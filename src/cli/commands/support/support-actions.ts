@@ -28,6 +28,11 @@ export async function open(session: Session, flags: ReasonFlags & { readonly ttl
     contexts: [...others, { name, endpoint, tenant, token }],
   });
   await printOne(session, opened, supportSessionShape(now));
+  if (Date.parse(opened.expiresAt) - Date.parse(opened.openedAt) < (ttlSeconds ?? 0) * 1000) {
+    terminal.err(
+      `Warning: The session ends at ${opened.expiresAt}, earlier than requested, because your login, your token or the tenant's consent ends then.\n`,
+    );
+  }
   terminal.err(
     `The tenant can see this session, and its requests are recorded in the audit log.\nNext: quorate cluster list --context ${name}\n`,
   );
