@@ -112,6 +112,13 @@ describe('the exchange', () => {
     expect((await exchange(token, { key })).body.code).toBe('JOB_TOKEN_USED');
   });
 
+  test("a renewal does not outlast the member's role", async () => {
+    const body = { issuer: 'ci', group: 'temp', role: 'viewer', ttlSeconds: 600 };
+    const member = await api.send('POST', 'tenants/acme/role-bindings', { token: admin, body });
+    await exchange(tokenWith({ sub: 'temp' }), { key: KEY });
+    expect((await exchange(tokenWith({ sub: 'temp' }), { key: KEY })).body.expiresAt).toBe(member.body.expiresAt);
+  });
+
   test.each<[string, object, string]>([
     [
       "GitHub's default audience",
@@ -237,9 +244,34 @@ describe('the CLI', () => {
     expect(await shellWith(gitlab, 55 * MINUTE_MS).run('whoami')).toBe(0);
     expect(await countLogins()).toBe(before);
     expect(await shellWith(github, 55 * MINUTE_MS).run('whoami')).toBe(0);
-    expect(await countLogins()).toBe(before + 1);
+    expect(await countLogins()).toBe(before);
     const late = shellWith(gitlab, 61 * MINUTE_MS);
     expect([await late.run('whoami'), late.stderr]).toEqual([3, expect.stringContaining('login ended')]);
+  });
+
+  test('on GitHub, a command after 15 minutes extends the same login, and replaces one that has ended', async () => {
+    const job = issuer.githubJob(MAIN);
+    const newest = async (): Promise<{ id: string; expires_at: Date }> =>
+      (await api.sql.query('SELECT id, expires_at FROM api_tokens ORDER BY created_at DESC LIMIT 1')).rows[0];
+    await shellWith(job).run('whoami');
+    const first = await newest();
+    expect(await shellWith(job, 15 * MINUTE_MS).run('whoami')).toBe(0);
+    const renewed = await newest();
+    expect([renewed.id, renewed.expires_at > first.expires_at]).toEqual([first.id, true]);
+
+    await api.sql.query('UPDATE api_tokens SET revoked_at = now() WHERE id = $1', [first.id]);
+    const early = shellWith(job);
+    expect([await early.run('whoami'), early.stderr]).toEqual([3, expect.stringContaining("The job's login has ended")]);
+    expect(await shellWith(job, 15 * MINUTE_MS).run('whoami')).toBe(0);
+    expect((await newest()).id).not.toBe(first.id);
+  });
+
+  test('while GitHub gives no token, a login stays in use until its last ten minutes', async () => {
+    const job = issuer.githubJob(MAIN);
+    await shellWith(job).run('whoami');
+    const broken = { ...job, ACTIONS_ID_TOKEN_REQUEST_URL: `${endpoint}/api/v1/none` };
+    expect(await shellWith(broken, 15 * MINUTE_MS).run('whoami')).toBe(0);
+    expect(await shellWith(broken, 55 * MINUTE_MS).run('whoami')).toBe(1);
   });
 
   test('a job of the platform creates a tenant and its first token with one token', async () => {

@@ -15,6 +15,8 @@ const KEPT_MS = 7 * 24 * 3_600_000;
 export interface SavedLogin {
   readonly token: string;
   readonly expiresAt: string;
+  /** The key with which it was created, and can be renewed. */
+  readonly key?: string;
 }
 
 const digest = (...parts: readonly string[]): Buffer =>
@@ -46,10 +48,10 @@ export class JobFolder {
     }
   }
 
-  saveLogin({ token, expiresAt }: SavedLogin): void {
+  saveLogin({ token, expiresAt, key }: SavedLogin): void {
     const nonce = randomBytes(NONCE_BYTES);
     const cipher = createCipheriv('aes-256-gcm', this.fileKey, nonce);
-    const parts = [nonce, cipher.update(JSON.stringify({ token, expiresAt })), cipher.final()];
+    const parts = [nonce, cipher.update(JSON.stringify({ token, expiresAt, key })), cipher.final()];
     writePrivateFile(path.join(this.folder, 'login'), Buffer.concat([...parts, cipher.getAuthTag()]));
   }
 

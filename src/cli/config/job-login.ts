@@ -1,5 +1,6 @@
 /** Logs a CI job in with its ID token. All of the job's commands share the login. */
 import { ApiClient } from '../api/api-client';
+import { ApiError } from '../api/read-problem';
 import type { Server } from '../api/send-request';
 import { CliError } from '../cli-error';
 import { EXIT } from '../exit-codes';
@@ -8,8 +9,12 @@ import { cachePath } from './config-file';
 import { JobFolder, type SavedLogin } from './job-folder';
 import { jobTokensOf } from './job-tokens';
 
-/** A job that can get another token replaces its login this long before the end. */
-const RENEW_BEFORE_MS = 10 * 60_000;
+/** A job that can get another token renews its login this long before the end, so a new connection has most of the hour. */
+const RENEW_BEFORE_MS = 50 * 60_000;
+/** A login with more time left than this stays in use if it cannot be renewed now. */
+const LAST_MS = 10 * 60_000;
+
+const isEnded = (error: unknown): boolean => error instanceof ApiError && error.problem.code === 'JOB_TOKEN_USED';
 
 export async function logInJob(
   terminal: Terminal,
@@ -33,12 +38,27 @@ export async function logInJob(
       next: 'split the job, or put a second token into QUORATE_ID_TOKEN',
     });
   }
-  const key = inCache(root, () => folder.keyAfter(saved));
-  const body = { token: await fetchToken(), tenant, key };
-  const login = await ApiClient.at(terminal, server).post('/auth/job-login', { body, isRepeatable: true });
-  inCache(root, () => folder.saveLogin(login));
+  const canWait = saved !== undefined && Date.parse(saved.expiresAt) - terminal.now() > LAST_MS;
+  const exchange = async (key: string): Promise<SavedLogin> => {
+    const body = { token: await fetchToken(), tenant, key };
+    const terms = { isRepeatable: true, retryForMs: canWait ? 0 : undefined } as const;
+    const login = { ...(await ApiClient.at(terminal, server).post('/auth/job-login', { body, ...terms })), key };
+    inCache(root, () => folder.saveLogin(login));
+    return login;
+  };
+  const logInAnew = (): Promise<SavedLogin> => exchange(inCache(root, () => folder.keyAfter(saved)));
+  // The same key extends the same login, whose open connections then stay.
+  const login = await (saved?.key === undefined ? logInAnew() : exchange(saved.key)).catch((error: unknown) => {
+    if (saved?.key !== undefined && isEnded(error)) {
+      return logInAnew();
+    }
+    if (canWait && !(error instanceof CliError && error.exitCode === EXIT.denied)) {
+      return saved;
+    }
+    throw error;
+  });
   // A runner whose clock is far ahead must not log in for every request.
-  return { token: login.token, renewAt: Math.max(endOf(login), terminal.now() + RENEW_BEFORE_MS) };
+  return { token: login.token, renewAt: Math.max(endOf(login), terminal.now() + LAST_MS) };
 }
 
 function inCache<T>(root: string, write: () => T): T {

@@ -5,7 +5,7 @@ import { validSecret, type Origin, type TokenSecrets } from './token-secrets';
 export interface KubeconfigGrant extends Opener {
   readonly clusterId: string;
   readonly browserSessionId?: string;
-  /** When the token or the browser session expires; absent if it never does. */
+  /** When the browser session expires, or the token did as of the issue. A job can renew its login beyond that. */
   readonly endsAt?: number;
 }
 
@@ -37,6 +37,6 @@ export function tokenUpholds(token: TokenStanding | undefined, grant: Kubeconfig
   const isValid = (origin: Origin): boolean => validSecret(token.secrets, origin, now) !== undefined;
   const isSignedIn =
     grant.browserSessionId === undefined ||
-    token.browserSessions.some(({ id, origin }) => id === grant.browserSessionId && isValid(origin));
+    (!hasEnded(grant, now) && token.browserSessions.some(({ id, origin }) => id === grant.browserSessionId && isValid(origin)));
   return isValid(grant) && isSignedIn;
 }

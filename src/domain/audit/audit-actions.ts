@@ -104,7 +104,11 @@ const VERBS = {
 } as const;
 
 type Kind = keyof typeof VERBS;
-export type AuditAction = 'login' | 'logout' | { [K in Kind]: `${K}.${(typeof VERBS)[K][number]}` }[Kind];
+export type AuditAction =
+  | 'login'
+  | 'login.renew'
+  | 'logout'
+  | { [K in Kind]: `${K}.${(typeof VERBS)[K][number]}` }[Kind];
 
 /** A denial, and a request of a support session, are named after their row of the access matrix. */
 const REQUESTS = ACCESS_MATRIX.map(({ resource, verb }) => `${resource}.${verb}`);
@@ -114,6 +118,7 @@ const ACTIONS: ReadonlySet<string> = new Set([
   ...REQUESTS,
   ...REQUESTS.map((request) => `support.${request}`),
   'login',
+  'login.renew',
   'logout',
   'several',
 ]);

@@ -31,7 +31,7 @@ export const idsIn = ({ actor, object, detail }: NamingEntry): string[] => [
 
 function nameOfObject({ actor, action, object, detail }: NamingEntry): string | undefined {
   // A login and a browser session are their actor's own.
-  if (action === 'login' || action === 'logout' || object.startsWith('browser-session/')) {
+  if (['login', 'login.renew', 'logout'].includes(action) || object.startsWith('browser-session/')) {
     return actor.replace(/^(user|token):/, '');
   }
   const key = NAMING_KEYS.get(object.split('/')[0] ?? '');

@@ -111,6 +111,12 @@ test("during an outage, a token's expiry closes its connection", async () => {
   expect(connection.isOpen).toBe(false);
 });
 
+test('a connection outlasts the end that its login had at first, if that login was renewed', async () => {
+  const connection = await connect(issue('renewed', Date.now() + 2_000));
+  await timers.setTimeout(3_500);
+  expect(connection.isOpen).toBe(true);
+});
+
 test('only the first connection waits for a slow database, whose late answers still end access', async () => {
   await timers.setTimeout(10);
   const claim = issue('slow');

@@ -57,11 +57,11 @@ export class KnownStandings {
   upholds({ grant, issuedAt }: Claim, endpointHost: string): boolean {
     const now = Date.now();
     const cluster = this.cluster(endpointHost);
-    if (cluster?.id !== grant.clusterId || cluster.isDeleting || hasEnded(grant, now)) {
+    if (cluster?.id !== grant.clusterId || cluster.isDeleting) {
       return false;
     }
     const { value, readAt } = this.tokens.get(grant.tokenId);
     // In an outage, the certificate may be newer than the last read. The API then checked the token more recently.
-    return readAt < issuedAt || tokenUpholds(value, grant, now);
+    return readAt < issuedAt ? !hasEnded(grant, now) : tokenUpholds(value, grant, now);
   }
 }

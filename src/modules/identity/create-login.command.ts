@@ -4,6 +4,7 @@ import { suspensionOf } from '../../domain/access/check-tenant-state';
 import { chooseGrant, endOfLogin } from '../../domain/access/choose-binding';
 import { DomainError } from '../../domain/shared/errors';
 import { hashToken, newApiToken } from '../../platform/api-token';
+import type { Invocation } from '../../platform/http/invocation';
 import { AuditLog } from '../../database/audit-log';
 import { Outbox } from '../../database/outbox';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
@@ -11,6 +12,7 @@ import { TenantRepository } from '../access/tenant.repository';
 import { TokenRepository, type TokenRow } from '../tenancy/token.repository';
 import { loggingFailure } from './log-failed-login';
 import { loginName } from './login-name';
+import { LoginRepository } from './login.repository';
 import { RoleBindingRepository } from './role-binding.repository';
 import type { Granted } from './sign-in';
 
@@ -27,7 +29,7 @@ export interface JobLogin {
   readonly run: Readonly<Record<string, string>>;
 }
 
-/** Creates the token of a user's or a job's login. */
+/** Creates the token of a user's or a job's login, or renews a job's. */
 export class CreateLogin extends Command<{ readonly row: TokenRow; readonly token: string }> {
   constructor(
     readonly granted: LoginGrant,
@@ -43,6 +45,7 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
   constructor(
     private readonly work: TenantUnitOfWork,
     private readonly tokens: TokenRepository,
+    private readonly logins: LoginRepository,
     private readonly bindings: RoleBindingRepository,
     private readonly tenants: TenantRepository,
     private readonly outbox: Outbox,
@@ -60,9 +63,6 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     const row = await this.work.run(granted.tenantId, async (tx) => {
       await lockAccess(tx);
       const earlier = job && (await this.earlierLogin(tx, token));
-      if (earlier !== undefined) {
-        return earlier;
-      }
       const suspended = suspensionOf(await this.tenants.own(tx));
       if (suspended !== undefined) {
         throw suspended;
@@ -73,12 +73,17 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         throw new DomainError('unauthenticated', 'LOGIN_FAILED', 'your roles changed during the login');
       }
       const { role, clusters, preview = false } = grant;
+      const expiresAt = endOfLogin(grant, job?.expiresAt ?? new Date(Date.now() + LOGIN_MS));
+      const by = { actor: `user:${subject}`, requestId };
+      if (earlier !== undefined) {
+        return this.renew(tx, earlier, expiresAt, by);
+      }
       const created = await this.tokens.create(tx, {
         id,
         name: loginName(id),
         role,
         hash: hashToken(token),
-        expiresAt: endOfLogin(grant, job?.expiresAt ?? new Date(Date.now() + LOGIN_MS)),
+        expiresAt,
         subject,
         address: granted.address ?? null,
         bindingIds,
@@ -97,10 +102,26 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
         ...(preview && { preview }),
         ...(job && { job: job.run }),
       };
-      await this.audit.allowed(tx, { actor: `user:${subject}`, requestId }, 'login', object, detail);
+      await this.audit.allowed(tx, by, 'login', object, detail);
       return created;
     });
     return { row, token };
+  }
+
+  /** The login keeps its ID and its secret, and so whatever it has opened. A repeated request changes nothing. */
+  private async renew(
+    tx: TenantTx,
+    login: TokenRow,
+    expiresAt: Date,
+    by: Pick<Invocation, 'actor' | 'requestId'>,
+  ): Promise<TokenRow> {
+    if (expiresAt.getTime() <= Number(login.expiresAt)) {
+      return login;
+    }
+    await this.logins.extend(tx, login.id, expiresAt);
+    await this.outbox.append(tx, { kind: 'Token', objectId: login.id, change: 'updated' });
+    await this.audit.allowed(tx, by, 'login.renew', `token/${login.name}`, { expiresAt: expiresAt.toISOString() });
+    return { ...login, expiresAt };
   }
 
   /** A login that has ended does not come back. Throws JOB_TOKEN_USED. */

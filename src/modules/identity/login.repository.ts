@@ -37,6 +37,10 @@ export class LoginRepository {
       UPDATE browser_sessions s SET token_id = changed.id FROM changed WHERE s.token_id = changed."formerId"`;
   }
 
+  async extend(tx: TenantTx, id: string, expiresAt: Date): Promise<void> {
+    await clientOf(tx).apiToken.updateMany({ where: { id }, data: { expiresAt } });
+  }
+
   async end(tx: TenantTx, ids: readonly string[], at: Date): Promise<void> {
     await clientOf(tx).$executeRaw`
       UPDATE api_tokens SET revoked_at = ${at} WHERE id = ANY (${[...ids]}::uuid[]) AND revoked_at IS NULL`;

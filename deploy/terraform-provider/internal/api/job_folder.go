@@ -19,6 +19,8 @@ const jobFoldersKept = 7 * 24 * time.Hour
 type savedLogin struct {
 	Token     string    `json:"token"`
 	ExpiresAt time.Time `json:"expiresAt"`
+	// The key with which it was created, and can be renewed.
+	Key string `json:"key,omitempty"`
 }
 
 // jobFolder holds the files that the commands of one CI job share. The CLI (src/cli/config/job-folder.ts) uses the same

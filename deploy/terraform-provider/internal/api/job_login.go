@@ -9,8 +9,11 @@ import (
 	"time"
 )
 
-// A job that can get another token replaces its login this long before the end.
-const renewBefore = 10 * time.Minute
+// A job that can get another token renews its login this long before the end, so a new connection has most of the hour.
+const renewBefore = 50 * time.Minute
+
+// A login with more time left than this stays in use if it cannot be renewed now.
+const lastMinutes = 10 * time.Minute
 
 // jobLogin logs a CI job in with its ID token. All of the job's commands share the login.
 type jobLogin struct {
@@ -59,15 +62,36 @@ func (j *jobLogin) token(ctx context.Context) (string, error) {
 	saved := j.folder.readLogin()
 	left := time.Until(saved.ExpiresAt)
 	switch {
-	case left > renewBefore, left > 0 && !j.tokens.isRenewable, saved.Token != "" && time.Since(j.loggedInAt) < renewBefore:
+	case left > renewBefore, left > 0 && !j.tokens.isRenewable, saved.Token != "" && time.Since(j.loggedInAt) < lastMinutes:
 		return saved.Token, nil
 	case saved.Token != "" && !j.tokens.isRenewable:
 		return "", fmt.Errorf("The job's login ended at %s. A login lasts an hour, and an ID token gives only one. Split the job, or give it a second token.", saved.ExpiresAt.Format(time.RFC3339))
+	}
+	token, err := j.renew(ctx, saved)
+	if err != nil && left > lastMinutes && !IsRefusal(err) {
+		token, err = saved.Token, nil
+	}
+	if err == nil {
+		j.loggedInAt = time.Now()
+	}
+	return token, err
+}
+
+// renew extends the saved login, whose open connections then stay. If there is none or it has ended, it creates another.
+func (j *jobLogin) renew(ctx context.Context, saved savedLogin) (string, error) {
+	if saved.Key != "" {
+		if token, err := j.exchange(ctx, saved.Key); !HasCode(err, "JOB_TOKEN_USED") {
+			return token, err
+		}
 	}
 	key, err := j.folder.keyAfter(saved)
 	if err != nil {
 		return "", cannotSave(err)
 	}
+	return j.exchange(ctx, key)
+}
+
+func (j *jobLogin) exchange(ctx context.Context, key string) (string, error) {
 	idToken, err := j.tokens.fetch(ctx)
 	if err != nil {
 		return "", err
@@ -76,10 +100,9 @@ func (j *jobLogin) token(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := j.folder.saveLogin(savedLogin{created.JSON201.Token, created.JSON201.ExpiresAt}); err != nil {
+	if err := j.folder.saveLogin(savedLogin{created.JSON201.Token, created.JSON201.ExpiresAt, key}); err != nil {
 		return "", cannotSave(err)
 	}
-	j.loggedInAt = time.Now()
 	return created.JSON201.Token, nil
 }
 
