@@ -289,7 +289,9 @@ describe('login by OpenID Connect', () => {
       api.send('POST', 'tenants/initech/tokens', { token: staff, body: { name, role: 'admin' } });
     const { token } = (await make('first')).body;
     await bind('initech', { issuer: 'corp', group: 'owners', role: 'admin' }, token);
-    expect((await api.send('DELETE', 'tenants/initech/tokens/first?keepAdmin=false', { token })).status).toBe(204);
+    expect((await api.send('DELETE', 'tenants/initech/tokens/first?keepAdmin=false', { token })).status).toBe(
+      204,
+    );
     expect((await make('second')).body.code).toBe('TENANT_HAS_ADMIN');
   });
 

@@ -65,7 +65,14 @@ test('reports a database outage on reads, authentication and login', async () =>
   await expect(work.run(NOBODY, (tx) => clientOf(tx).tenant.count())).rejects.toMatchObject(UNAVAILABLE);
   const tokens = new TokenLookupRepository(system, { confirm: async () => {} });
   await expect(tokens.findById(NOBODY, { openedAt: 0 })).rejects.toMatchObject(UNAVAILABLE);
-  const person = { issuer: 'staff', sub: '1', address: null, subIsAddress: false, groups: [], groupsClaim: 'groups' };
+  const person = {
+    issuer: 'staff',
+    sub: '1',
+    address: null,
+    subIsAddress: false,
+    groups: [],
+    groupsClaim: 'groups',
+  };
   const roles = new SignInRepository(system).offered(person, 'platform');
   await expect(roles).rejects.toMatchObject(UNAVAILABLE);
   await Promise.all([app.$disconnect(), system.$disconnect()]);

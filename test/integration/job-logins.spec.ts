@@ -116,7 +116,9 @@ describe('the exchange', () => {
     const body = { issuer: 'ci', group: 'temp', role: 'viewer', ttlSeconds: 600 };
     const member = await api.send('POST', 'tenants/acme/role-bindings', { token: admin, body });
     await exchange(tokenWith({ sub: 'temp' }), { key: KEY });
-    expect((await exchange(tokenWith({ sub: 'temp' }), { key: KEY })).body.expiresAt).toBe(member.body.expiresAt);
+    expect((await exchange(tokenWith({ sub: 'temp' }), { key: KEY })).body.expiresAt).toBe(
+      member.body.expiresAt,
+    );
   });
 
   test.each<[string, object, string]>([
@@ -261,7 +263,10 @@ describe('the CLI', () => {
 
     await api.sql.query('UPDATE api_tokens SET revoked_at = now() WHERE id = $1', [first.id]);
     const early = shellWith(job);
-    expect([await early.run('whoami'), early.stderr]).toEqual([3, expect.stringContaining("The job's login has ended")]);
+    expect([await early.run('whoami'), early.stderr]).toEqual([
+      3,
+      expect.stringContaining("The job's login has ended"),
+    ]);
     expect(await shellWith(job, 15 * MINUTE_MS).run('whoami')).toBe(0);
     expect((await newest()).id).not.toBe(first.id);
   });

@@ -348,10 +348,14 @@ test("a guest's token loses its start, a shared name cannot be claimed, and a ro
 
   await applyAsOwner(names.filter((name) => name >= first && /^\d/.test(name)));
 
-  expect((await sql.query('SELECT valid_from, subject, secret_since FROM api_tokens ORDER BY name')).rows).toEqual([
+  expect(
+    (await sql.query('SELECT valid_from, subject, secret_since FROM api_tokens ORDER BY name')).rows,
+  ).toEqual([
     { valid_from: null, subject: null, secret_since: null },
     { valid_from: null, subject: 'corp:unreadable~000000000000', secret_since: null },
     { valid_from: new Date(AT), subject: null, secret_since: new Date(AT) },
   ]);
-  expect((await sql.query('SELECT "group" FROM role_bindings')).rows).toEqual([{ group: 'user:unreadable~000000000000' }]);
+  expect((await sql.query('SELECT "group" FROM role_bindings')).rows).toEqual([
+    { group: 'user:unreadable~000000000000' },
+  ]);
 });

@@ -233,9 +233,15 @@ describe('a role with an end', () => {
 });
 
 test('an invitation with limits works with the hash that release 0.9.0 stores', async () => {
-  const { body } = await call('POST', 'invitations', { name: 'later', role: 'operator', accessTtlSeconds: 600 });
+  const { body } = await call('POST', 'invitations', {
+    name: 'later',
+    role: 'operator',
+    accessTtlSeconds: 600,
+  });
   const code = body.url.split('=')[1];
-  const stored = await api.sql.query(`UPDATE invitations SET hash = hash || '\\x01' WHERE hash = $1`, [hashToken(code)]);
+  const stored = await api.sql.query(`UPDATE invitations SET hash = hash || '\\x01' WHERE hash = $1`, [
+    hashToken(code),
+  ]);
   expect(stored.rowCount).toBe(1);
   expect((await api.send('POST', 'invitations:inspect', { body: { code } })).status).toBe(200);
 });

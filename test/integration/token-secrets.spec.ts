@@ -251,9 +251,12 @@ describe('the reported end', () => {
 
   test('has a warning only if it is earlier than was asked', async () => {
     const { token } = await newHolder('acme', 3600);
-    const issue = (ttlSeconds: number): Promise<Answered> => post('tenants/acme/clusters/shop/talosconfig', token, { ttlSeconds });
+    const issue = (ttlSeconds: number): Promise<Answered> =>
+      post('tenants/acme/clusters/shop/talosconfig', token, { ttlSeconds });
     const { body } = await issue(7200);
-    expect(body.warning).toBe(`The credential ends at ${body.expiresAt}, earlier than requested, because your token's secret ends then.`);
+    expect(body.warning).toBe(
+      `The credential ends at ${body.expiresAt}, earlier than requested, because your token's secret ends then.`,
+    );
     expect((await issue(600)).body.warning).toBeUndefined();
   });
 

@@ -167,7 +167,9 @@ describe('a role for a prefix', () => {
     expect(codesOf(await sync(previews, 'pr-disks', pool('a')))).toEqual(['MACHINE_OUT_OF_SCOPE']);
     await sync(admin, 'pr-disks', pool('a'));
     expect((await sync(previews, 'pr-disks', pool('a'))).status).toBeLessThan(300);
-    expect(codesOf(await sync(previews, 'pr-disks', pool('a') + pool('b')))).toEqual(['MACHINE_OUT_OF_SCOPE']);
+    expect(codesOf(await sync(previews, 'pr-disks', pool('a') + pool('b')))).toEqual([
+      'MACHINE_OUT_OF_SCOPE',
+    ]);
   });
 
   test("takes a machine class, also for an autoscaled pool, but no other cluster's released address", async () => {

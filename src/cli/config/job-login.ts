@@ -14,7 +14,8 @@ const RENEW_BEFORE_MS = 50 * 60_000;
 /** A login with more time left than this stays in use if it cannot be renewed now. */
 const LAST_MS = 10 * 60_000;
 
-const isEnded = (error: unknown): boolean => error instanceof ApiError && error.problem.code === 'JOB_TOKEN_USED';
+const isEnded = (error: unknown): boolean =>
+  error instanceof ApiError && error.problem.code === 'JOB_TOKEN_USED';
 
 export async function logInJob(
   terminal: Terminal,
@@ -42,21 +43,26 @@ export async function logInJob(
   const exchange = async (key: string): Promise<SavedLogin> => {
     const body = { token: await fetchToken(), tenant, key };
     const terms = { isRepeatable: true, retryForMs: canWait ? 0 : undefined } as const;
-    const login = { ...(await ApiClient.at(terminal, server).post('/auth/job-login', { body, ...terms })), key };
+    const login = {
+      ...(await ApiClient.at(terminal, server).post('/auth/job-login', { body, ...terms })),
+      key,
+    };
     inCache(root, () => folder.saveLogin(login));
     return login;
   };
   const logInAnew = (): Promise<SavedLogin> => exchange(inCache(root, () => folder.keyAfter(saved)));
   // The same key extends the same login, whose open connections then stay.
-  const login = await (saved?.key === undefined ? logInAnew() : exchange(saved.key)).catch((error: unknown) => {
-    if (saved?.key !== undefined && isEnded(error)) {
-      return logInAnew();
-    }
-    if (canWait && !(error instanceof CliError && error.exitCode === EXIT.denied)) {
-      return saved;
-    }
-    throw error;
-  });
+  const login = await (saved?.key === undefined ? logInAnew() : exchange(saved.key)).catch(
+    (error: unknown) => {
+      if (saved?.key !== undefined && isEnded(error)) {
+        return logInAnew();
+      }
+      if (canWait && !(error instanceof CliError && error.exitCode === EXIT.denied)) {
+        return saved;
+      }
+      throw error;
+    },
+  );
   // A runner whose clock is far ahead must not log in for every request.
   return { token: login.token, renewAt: Math.max(endOf(login), terminal.now() + LAST_MS) };
 }

@@ -156,6 +156,19 @@ export async function resolveTarget(terminal: Terminal, flags: TargetFlags): Pro
   );
   const server = { endpoint, ...savedCaOf(file.contexts, endpoint) };
   return context?.token === token
-    ? { ...server, tenant, token, source: `context ${context.name}`, context: context.name, remedy: contextRemedy(context) }
-    : { ...server, tenant, token, source: 'the environment', ...(token === read('QUORATE_TOKEN') && { remedy: ENVIRONMENT_REMEDY }) };
+    ? {
+        ...server,
+        tenant,
+        token,
+        source: `context ${context.name}`,
+        context: context.name,
+        remedy: contextRemedy(context),
+      }
+    : {
+        ...server,
+        tenant,
+        token,
+        source: 'the environment',
+        ...(token === read('QUORATE_TOKEN') && { remedy: ENVIRONMENT_REMEDY }),
+      };
 }

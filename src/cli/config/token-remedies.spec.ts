@@ -7,7 +7,10 @@ let server: FakeApiServer;
 let terminal: FakeTerminal;
 useCli((cli) => ({ server, terminal } = cli));
 
-const REFUSED = { status: 401, body: { code: 'TOKEN_INVALID', title: 'The token is not valid', help: 'general' } };
+const REFUSED = {
+  status: 401,
+  body: { code: 'TOKEN_INVALID', title: 'The token is not valid', help: 'general' },
+};
 
 describe.each([
   ['GET tenants/acme/clusters', ['cluster', 'list']],

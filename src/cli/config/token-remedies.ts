@@ -2,7 +2,10 @@
 import type { Context } from './config-file';
 
 export function contextRemedy({ name, endpoint, tenant, renewable }: Context): string {
-  const flags = [...(tenant === '' ? [] : [`--tenant ${tenant}`]), ...(name === tenant ? [] : [`--context ${name}`])];
+  const flags = [
+    ...(tenant === '' ? [] : [`--tenant ${tenant}`]),
+    ...(name === tenant ? [] : [`--context ${name}`]),
+  ];
   const logIn = (method: string): string => ['quorate login', endpoint, method, ...flags].join(' ');
   return renewable === true
     ? `Your login has ended. Log in again, with --device if this machine has no browser: ${logIn('--browser')}`

@@ -29,7 +29,10 @@ export function declareInvitationCommands(program: Command): void {
     options: [
       required('--role <role>', 'guest, viewer, operator or admin; in the tenant platform, a platform role'),
       CLUSTERS(),
-      option('--access-ttl <duration>', 'end the role this long after the acceptance; 365d at most (default: no end)'),
+      option(
+        '--access-ttl <duration>',
+        'end the role this long after the acceptance; 365d at most (default: no end)',
+      ),
       METHOD(),
       option('--link-ttl <duration>', 'how long the link is valid; 30d at most', '7d'),
       option('--ttl <duration>', 'refused, because it could mean either').hideHelp(),

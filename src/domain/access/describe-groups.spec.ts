@@ -7,10 +7,7 @@ test.each([
     ['/a', '/a/b'],
     'corp sent 2 groups as paths, and a role must name the whole path with its leading slash: /a, /a/b',
   ],
-  [
-    'a b c d e f g h i j k l'.split(' '),
-    'corp sent 12 groups: a, b, c, d, e, f, g, h, i, j and 2 more',
-  ],
+  ['a b c d e f g h i j k l'.split(' '), 'corp sent 12 groups: a, b, c, d, e, f, g, h, i, j and 2 more'],
   [['a\u001b[2J\nb', 'x'.repeat(61)], `corp sent 2 groups: a?[2J?b, ${'x'.repeat(60)}...`],
 ])('the groups %j are described as: %s', (groups, expected) => {
   expect(describeClaims({ issuer: 'corp', groups, groupsClaim: 'groups' })).toBe(expected);

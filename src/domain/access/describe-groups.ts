@@ -19,9 +19,12 @@ export type AddressFault = 'absent' | 'unverified' | 'not-ascii' | 'malformed';
 
 const ADDRESS_FAULTS: Readonly<Record<AddressFault, string>> = {
   absent: 'sent no email address, so no role for your address applies',
-  unverified: 'sent your email address as not verified, so no role for it applies; verify it there, or ask for an invitation',
-  'not-ascii': 'sent a verified email address that Quorate cannot use, because it has non-ASCII characters; ask for an invitation',
-  malformed: 'sent a verified "email" claim that Quorate cannot use, because it is not one address of at most 200 characters; ask for an invitation',
+  unverified:
+    'sent your email address as not verified, so no role for it applies; verify it there, or ask for an invitation',
+  'not-ascii':
+    'sent a verified email address that Quorate cannot use, because it has non-ASCII characters; ask for an invitation',
+  malformed:
+    'sent a verified "email" claim that Quorate cannot use, because it is not one address of at most 200 characters; ask for an invitation',
 };
 
 /** Tells a user without a role what has arrived, and what of it is unusable. */

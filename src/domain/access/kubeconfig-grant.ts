@@ -37,6 +37,7 @@ export function tokenUpholds(token: TokenStanding | undefined, grant: Kubeconfig
   const isValid = (origin: Origin): boolean => validSecret(token.secrets, origin, now) !== undefined;
   const isSignedIn =
     grant.browserSessionId === undefined ||
-    (!hasEnded(grant, now) && token.browserSessions.some(({ id, origin }) => id === grant.browserSessionId && isValid(origin)));
+    (!hasEnded(grant, now) &&
+      token.browserSessions.some(({ id, origin }) => id === grant.browserSessionId && isValid(origin)));
   return isValid(grant) && isSignedIn;
 }

@@ -24,12 +24,17 @@ export const callerLimit = ({ expiresAt, isPerson }: Principal, now: Date): Limi
 
 /** Of two equal limits, the first gives the reason. */
 export function lifetimeOf(wantedSeconds: number, limits: readonly Limit[], now: Date): Lifetime {
-  const [first] = limits.filter(({ seconds }) => seconds < wantedSeconds).sort((a, b) => a.seconds - b.seconds);
+  const [first] = limits
+    .filter(({ seconds }) => seconds < wantedSeconds)
+    .sort((a, b) => a.seconds - b.seconds);
   if (first === undefined) {
     return { ttlSeconds: wantedSeconds };
   }
   const end = new Date(now.getTime() + first.seconds * 1000).toISOString();
-  return { ttlSeconds: first.seconds, warning: `The credential ends at ${end}, earlier than requested, because ${first.reason}.` };
+  return {
+    ttlSeconds: first.seconds,
+    warning: `The credential ends at ${end}, earlier than requested, because ${first.reason}.`,
+  };
 }
 
 /** The end of a link, which is no later than its creator's. */

@@ -22,8 +22,7 @@ const SUFFIX_LENGTH = 12;
 const GENERATED = /~[0-9a-f]{12}$/i;
 
 /** One word without look-alike characters, which cannot be taken for a generated name. */
-const isPlainName = (text: string): boolean =>
-  /^[\x21-\x7e]{1,200}$/.test(text) && !GENERATED.test(text);
+const isPlainName = (text: string): boolean => /^[\x21-\x7e]{1,200}$/.test(text) && !GENERATED.test(text);
 
 export const isAddress = (text: string): boolean => isPlainName(text) && text.includes('@');
 

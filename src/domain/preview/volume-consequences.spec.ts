@@ -82,7 +82,10 @@ test('a restore names the local volumes and system disks of a self-hosted contro
 
 test("the removal of a tenant's own machine says that its user volumes stay", () => {
   expect(removalConsequences([{ hostname: 'a', hasDataDisk: false, isJoined: true, volumes }])).toEqual([
-    { what: 'Local volumes on a are wiped, except on user volumes: pv-1 (claim shop/orders)', destructive: true },
+    {
+      what: 'Local volumes on a are wiped, except on user volumes: pv-1 (claim shop/orders)',
+      destructive: true,
+    },
     { what: expect.stringContaining('User volumes and other disks on a are not wiped'), destructive: false },
   ]);
 });

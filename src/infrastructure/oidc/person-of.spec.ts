@@ -6,11 +6,19 @@ const verified = (email: unknown): object => ({ email, email_verified: true });
 const DANA = verified('dana@example.com');
 
 test.each<[string, object, RegExp]>([
-  ['groups', { ...verified('jörgen@münchen.example'), groups: ['dev'] }, /dev; it sent a verified .* non-ASCII .* invitation$/],
+  [
+    'groups',
+    { ...verified('jörgen@münchen.example'), groups: ['dev'] },
+    /dev; it sent a verified .* non-ASCII .* invitation$/,
+  ],
   ['email', verified('jörgen@münchen.example'), /non-ASCII .* invitation$/],
   ['groups', verified('dana'), /not one address/],
   ['groups', { email: 'dana@example.com' }, /as not verified/],
-  ['email', { email: 'dana@example.com', email_verified: false }, /^corp sent your email address as not verified/],
+  [
+    'email',
+    { email: 'dana@example.com', email_verified: false },
+    /^corp sent your email address as not verified/,
+  ],
   ['email', {}, /^corp sent no email address/],
   ['roles', DANA, /^corp sent no "roles" claim: [^;]*$/],
   ['roles', { ...DANA, roles: [{ id: 7 }] }, /^corp sent a "roles" claim that Quorate cannot use/],

@@ -120,7 +120,9 @@ export class CreateLoginHandler implements ICommandHandler<CreateLogin> {
     }
     await this.logins.extend(tx, login.id, expiresAt);
     await this.outbox.append(tx, { kind: 'Token', objectId: login.id, change: 'updated' });
-    await this.audit.allowed(tx, by, 'login.renew', `token/${login.name}`, { expiresAt: expiresAt.toISOString() });
+    await this.audit.allowed(tx, by, 'login.renew', `token/${login.name}`, {
+      expiresAt: expiresAt.toISOString(),
+    });
     return { ...login, expiresAt };
   }
 

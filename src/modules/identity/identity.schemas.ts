@@ -156,7 +156,9 @@ export const createJobLogin = declareRoute({
       .min(43)
       .max(128)
       .optional()
-      .describe('A random secret of the job. A request that is repeated with it returns the same login. With a new ID token, it extends that login to an hour from now, unless the login has ended.'),
+      .describe(
+        'A random secret of the job. A request that is repeated with it returns the same login. With a new ID token, it extends that login to an hour from now, unless the login has ended.',
+      ),
   }),
   status: 201,
   secret: true,

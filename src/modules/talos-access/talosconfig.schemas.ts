@@ -16,5 +16,11 @@ export const createTalosconfig = declareRoute({
   body: z.strictObject({ ttlSeconds: z.int().min(60).max(86_400).default(28_800) }),
   status: 201,
   secret: true,
-  response: z.strictObject({ talosconfig: z.string(), expiresAt: Time, warning: z.string().optional().describe('Says why it ends earlier than ttlSeconds asks, if it does.'), }).meta({ id: 'Talosconfig' }),
+  response: z
+    .strictObject({
+      talosconfig: z.string(),
+      expiresAt: Time,
+      warning: z.string().optional().describe('Says why it ends earlier than ttlSeconds asks, if it does.'),
+    })
+    .meta({ id: 'Talosconfig' }),
 });

@@ -22,7 +22,11 @@ export async function refuseForeignMachines(
   change: Change,
 ): Promise<Violation[]> {
   const reach = currentReach();
-  if (reach === undefined || reach.patterns.length === 0 || reach.clusterIds.includes(change.existing?.id ?? '')) {
+  if (
+    reach === undefined ||
+    reach.patterns.length === 0 ||
+    reach.clusterIds.includes(change.existing?.id ?? '')
+  ) {
     return [];
   }
   return [...(await refuseNamed(references, tx, change)), ...(await refuseSelected(references, tx, change))];
@@ -67,9 +71,13 @@ async function refuseSelected(
 ): Promise<Violation[]> {
   const stored = existing === undefined ? [] : classUses(existing.spec);
   const added = classUses(spec).filter(
-    ({ set, className }) => !stored.some((one) => setPath(one.set) === setPath(set) && one.className === className),
+    ({ set, className }) =>
+      !stored.some((one) => setPath(one.set) === setPath(set) && one.className === className),
   );
-  const kinds = await references.knownClasses(tx, added.map(({ className }) => className));
+  const kinds = await references.knownClasses(
+    tx,
+    added.map(({ className }) => className),
+  );
   return added
     .filter(({ className }) => kinds.get(className) === 'selector')
     .map(({ set, className }) => ({

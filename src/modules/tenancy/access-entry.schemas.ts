@@ -78,9 +78,7 @@ export const RemovalQuery = z.strictObject({
   keepAdmin: z
     .enum(['true', 'false'])
     .default('true')
-    .describe(
-      "Unless it is false, ending the tenant's last admin is refused with LAST_ADMIN.",
-    ),
+    .describe("Unless it is false, ending the tenant's last admin is refused with LAST_ADMIN."),
 });
 
 /** The responses of a route that removes access. The body is optional, because programs rely on the status 204. */

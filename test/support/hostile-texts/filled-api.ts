@@ -118,7 +118,14 @@ export class FilledApi {
 
   private fakePorts(): void {
     const { url } = this.server;
-    const person = { issuer: 'corp', sub: NAME, address: null, subIsAddress: false, groups: [NAME], groupsClaim: 'groups' };
+    const person = {
+      issuer: 'corp',
+      sub: NAME,
+      address: null,
+      subIsAddress: false,
+      groups: [NAME],
+      groupsClaim: 'groups',
+    };
     const issuer: Omit<IdentityProviders, 'issuers'> = {
       begin: async (_, { state }) => new URL(`?state=${state}`, url),
       finish: async () => person,

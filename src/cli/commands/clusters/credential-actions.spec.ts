@@ -29,14 +29,17 @@ test.each([
   expect(readFileSync(file, 'utf8')).toContain('mine');
 });
 
-test.each(['kubeconfig', 'talosconfig'])('a %s on stdout that ends early has a warning on stderr', async (kind) => {
-  server.on(`POST tenants/acme/clusters/shop/${kind}`, {
-    status: 201,
-    body: { [kind]: 'config\n', expiresAt: '2026-06-01T20:00:00Z', warning: 'It ends with your login.' },
-  });
-  await terminal.run('cluster', kind, 'shop', '--ttl', '8h');
-  expect([terminal.stdout, terminal.stderr]).toEqual(['config\n', 'Warning: It ends with your login.\n']);
-});
+test.each(['kubeconfig', 'talosconfig'])(
+  'a %s on stdout that ends early has a warning on stderr',
+  async (kind) => {
+    server.on(`POST tenants/acme/clusters/shop/${kind}`, {
+      status: 201,
+      body: { [kind]: 'config\n', expiresAt: '2026-06-01T20:00:00Z', warning: 'It ends with your login.' },
+    });
+    await terminal.run('cluster', kind, 'shop', '--ttl', '8h');
+    expect([terminal.stdout, terminal.stderr]).toEqual(['config\n', 'Warning: It ends with your login.\n']);
+  },
+);
 
 test.each([
   [false, 'get nodes'],

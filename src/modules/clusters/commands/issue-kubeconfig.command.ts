@@ -50,7 +50,10 @@ export class IssueKubeconfigHandler implements ICommandHandler<IssueKubeconfig> 
     const limits = [
       callerLimit(principal, now),
       untilEnd(principal.browserSession?.expiresAt, now, 'your browser session ends then'),
-      { seconds: this.config.values.KUBECONFIG_MAX_SECONDS, reason: 'this installation allows no longer kubeconfigs' },
+      {
+        seconds: this.config.values.KUBECONFIG_MAX_SECONDS,
+        reason: 'this installation allows no longer kubeconfigs',
+      },
     ];
     return lifetimeOf(terms.ttlSeconds, limits, now);
   }
