@@ -64,6 +64,23 @@ test.each<[string, object[], number[], RegExp[]]>([
     [/mine has no data disk.* data/],
   ],
   ['a volume for any other disk', [volume('!system_disk', '1GiB')], [20], [/no data disk/]],
+  ...[
+    "disk.dev_path == '/dev/sdb'",
+    'disk.wwid == "naa.5000"',
+    'disk.model.startsWith("Samsung")',
+    'disk.transport == "nvme"',
+  ].map((selector): [string, object[], number[], RegExp[]] => [
+    `a large volume with the selector ${selector}, on a class with one disk`,
+    [volume(selector, '100GiB')],
+    [20],
+    [/mine has only one disk, so the disk selector of data may match nothing/],
+  ]),
+  [
+    'a small volume on /dev/sdb behind a limited EPHEMERAL, on a class with one disk',
+    [system('EPHEMERAL', { maxSize: '8GiB' }), volume("disk.dev_path == '/dev/sdb'", '5GiB')],
+    [20],
+    [/only one disk/],
+  ],
   ['a volume that is too large', [volume(DATA, '100GiB')], [20, 5], [/5 GiB on its data disk, but 100 GiB/]],
   [
     'two volumes that fit only alone',

@@ -43,9 +43,7 @@ function findMisfits(
   { diskBytes, dataDiskBytes }: MachineShape,
 ): Misfit[] {
   const on = (disk: ConfiguredVolume['disk']): ConfiguredVolume[] =>
-    volumes.filter(
-      (volume) => (volume.disk === 'either' && dataDiskBytes === undefined ? 'system' : volume.disk) === disk,
-    );
+    volumes.filter((volume) => volume.disk === disk);
   const tooLarge = (some: readonly ConfiguredVolume[], disk: string, bytes: number): Misfit[] =>
     some.length > 0 && sumOf(some) > bytes
       ? [
@@ -66,12 +64,26 @@ function findMisfits(
       ? [lacksDisk]
       : tooLarge(on('data'), 'its data disk', dataDiskBytes ?? 0)),
     ...tooLarge(on('system'), 'its system disk', systemBytes),
-    ...on('either')
-      .slice(0, 3)
-      .flatMap((volume) => tooLarge([volume], 'its larger disk', Math.max(systemBytes, dataDiskBytes ?? 0))),
+    ...(dataDiskBytes === undefined
+      ? findUnmatched(className, on('either'))
+      : on('either')
+          .slice(0, 3)
+          .flatMap((volume) => tooLarge([volume], 'its larger disk', Math.max(systemBytes, dataDiskBytes)))),
     ...findCrowded(volumes[0], on('system')),
   ];
 }
+
+/** A class says nothing about its disk's path, WWID, model or transport, so such a selector is not taken for that disk. */
+const findUnmatched = (className: string, volumes: readonly ConfiguredVolume[]): Misfit[] =>
+  volumes.length === 0
+    ? []
+    : [
+        {
+          reason: `Class ${className} has only one disk, so the disk selector of ${named(volumes)} may match nothing.`,
+          remedy:
+            'Choose a class with a data disk, and select that with !system_disk. If you mean the only disk, select system_disk.',
+        },
+      ];
 
 /** Talos creates the system volumes first, and EPHEMERAL takes all that is left. */
 function findCrowded(
