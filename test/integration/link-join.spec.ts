@@ -206,6 +206,7 @@ describe('WireGuard over gRPC', () => {
   it('relays packets for the newest stream of a known machine only', async () => {
     const machine = { ...booted(token), wireguardOverGrpc: true };
     const { grpcPeerAddrPort } = await world.provision(machine);
+    await world.peers.sync();
     expect(await open('[fd71:756f:7261:7404::2]:50888').ended).toBe('peer not allowed');
     const first = open(grpcPeerAddrPort);
     first.stream.write({ data: Buffer.from('packet') });
@@ -216,5 +217,16 @@ describe('WireGuard over gRPC', () => {
     await world.peers.sync();
     world.relay.prune();
     expect(await second.ended).toBe('peer not allowed');
+  });
+
+  it('lets a machine try again while the peers are not loaded', async () => {
+    const { grpcPeerAddrPort } = await world.provision({ ...booted(token), wireguardOverGrpc: true });
+    const earlier = open(grpcPeerAddrPort);
+    earlier.stream.write({ data: Buffer.from('packet') });
+    await once(earlier.stream, 'data');
+    await world.peers.clear();
+    world.relay.prune();
+    expect(await earlier.ended).toBe('the relay is unavailable');
+    expect(await open(grpcPeerAddrPort).ended).toBe('the relay is unavailable');
   });
 });

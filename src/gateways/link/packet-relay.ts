@@ -30,7 +30,7 @@ export class PacketRelay {
   accept(stream: Stream): void {
     const peer = this.peerOf(stream);
     if (peer === undefined || !this.rates.allows(peer.id)) {
-      stream.emit('error', peer === undefined ? NOT_ALLOWED : UNAVAILABLE);
+      stream.emit('error', peer === undefined ? this.refusal() : UNAVAILABLE);
       return;
     }
     this.streams.get(peer.address)?.emit('error', REPLACED);
@@ -42,9 +42,14 @@ export class PacketRelay {
   prune(): void {
     for (const stream of this.streams.values()) {
       if (this.peerOf(stream) === undefined) {
-        stream.emit('error', NOT_ALLOWED);
+        stream.emit('error', this.refusal());
       }
     }
+  }
+
+  /** Talos tries again after UNAVAILABLE. After NOT_ALLOWED, some releases open no relay until they reboot. */
+  private refusal(): typeof NOT_ALLOWED {
+    return this.peers.knowsAll() ? NOT_ALLOWED : UNAVAILABLE;
   }
 
   private peerOf({ metadata }: Stream): Peer | undefined {

@@ -30,6 +30,11 @@ export class LinkPeers {
     private readonly now: () => Date,
   ) {}
 
+  /** Until the stored links are loaded, a peer that is missing here may still be one. */
+  knowsAll(): boolean {
+    return this.isLoaded;
+  }
+
   all(): readonly Peer[] {
     return [...this.entries.values()].map(({ peer }) => peer);
   }
