@@ -7,8 +7,10 @@ export type ImageStore = 'disk' | 'memory';
 export const installerStoreOf = (facts: MachineFacts | undefined): ImageStore =>
   facts?.contact === 'configured' && facts.services?.['cri']?.healthy === true ? 'disk' : 'memory';
 
-/** A machine whose disk is full uses its memory. */
-export const storeWithRoom = (
-  wanted: ImageStore,
-  { diskSpace }: Pick<MachineFacts, 'diskSpace'>,
-): ImageStore => (diskSpace === 'full' ? 'memory' : wanted);
+interface Obstacles extends Pick<MachineFacts, 'diskSpace'> {
+  readonly enforcesSelinux: boolean;
+}
+
+/** A machine uses its memory if its disk is full, or if SELinux forbids an installer in the containerd there. */
+export const storeBeside = ({ diskSpace, enforcesSelinux }: Obstacles): ImageStore =>
+  diskSpace === 'full' || enforcesSelinux ? 'memory' : 'disk';

@@ -123,6 +123,7 @@ describe('upgrade', () => {
     read: [{ bytes: Buffer.from('boot\n') }],
     'images.pull': [{ response: { $case: 'name', value: 'pulled' } }],
     'lifecycle.upgrade': exit(0),
+    'SecurityStates.talos.dev': resourceOf('secureBoot: false\nselinuxState: enabled, permissive'),
   };
   /** A guard that knows of a run in the boot `used`, and notes what it is told. */
   const guard = (told: string[] = []): InstallerGuard => ({
@@ -226,6 +227,13 @@ describe('upgrade', () => {
     const containerd = { driver, namespace: ContainerdNamespace.NS_SYSTEM };
     const sent = ['images.pull', 'lifecycle.upgrade'].map((method) => requests[asked.indexOf(method)]);
     expect(sent).toMatchObject([{ containerd }, { containerd }]);
+  });
+
+  it('runs the installer in memory if SELinux is enforcing', async () => {
+    const enforcing = { 'SecurityStates.talos.dev': resourceOf('selinuxState: enabled, enforcing') };
+    const { asked, requests } = await upgraded('1.13.9', enforcing, undefined, 'disk');
+    const containerd = { driver: ContainerDriver.CONTAINERD };
+    expect(requests[asked.indexOf('lifecycle.upgrade')]).toMatchObject({ containerd });
   });
 
   it('tells the guard of no installer if the pull fails', async () => {

@@ -23,7 +23,7 @@ import { commandFailure, isServiceError, messageOf } from './connection/call-fai
 import type { ClientIdentities } from './connection/client-identities';
 import { reboot, upgradeAtOnce, writeTalos } from './install-talos';
 import { readDiskSpace } from './probe/read-disk-space';
-import { storeWithRoom } from '../../domain/machines/installer-store';
+import { storeBeside, type ImageStore } from '../../domain/machines/installer-store';
 import { listBootstrapManifests } from './list-bootstrap-manifests';
 import { listDedicatedVolumes } from './list-dedicated-volumes';
 import { listDisks } from './list-disks';
@@ -32,7 +32,7 @@ import { probeMachine } from './probe/probe-machine';
 import { pullFailure, pullImage } from './pull-image';
 import { readLog } from './read-log';
 import { restartContainer } from './restart-container';
-import { readRunningImage } from './read-running-image';
+import { enforcesSelinux, readRunningImage } from './read-running-image';
 import { verifyMachine } from './verify-machine';
 import { TalosConnection } from './connection/talos-connection';
 import { closeConnections, withConnection } from './connection/shared-connections';
@@ -125,9 +125,8 @@ export class GrpcTalosMachines extends TalosMachines {
         const stage = mode !== 'maintenance' && wantsStaging(observed);
         return upgradeAtOnce(connection, { image, stage }, deadline);
       }
-      // Stored facts cannot tell whether the disk is full, because probes read only a worker's.
-      const disk = imageStore === 'disk' ? await readDiskSpace(connection, this.commandDeadline()) : {};
-      const store = storeWithRoom(imageStore, disk);
+      const store =
+        imageStore === 'disk' ? await chooseStore(connection, this.commandDeadline()) : imageStore;
       await writeTalos(connection, { observed, image, installer, imageStore: store }, deadline);
       await beforeReboot?.();
       return reboot(connection, this.commandDeadline());
@@ -288,4 +287,10 @@ export class GrpcTalosMachines extends TalosMachines {
   private commandDeadline(timeoutMs: number = COMMAND_TIMEOUT_MS): number {
     return Date.now() + timeoutMs;
   }
+}
+
+/** Stored facts cannot tell whether the disk is full, because probes read only a worker's. */
+async function chooseStore(connection: TalosConnection, deadline: number): Promise<ImageStore> {
+  const disk = await readDiskSpace(connection, deadline);
+  return storeBeside({ ...disk, enforcesSelinux: await enforcesSelinux(connection, deadline) });
 }

@@ -23,14 +23,21 @@ const SchematicText = z.object({ overlay: Overlay.optional() });
 const PlatformName = z.string().regex(/^[a-z][a-zA-Z0-9-]{0,40}$/);
 const PlatformMetadata = z.object({ platform: z.string().default('metal') });
 const SecurityState = z.object({ secureBoot: z.boolean() });
+const SelinuxState = z.object({ selinuxState: z.string().optional() });
+const SECURITY_STATE = ['runtime', 'SecurityStates.talos.dev', 'securitystate'] as const;
 
 export async function readRunningImage(connection: TalosConnection, deadline: number): Promise<RunningImage> {
   const [platform, security, own] = await Promise.all([
     readPlatform(connection, deadline),
-    readResource(connection, ['runtime', 'SecurityStates.talos.dev', 'securitystate'], deadline),
+    readResource(connection, SECURITY_STATE, deadline),
     readSchematic(connection, deadline),
   ]);
   return { platform: PlatformName.parse(platform), ...SecurityState.parse(security), ...own };
+}
+
+export async function enforcesSelinux(connection: TalosConnection, deadline: number): Promise<boolean> {
+  const { selinuxState } = SelinuxState.parse(await readResource(connection, SECURITY_STATE, deadline));
+  return selinuxState === 'enabled, enforcing';
 }
 
 /** The schematic's text stays out of the facts, because it may hold a join token or an embedded config. */

@@ -129,3 +129,6 @@ function replace(file: string, text: string): void {
   writeFileSync(`${file}.next`, text, { mode: 0o600 });
   renameSync(`${file}.next`, file);
 }
+
+export const enforcesSelinux = ({ kernelArgs = [] }: Pick<MachineRecord, 'kernelArgs'>): boolean =>
+  kernelArgs.includes('enforcing=1');

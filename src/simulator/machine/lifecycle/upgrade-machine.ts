@@ -6,7 +6,8 @@ import { pullInstaller } from './pull-installer';
 import type { Machine } from '../machine-environment';
 import { failedPrecondition, invalidArgument, TalosError, unimplemented } from '../api/talos-error';
 import { imageKey } from './pull-image';
-import type { ContainerdInstance } from '../../../generated/proto/talos/common/common';
+import { ContainerDriver, type ContainerdInstance } from '../../../generated/proto/talos/common/common';
+import { enforcesSelinux } from '../machine-record';
 
 /** The first minor in which `preserve` skips the etcd check, like `force`. */
 const PRESERVE_SKIPS = 12;
@@ -62,6 +63,9 @@ export function writeTalos(
   const target = requireInstaller(machine, image);
   if (!machine.images.has(imageKey(image, containerd))) {
     throw new TalosError(status.NOT_FOUND, `image "${image}": not found`);
+  }
+  if (enforcesSelinux(machine.record) && containerd?.driver === ContainerDriver.CRI) {
+    return { messages: ['permission denied'], exitCode: 1 };
   }
   const fault = whyInstallerFails(machine, target);
   if (fault !== undefined) {

@@ -8,6 +8,7 @@ import type { Machine, Stage } from '../machine-environment';
 import { platformOf, schematicTextOf } from '../lifecycle/running-image';
 import { systemVolumes } from '../storage/system-volumes';
 import { userVolumes } from '../storage/user-volumes';
+import { enforcesSelinux } from '../machine-record';
 
 const STAGES: Readonly<Record<Stage, number>> = {
   booting: 1,
@@ -195,10 +196,10 @@ export const RESOURCE_TYPES: Readonly<Record<string, ResourceType>> = {
   'SecurityStates.talos.dev': {
     namespace: 'runtime',
     columns: { SecureBoot: '{.secureBoot}' },
-    view: async ({ record: { secureBoot = false } }) => [
+    view: async ({ record, record: { secureBoot = false } }) => [
       {
         id: 'securitystate',
-        spec: { secureBoot },
+        spec: { secureBoot, ...(enforcesSelinux(record) && { selinuxState: 'enabled, enforcing' }) },
         proto: new BinaryWriter().uint32(8).bool(secureBoot).finish(),
       },
     ],
