@@ -36,6 +36,7 @@ import { talosHas } from '../versions/talos-capabilities';
 import { combineSchematic } from '../schematic/schematic';
 import { checkEncryption } from '../storage/check-volumes';
 import { checkExtensionConfigs } from './check-extension-configs';
+import { checkLinkFirewall } from './check-link-firewall';
 
 export interface ResultContext {
   readonly locate: (path: string) => Place | undefined;
@@ -119,12 +120,13 @@ export function checkResults(spec: ClusterSpec, context: ResultContext): CheckVe
   return { violations: violations.list(), warnings: warnings.list() };
 }
 
-/** The warnings that depend on neither the machine's role nor the stored template. */
+/** The warnings that do not depend on the stored template. */
 function warnerOf(spec: ClusterSpec, { set, machine }: ConfigTarget): Inspect {
   const extensions = combineSchematic(spec, set, machine)?.extensions;
   return ({ documents }) => [
     ...warnOfCoveredAddresses(documents),
     ...checkExtensionConfigs(documents, extensions),
+    ...checkLinkFirewall(documents, set.role, spec.talosVersion),
     ...(spec.features.diskEncryption ? checkEncryption(documents) : []),
   ];
 }

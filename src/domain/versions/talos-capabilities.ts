@@ -19,6 +19,8 @@ const SINCE = {
   implicitSecurityDefaults: '1.12',
   endpointInCertificate: '1.12',
   grubUsesImageKernelArgs: '1.12',
+  /** The nocloud platform mounts its metadata as a volume. */
+  mountsMetadataVolume: '1.12',
   percentVolumeSize: '1.12',
   negativeVolumeSize: '1.13',
   optionalNetworkSection: '1.13',
@@ -50,12 +52,23 @@ const SINCE = {
   standardBase64ClusterId: '1.14',
   etcdHttpPort: '1.14',
   etcd37: '1.14',
+  /** Two readers of that volume cannot block each other. */
+  readsMetadataSafely: '1.14.5',
+  /** Maintenance mode recognizes SideroLink by its interface, and not by the shape of an address. */
+  bindsMaintenanceToLink: '1.14.8',
+  /** The ingress firewall also admits SideroLink when it is tunneled over gRPC. */
+  admitsLinkOverGrpc: '1.14.8',
+  /** An error during the shutdown after an installation does not revert the boot slot. */
+  keepsInstalledSlot: '1.14.8',
 } as const;
 
 export type TalosCapability = keyof typeof SINCE;
 
 /** The first release of an older minor version that has the capability too. */
-const BACKPORTS: Partial<Record<TalosCapability, string>> = { hidesExtensionConfigs: '1.12.11' };
+const BACKPORTS: Partial<Record<TalosCapability, string>> = {
+  hidesExtensionConfigs: '1.12.11',
+  readsMetadataSafely: '1.13.13',
+};
 
 /** Returns false for text that is not a version. */
 export function talosHas(capability: TalosCapability, talos: string | TalosContract): boolean {
