@@ -1,8 +1,8 @@
 # The final image has only runtime dependencies. To use a mirror, set the base images with --build-arg.
 ARG NODE_IMAGE=docker.io/library/node:24.24.0-bookworm-slim
-# The images that Talos 1.13 and 1.14 run.
-ARG ETCD_3_6_IMAGE=registry.k8s.io/etcd:v3.6.12
-ARG ETCD_3_7_IMAGE=registry.k8s.io/etcd:3.7.1
+# The minor versions of etcd that Talos 1.13 and 1.14 run.
+ARG ETCD_3_6_IMAGE=registry.k8s.io/etcd:v3.6.18
+ARG ETCD_3_7_IMAGE=registry.k8s.io/etcd:v3.7.5
 
 FROM $ETCD_3_6_IMAGE AS etcd-3.6
 FROM $ETCD_3_7_IMAGE AS etcd-3.7

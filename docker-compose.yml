@@ -146,7 +146,7 @@ x-agent: &agent
 services:
   postgres:
     # Another major version cannot open the data, and another distribution may sort its indexes differently.
-    image: postgres:18.6-trixie
+    image: postgres:18.7-trixie
     restart: unless-stopped
     networks: [quorate]
     logging: *logging
@@ -160,7 +160,7 @@ services:
       { test: [CMD-SHELL, pg_isready -h 127.0.0.1 -U postgres -d quorate], interval: 2s, retries: 30 }
 
   redis:
-    image: redis:7.4.11-bookworm
+    image: redis:7.4.12-bookworm
     restart: unless-stopped
     networks: [quorate]
     logging: *logging

@@ -1,4 +1,4 @@
-/** The rollout of platform revision 5, while one tenant's konnectivity servers are killed again and again. */
+/** The rollout of the newest platform revision, while one tenant's konnectivity servers are killed again and again. */
 import { FleetUpgradeWorkerModule } from '../../src/app/fleet-upgrade-worker.module';
 import { ClientIdentities } from '../../src/infrastructure/talos/connection/client-identities';
 import { GrpcTalosMachines } from '../../src/infrastructure/talos/grpc-talos-machines';
@@ -96,7 +96,7 @@ test('the kills start no repair, are not taken for an overload, and do not halt 
     { name: 'acme/killed', state: 'Done' },
     { name: 'globex/other', state: 'Done' },
   ]);
-  expect(await haveServer('v0.37.2')).toBe(true);
+  expect(await haveServer('v0.37.3')).toBe(true);
   expect(await boots()).toEqual(booted);
   expect(await world.state(killed)).toBe('Ready');
   expect(new Set(await world.disruptions(killed))).toEqual(new Set(['ApplyConfig']));

@@ -1,1 +1,1 @@
-FROM registry.k8s.io/autoscaling/cluster-autoscaler:v1.35.2
+FROM registry.k8s.io/autoscaling/cluster-autoscaler:v1.35.3

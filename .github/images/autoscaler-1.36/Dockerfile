@@ -1,1 +1,1 @@
-FROM registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.1
+FROM registry.k8s.io/autoscaling/cluster-autoscaler:v1.36.2

@@ -1,1 +1,1 @@
-FROM registry.k8s.io/etcd:v3.6.12
+FROM registry.k8s.io/etcd:v3.6.18

@@ -1,1 +1,1 @@
-FROM registry.k8s.io/etcd:3.7.1
+FROM registry.k8s.io/etcd:v3.7.5

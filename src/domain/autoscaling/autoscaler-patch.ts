@@ -6,7 +6,7 @@
  * document's files at once, whereas `machine.files` would need a reboot.
  */
 import { type WeightedPatch, MANAGED_PATCH_WEIGHT } from '../machine-config/machine-config-input';
-import { AUTOSCALER, autoscalerPodSpec, EARLIER_RELEASES } from './autoscaler-pod';
+import { AUTOSCALER, autoscalerPodSpec } from './autoscaler-pod';
 
 export interface AutoscalerPlacement {
   /** The provider gateway's host:port. */
@@ -15,8 +15,8 @@ export interface AutoscalerPlacement {
   readonly kubernetesVersion: string;
   /** Without hidden nodes, a Deployment runs the autoscaler. */
   readonly hiddenNodes: boolean;
-  /** The cluster lacks the staged fix `updatesAutoscaler`. */
-  readonly keepsEarlierRelease?: boolean;
+  /** The releases of a cluster that lacks a staged fix of the autoscaler. */
+  readonly earlierReleases?: readonly string[] | undefined;
   /** The autoscaler reads its CA only at start, so each phase of a CA rotation replaces the pod. */
   readonly secretsRevision: number;
   /** How often the provider gateway's CA was replaced, if ever. Each time changes the files and the pod. */
@@ -66,7 +66,7 @@ export function autoscalerPatch({
   address,
   kubernetesVersion,
   hiddenNodes,
-  keepsEarlierRelease = false,
+  earlierReleases,
   secretsRevision,
   providerCaRevision,
   abandonments,
@@ -98,7 +98,7 @@ export function autoscalerPatch({
     ...(abandonments !== undefined && { 'quorate.dev/abandonments': String(abandonments) }),
   };
   const metadata = { name: AUTOSCALER.name, namespace: AUTOSCALER.namespace, annotations };
-  const spec = autoscalerPodSpec(kubernetesVersion, keepsEarlierRelease ? EARLIER_RELEASES : undefined);
+  const spec = autoscalerPodSpec(kubernetesVersion, earlierReleases);
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec };
   const documents = hiddenNodes ? [{ machine: { pods: [pod] } }, files] : [files];
   const content = documents.map((document) => JSON.stringify(document)).join('\n---\n');

@@ -19,18 +19,15 @@ const HEALTH_PORT = 8138;
 export const AUTOSCALER_REPOSITORY = 'registry.k8s.io/autoscaling/cluster-autoscaler';
 export const OLDEST_MINOR = '1.30';
 
-/** What static pods run until their cluster has the staged fix `updatesAutoscaler`. */
-export const EARLIER_RELEASES = [
-  '1.30.7',
-  '1.31.5',
-  '1.32.7',
-  '1.33.6',
-  '1.34.3',
-  '1.35.2',
-  '1.36.1',
-] as const;
+const UP_TO_1_33 = ['1.30.7', '1.31.5', '1.32.7', '1.33.6'] as const;
+
+/** What static pods run until their cluster's platform config has been rolled forward. */
+export const EARLIER_RELEASES = {
+  upToRevision2: [...UP_TO_1_33, '1.34.3', '1.35.2', '1.36.1'],
+  upToRevision5: [...UP_TO_1_33, '1.34.3', '1.35.2', '1.36.1', '1.37.0'],
+} as const;
 /** One release for each Kubernetes minor version, oldest first. A change needs a staged fix, because it changes configs. */
-const RELEASES: readonly string[] = [...EARLIER_RELEASES, '1.37.0'];
+const RELEASES: readonly string[] = [...UP_TO_1_33, '1.34.6', '1.35.3', '1.36.2', '1.37.0'];
 
 const imageOf = (release: string | undefined): string => `${AUTOSCALER_REPOSITORY}:v${release}`;
 /** @public tools/list-images.mjs prints them. */

@@ -12,10 +12,10 @@ const imagesOf = (konnectivity: string, haproxy: string): KonnectivityImages => 
 
 /** A changed image needs a fix in `platform-config.ts`, or it would reach all clusters at once. */
 export const KONNECTIVITY_IMAGES: KonnectivityImages = {
-  server: 'registry.k8s.io/kas-network-proxy/proxy-server:v0.37.2',
-  agent: 'registry.k8s.io/kas-network-proxy/proxy-agent:v0.37.2',
+  server: 'registry.k8s.io/kas-network-proxy/proxy-server:v0.37.3',
+  agent: 'registry.k8s.io/kas-network-proxy/proxy-agent:v0.37.3',
   /** This image also provides the shell that the konnectivity images lack. */
-  haproxy: 'docker.io/library/haproxy:3.2.27-alpine',
+  haproxy: 'docker.io/library/haproxy:3.2.31-alpine',
 };
 
 /** A mirror's image has this tag too. */
@@ -25,6 +25,7 @@ export const FIRST_HAPROXY_TAG = '3.2.4-alpine';
 export const EARLIER_IMAGES = {
   upToRevision3: imagesOf('v0.36.0', FIRST_HAPROXY_TAG),
   revision4: imagesOf('v0.36.0', '3.2.22-alpine'),
+  revision5: imagesOf('v0.37.2', '3.2.27-alpine'),
 } as const;
 
 export const withImages = <T extends { readonly content: string }>(

@@ -252,10 +252,10 @@ const patchWith = (review: Review, identity: Identity, limitMib?: number): Weigh
   content: JSON.stringify(config({ ...review, ...identity, limitMib })),
 });
 
-/** The servers of earlier platform configs: up to revision 1, up to revision 3, and of revision 4. */
-export type EarlierServer = 'apiServerReview' | 'earlierLocalReview' | 'unlimited';
+/** The servers of earlier platform configs: up to revision 1, up to revision 3, and of revisions 4 and 5. */
+export type EarlierServer = 'apiServerReview' | 'earlierLocalReview' | 'unlimited' | 'firstLimited';
 
-interface Patches extends Readonly<Record<EarlierServer, WeightedPatch>> {
+interface Patches extends Readonly<Record<Exclude<EarlierServer, 'firstLimited'>, WeightedPatch>> {
   readonly newest: (limitMib: number) => WeightedPatch;
 }
 
@@ -299,6 +299,9 @@ export function konnectivityPatch(
   machineBytes?: number,
 ): WeightedPatch {
   const patches = (servesChain ? CHAIN_PATCHES : OWN_CERTIFICATE_PATCHES)[reviewsBothKeys ? 'both' : 'one'];
+  if (earlier === 'firstLimited') {
+    return withImages(patches.newest(serverLimitMib(machineBytes)), EARLIER_IMAGES.revision5);
+  }
   return earlier === undefined ? patches.newest(serverLimitMib(machineBytes)) : patches[earlier];
 }
 

@@ -35,6 +35,10 @@ const FIXES = {
   updatesHaproxy: { revision: 4, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
   /** The server gets a memory limit. It and the agents get konnectivity v0.37.2 and HAProxy 3.2.27. */
   limitsKonnectivity: { revision: 5, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
+  /** The server and the agents get konnectivity v0.37.3 and HAProxy 3.2.31. */
+  patchesKonnectivity: { revision: 6, isFor: ({ konnectivity }: ClusterKind): boolean => konnectivity },
+  /** The autoscaler's static pod runs 1.34.6, 1.35.3 or 1.36.2 on those minor versions of Kubernetes. */
+  patchesAutoscaler: { revision: 6, isFor: ({ hiddenNodes }: ClusterKind): boolean => hiddenNodes },
 } as const;
 
 export type StagedFix = keyof typeof FIXES;

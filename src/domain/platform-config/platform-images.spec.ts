@@ -46,10 +46,10 @@ test("overrides replace every image of Quorate's pods, and keep its tag if they 
     [...content.matchAll(/\bimage"?: ?"?([^"\s]+)/g)].map(([, image]) => image),
   );
   expect([...new Set(found)].sort()).toEqual([
-    'registry.example.com/agent:v0.37.2',
-    'registry.example.com/autoscaler:v1.34.3',
+    'registry.example.com/agent:v0.37.3',
+    'registry.example.com/autoscaler:v1.34.6',
     `registry.example.com/metrics@sha256:${'a'.repeat(64)}`,
-    'registry.example.com/server:v0.37.2',
+    'registry.example.com/server:v0.37.3',
     'registry.example.com:5000/haproxy:3.2.9',
   ]);
 });
@@ -119,7 +119,7 @@ test('an image with a million colons is left unchanged in linear time', () => {
 
 test.each([
   ['registry.test:5000/haproxy', undefined],
-  ['registry.test/haproxy:3.2.27-alpine', undefined],
+  ['registry.test/haproxy:3.2.31-alpine', undefined],
   ['registry.test/haproxy:3.2.100', undefined],
   ['registry.test:5000/haproxy:3.2.4-alpine', 'pins HAProxy 3.2.4,'],
   ['registry.test/haproxy:3.2-alpine', 'of unknown version'],
@@ -131,7 +131,7 @@ test.each([
 
 test.each([
   ['v0.36.0', 'pins konnectivity 0.36.0,'],
-  ['v0.37.2', undefined],
+  ['v0.37.3', undefined],
 ])('an override of the konnectivity server with the tag %s gets the warning: %s', (tag, warning) => {
   const { images } = read(
     `kind: PlatformImages\noverrides: {konnectivityServer: 'registry.test/server:${tag}'}`,

@@ -63,16 +63,21 @@ it.each([
 });
 
 it.each([
-  [2, '1.36.1'],
-  [3, '1.37.0'],
-])('Kubernetes 1.37 with platform revision %d runs the autoscaler %s', (revision, release) => {
-  const source = { kind: 'class', className: 'small', size: 0, autoscale: { min: 0, max: 1 } } as const;
-  const workers = [{ ...A_SPEC.controlPlane, role: 'worker', source } as const];
-  const spec = { ...A_SPEC, talosVersion: '1.14.7', kubernetesVersion: '1.37.0', workers };
-  const rows = clusterRows({ cluster: { spec, hiddenNodes: true, platformConfig: { revision } } });
-  const { patches } = machineConfigInput(rows, set, machine, settings);
-  expect(JSON.stringify(patches)).toContain(`cluster-autoscaler:v${release}`);
-});
+  ['1.37.0', 2, '1.36.1'],
+  ['1.37.0', 3, '1.37.0'],
+  ['1.36.8', 5, '1.36.1'],
+  ['1.36.8', 6, '1.36.2'],
+])(
+  'Kubernetes %s with platform revision %d runs the autoscaler %s',
+  (kubernetesVersion, revision, release) => {
+    const source = { kind: 'class', className: 'small', size: 0, autoscale: { min: 0, max: 1 } } as const;
+    const workers = [{ ...A_SPEC.controlPlane, role: 'worker', source } as const];
+    const spec = { ...A_SPEC, talosVersion: '1.14.7', kubernetesVersion, workers };
+    const rows = clusterRows({ cluster: { spec, hiddenNodes: true, platformConfig: { revision } } });
+    const { patches } = machineConfigInput(rows, set, machine, settings);
+    expect(JSON.stringify(patches)).toContain(`cluster-autoscaler:v${release}`);
+  },
+);
 
 it('applies provider patches in name order', () => {
   const patch = (name: string) => ({ name, weight: 600, origin: 'provider' as const });

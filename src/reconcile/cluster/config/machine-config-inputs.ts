@@ -39,6 +39,7 @@ import {
   talosVersionFor,
 } from './successor-inputs';
 import { failedRelease } from '../../../domain/planner/observe/changes/standing-failures';
+import { EARLIER_RELEASES } from '../../../domain/autoscaling/autoscaler-pod';
 
 export interface ConfigSettings {
   readonly publicUrl: string;
@@ -295,7 +296,17 @@ function earlierServerOf(cluster: ClusterRow): EarlierServer | undefined {
   if (!hasFix('updatesHaproxy', cluster)) {
     return 'earlierLocalReview';
   }
-  return hasFix('limitsKonnectivity', cluster) ? undefined : 'unlimited';
+  if (!hasFix('limitsKonnectivity', cluster)) {
+    return 'unlimited';
+  }
+  return hasFix('patchesKonnectivity', cluster) ? undefined : 'firstLimited';
+}
+
+function earlierAutoscalersOf(cluster: ClusterRow): readonly string[] | undefined {
+  if (!hasFix('updatesAutoscaler', cluster)) {
+    return EARLIER_RELEASES.upToRevision2;
+  }
+  return hasFix('patchesAutoscaler', cluster) ? undefined : EARLIER_RELEASES.upToRevision5;
 }
 
 function patchesFor(
@@ -341,7 +352,7 @@ const placementOf = (
   kubernetesVersion:
     kubernetesOf(rows, 'control-plane', machine).versions.apiServer ?? rows.cluster.spec.kubernetesVersion,
   hiddenNodes: rows.cluster.hiddenNodes,
-  keepsEarlierRelease: !hasFix('updatesAutoscaler', rows.cluster),
+  earlierReleases: earlierAutoscalersOf(rows.cluster),
   secretsRevision: rows.cluster.secretsRevision,
   providerCaRevision: rows.cluster.providerCaRevision,
   abandonments: rows.cluster.abandoned?.times,

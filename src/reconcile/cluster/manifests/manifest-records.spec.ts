@@ -74,6 +74,7 @@ test.each([
   [4, [], 'haproxy:3.2.22-'],
   [5, [AGENTS_MANIFEST], 'haproxy:3.2.4-'],
   [5, [AGENTS_MANIFEST, MEMBERS_MANIFEST], 'haproxy:3.2.27-'],
+  [6, [AGENTS_MANIFEST, MEMBERS_MANIFEST], 'haproxy:3.2.31-'],
 ])('the agents of revision %d (applied: %j) run only %s', (revision, applied, image) => {
   expect(new Set(render(revision, applied).agents.match(/haproxy:[\d.]+-/g))).toEqual(new Set([image]));
 });

@@ -91,7 +91,10 @@ function agentImagesOf(cluster: ClusterRow): KonnectivityImages {
   if (!hasFix('updatesHaproxy', cluster)) {
     return EARLIER_IMAGES.upToRevision3;
   }
-  return hasFix('limitsKonnectivity', cluster) ? KONNECTIVITY_IMAGES : EARLIER_IMAGES.revision4;
+  if (!hasFix('limitsKonnectivity', cluster)) {
+    return EARLIER_IMAGES.revision4;
+  }
+  return hasFix('patchesKonnectivity', cluster) ? KONNECTIVITY_IMAGES : EARLIER_IMAGES.revision5;
 }
 
 /**
