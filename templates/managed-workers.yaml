@@ -4,9 +4,9 @@
 kind: Cluster
 name: demo-workers
 kubernetes:
-  version: v1.36.8
+  version: v1.36
 talos:
-  version: v1.14.7
+  version: v1.14
 ---
 kind: ControlPlane
 managed:

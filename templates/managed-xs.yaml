@@ -3,9 +3,9 @@
 kind: Cluster
 name: demo-xs
 kubernetes:
-  version: v1.36.8
+  version: v1.36
 talos:
-  version: v1.14.7
+  version: v1.14
 ---
 kind: ControlPlane
 managed:

@@ -5,9 +5,9 @@
 kind: Cluster
 name: demo-own
 kubernetes:
-  version: v1.36.8
+  version: v1.36
 talos:
-  version: v1.14.7
+  version: v1.14
 ---
 kind: ControlPlane
 machineClass:

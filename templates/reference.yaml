@@ -10,7 +10,7 @@ annotations:
   contact: platform@example.com
 # ttl: 4h # deletes the cluster after this time, from 1m to 365d; excludes features.deletionProtection
 kubernetes:
-  version: v1.36.8 # required; the v prefix is optional
+  version: v1.36 # required; the v prefix is optional
   manifests: # applied to the cluster
     - name: namespaces
       mode: full # full: kept in sync with the template; one-time: applied once
@@ -36,7 +36,7 @@ kubernetes:
                   image: registry.k8s.io/e2e-test-images/agnhost:2.53
                   command: [nslookup, kubernetes.default]
 talos:
-  version: v1.14.7 # required, with v
+  version: v1.14 # required, with v; an exact version, such as v1.14.9, gets no automatic patches
 features:
   diskEncryption: false
   enableWorkloadProxy: false

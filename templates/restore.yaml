@@ -5,9 +5,9 @@
 kind: Cluster
 name: demo-restored
 kubernetes:
-  version: v1.36.8 # as in the backup, or one minor above
+  version: v1.36 # as in the backup, or one minor above
 talos:
-  version: v1.14.7
+  version: v1.14
 ---
 kind: ControlPlane
 managed:

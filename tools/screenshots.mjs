@@ -60,7 +60,7 @@ try {
 
   fs.mkdirSync(folder, { recursive: true });
   for (const cluster of CLUSTERS) {
-    const order = { talosVersion: '1.14.7', kubernetesVersion: '1.36.8', ...cluster };
+    const order = { talosVersion: '1.14.9', kubernetesVersion: '1.36.8', ...cluster };
     await api('/clusters', { method: 'POST', body: JSON.stringify(order) });
   }
   await ready();

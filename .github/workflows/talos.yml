@@ -6,10 +6,10 @@ on:
     inputs:
       talos-version:
         description: Talos version to install
-        default: 1.14.5
+        default: 1.14.7
       upgrade-talos:
         description: Talos version to upgrade to; the next patch release must exist too
-        default: 1.14.6
+        default: 1.14.8
       kubernetes-version:
         description: Kubernetes version to install
         default: 1.36.8

@@ -19,7 +19,7 @@ const USAGE = `usage: quorate-simulator <command>
 The simulator is found through simulator.json in QUORATE_DATA_DIR (default .data), which \`quorate start\` writes.`;
 
 /** The version of the shipped templates. An older Talos cannot read their configs. */
-const DEFAULT_TALOS = '1.14.7';
+const DEFAULT_TALOS = '1.14.9';
 /** The site of the demo tenant's provider. */
 const DEFAULT_SITE = 'demo-lab';
 

@@ -50,7 +50,7 @@ const options = async (): Promise<{
 
 test('the options name the default versions of a new cluster', async () => {
   expect((await read('options')).body.defaultVersions).toEqual({
-    talosVersion: '1.14.7',
+    talosVersion: '1.14.9',
     kubernetesVersion: '1.36.8',
   });
 });
@@ -90,7 +90,7 @@ describe('releases', () => {
   test('are listed newest first, with Kubernetes range, end of support and withdrawal', async () => {
     const { body } = await read('releases');
     const of = (version: string) => body.items.find((item: { version: string }) => item.version === version);
-    expect(body.items[0].version).toBe('1.14.7');
+    expect(body.items[0].version).toBe('1.14.9');
     expect(of('1.14.0')).toMatchObject({
       kubernetes: { min: '1.32', max: '1.37', managedMin: '1.33' },
       supportEndedOn: null,
@@ -231,9 +231,9 @@ describe('upgrade targets of an existing cluster', () => {
     const of = (version: string) =>
       body.talos.targets.find((target: { version: string }) => target.version === version);
     expect([body.talos.current, body.kubernetes.current]).toEqual(['1.12.10', '1.35.0']);
-    expect(of('1.14.7')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.11' });
+    expect(of('1.14.9')).toMatchObject({ allowed: false, code: 'MINOR_SKIPPED', next: '1.13.14' });
     expect(of('1.13.1')).toMatchObject({ allowed: false, code: 'TALOS_WITHDRAWN', remedy: 'Use v1.13.2.' });
-    expect(of('1.13.9')).toEqual({ version: '1.13.9', allowed: true, warnings: [] });
+    expect(of('1.13.9')).toMatchObject({ allowed: true, warnings: [{ code: 'TALOS_CAUTION' }] });
     expect(body.kubernetes.targets.map((target: { version: string }) => target.version)).toEqual([
       '1.37.4',
       '1.36.8',

@@ -3,7 +3,7 @@ import { createTestApi, type TestApi } from '../support/api';
 import { fixSupportDate } from '../support/support-date';
 
 const template = (name: string, pods: string): string =>
-  `kind: Cluster\nname: ${name}\nkubernetes: {version: v1.36.8}\ntalos: {version: v1.14.7}\n` +
+  `kind: Cluster\nname: ${name}\nkubernetes: {version: v1.36.8}\ntalos: {version: v1.14.9}\n` +
   `patches: [{name: pods, inline: {cluster: {network: {podSubnets: [${pods}]}}}}]\n` +
   '---\nkind: ControlPlane\nmanaged: {enabled: true}\n';
 

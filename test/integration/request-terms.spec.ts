@@ -88,7 +88,9 @@ test('a refused dry run has a full stop between the reason and the remedy', asyn
 test.each([
   ['half --talos v1.13 --kubernetes v1.34.3', 'Kubernetes'],
   ['both --talos v1.13 --kubernetes v1.34', undefined],
-  ['neither', 'Talos or Kubernetes'],
+  ['neither --talos v1.14.9 --kubernetes v1.34.3', 'Talos or Kubernetes'],
+  ['plain', undefined],
+  ['other --talos v1.14.9', 'Talos'],
 ])('cluster create %s says that it gets no patch releases of %s', async (line, pinned) => {
   const output = await quorate(`cluster create ${line}`);
   expect(output).toMatch(/^exit 0/);

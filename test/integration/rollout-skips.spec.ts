@@ -43,7 +43,7 @@ beforeAll(async () => {
 afterAll(() => api.close());
 
 test('a Kubernetes patch release leaves a cluster of the previous minor version alone, until patchOnly is false', async () => {
-  await create('acme/pinned', '1.14.7', '1.35.0');
+  await create('acme/pinned', '1.14.9', '1.35.0');
   const request = { kubernetesVersion: 'v1.36.8', reason: 'security patch' };
   const version = `SELECT spec ->> 'kubernetesVersion' AS version FROM clusters`;
   expect((await asOperator('POST', 'fleet/upgrades', request)).body).toMatchObject({

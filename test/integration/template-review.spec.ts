@@ -183,7 +183,7 @@ describe('template sync --convert', () => {
     const output = await sync('--convert', '--class', 'metal=big');
     expect(output).toMatch(/^exit 0/);
     expect(output.match(/^Changed .*?: now \S+/gm)).toEqual([
-      'Changed Cluster.talos.version: now v1.13.11,',
+      'Changed Cluster.talos.version: now v1.13.14,',
       'Changed Workers[workers].machineClass.name: now small',
       'Changed Workers[workers].machineClass.size: now 1',
       'Changed Workers[metal].machines: now 1',

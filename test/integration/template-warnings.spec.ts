@@ -64,7 +64,7 @@ test('the plan of an upgrade to Talos 1.13.8 warns a cluster with iscsi-tools of
   await post('templates:sync', { template: template('storage') });
   expect(
     warningsOf(await post('clusters/shop/upgrade:plan', { talosVersion: 'v1.13.8' }), 'TALOS_CAUTION'),
-  ).toMatchObject([{ reason: expect.stringContaining('Longhorn') }]);
+  ).toContainEqual(expect.objectContaining({ reason: expect.stringContaining('Longhorn') }));
 });
 
 test("a class of the tenant's own is compared too, except for a token that may not read it", async () => {

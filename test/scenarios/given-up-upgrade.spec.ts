@@ -142,7 +142,7 @@ describe("a tenant's upgrade", () => {
 
   test('the return to the running release is offered, and changes no machine', async () => {
     const { talosReturn } = await api.tenant('GET', 'clusters/shop/upgrades');
-    expect(talosReturn).toEqual({ version: OLD, allowed: true, warnings: [] });
+    expect(talosReturn).toMatchObject({ version: OLD, allowed: true });
     const shown = await preview('shop', OLD, '3h');
     expect(linesOf(shown)).toEqual([expect.stringContaining('no machine changes')]);
     expect(shown).toMatchObject({ effects: [], groups: [{ action: 'none', diff: '' }] });

@@ -13,7 +13,7 @@ const ROOT = join(__dirname, '../..');
 const EXAMPLE = join(ROOT, 'templates/company');
 const GUIDE = readFileSync(join(ROOT, 'docs/how-to/company.md'), 'utf8');
 const SOAK_SECONDS = 5;
-const BAD_TALOS = '1.14.7';
+const BAD_TALOS = '1.14.9';
 
 jest.setTimeout(2 * READY_MS);
 
@@ -94,7 +94,7 @@ beforeAll(async () => {
     ]),
   }));
   // The clusters start with the release before it.
-  await asOperator('release', 'withdraw', BAD_TALOS, '--reason', 'not yet', '--use', '1.14.6');
+  await asOperator('release', 'withdraw', BAD_TALOS, '--reason', 'not yet', '--use', '1.14.8');
 }, BUILD_MS);
 afterAll(async () => {
   await issuer.stop();
@@ -180,7 +180,7 @@ test('a bad patch stops at dev, also after an operator has resumed the rollout',
     });
   await asOperator('fleet', 'upgrade', 'resume', await rollout('Halted'));
   await rollout('Running', '%2 clusters wait for earlier ones%');
-  expect((await clusters()).slice(1)).toMatchObject([{ talos: '1.14.6' }, { talos: '1.14.6' }]);
+  expect((await clusters()).slice(1)).toMatchObject([{ talos: '1.14.8' }, { talos: '1.14.8' }]);
   const [show = ''] = /^quorate cluster window show.*$/m.exec(GUIDE) ?? [];
   expect(await main(show)).toMatch(
     /Talos 1\.14\.7 is held, .* the earlier cluster dev\n.*window release prod/,

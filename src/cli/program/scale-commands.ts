@@ -29,10 +29,7 @@ export function declareScaleCommands(cluster: Command): void {
       'quorate cluster create pr-17 --ttl 4h --label team=payments',
     ],
     options: [
-      option(
-        '--recommended',
-        "use the console's defaults: follow patch releases, run metrics-server, and add two workers",
-      ),
+      option('--recommended', "use the console's defaults: run metrics-server, and add two workers"),
       option('--size <size>', 'size of the control plane; see quorate options', 'xs'),
       ...withAliases(option('--workers <count>', 'number of workers; pods need at least one (default: 0)')),
       option('--class <name>', "the workers' machine class (default: the smallest that the platform offers)"),

@@ -7,6 +7,7 @@ import { checkCreate } from '../versions/check-versions';
 import { DEFAULT_VERSION_POLICY } from '../versions/version-policy';
 import { parseTemplate } from './parse-template';
 import { printTemplate } from './print-template';
+import { resolveVersions } from '../versions/resolve-versions';
 
 const folder = join(__dirname, '../../../templates');
 const shipped = STARTER_FILES;
@@ -59,16 +60,14 @@ describe.each(shipped)('templates/%s', (file) => {
     expect(SHOWS[file]?.(read(file))).toEqual(EXPECTED[file]);
   });
 
-  test('uses versions that are allowed for a new cluster', () => {
+  test('follows minor versions, whose newest releases are allowed and have no known issue', () => {
     const spec = read(file);
     const managed = spec.controlPlane.source.kind === 'managed';
     const now = new Date('2027-03-01T00:00:00Z');
-    const { violations, warnings } = checkCreate(spec, {
-      catalogue: SHIPPED_RELEASES,
-      policy: DEFAULT_VERSION_POLICY,
-      managed,
-      now,
-    });
+    const context = { catalogue: SHIPPED_RELEASES, policy: DEFAULT_VERSION_POLICY, managed, now };
+    const { versions } = resolveVersions({ written: spec }, context);
+    expect(versions.follows).toEqual(['talosVersion', 'kubernetesVersion']);
+    const { violations, warnings } = checkCreate({ ...spec, ...versions }, context);
     expect([...violations, ...warnings]).toEqual([]);
   });
 

@@ -1,7 +1,7 @@
 /** Checks whether a cluster may use a Talos version. Each error suggests an alternative. */
 import { findRelease } from './release';
 import { endOfSupportReason, findTalosFault, supportOver } from './find-talos-fault';
-import { offerSupportedTalos, offerTalos, type RefusedTalos } from './offer-talos';
+import { offerSoundTalos, offerSupportedTalos, offerTalos, type RefusedTalos } from './offer-talos';
 import { TALOS_PATH, type VersionContext, type VersionFindings } from './version-verdict';
 
 /** Returns true if the version is allowed, so that further checks can use it. */
@@ -34,7 +34,7 @@ function warnOfCondition(target: RefusedTalos, context: VersionContext, findings
   const release = findRelease(context.catalogue, target.version);
   if (release?.caution !== undefined) {
     const reason = `Talos ${release.version} has a known issue: ${release.caution}.`;
-    findings.warn(TALOS_PATH, 'TALOS_CAUTION', reason, offerTalos(target, context));
+    findings.warn(TALOS_PATH, 'TALOS_CAUTION', reason, offerSoundTalos(target, context));
   }
   const endedOn = supportOver(target.version, context);
   if (endedOn !== undefined) {

@@ -60,12 +60,12 @@ describe('create', () => {
   });
 
   test.each([
-    ['1.8.4', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT KUBERNETES_END_OF_SUPPORT'],
+    ['1.8.4', 'warn', 'allowed', 'TALOS_CAUTION TALOS_END_OF_SUPPORT KUBERNETES_END_OF_SUPPORT'],
     ['1.8.4', 'refuse', 'TALOS_END_OF_SUPPORT', 'nothing'],
-    ['1.12.11', 'warn', 'allowed', 'TALOS_END_OF_SUPPORT'],
+    ['1.12.11', 'warn', 'allowed', 'TALOS_CAUTION TALOS_END_OF_SUPPORT'],
     // The next Talos minor was released on 2026-09-03, less than 120 days earlier.
-    ['1.13.9', 'refuse', 'allowed', 'nothing'],
-    ['1.14.2', 'refuse', 'allowed', 'nothing'],
+    ['1.13.9', 'refuse', 'allowed', 'TALOS_CAUTION'],
+    ['1.14.8', 'refuse', 'allowed', 'nothing'],
   ] as const)(
     'Talos %s with endOfSupport=%s gives %s and the warning %s',
     (talosVersion, endOfSupport, verdict, warning) => {
@@ -94,11 +94,11 @@ describe('create', () => {
   test.each([
     // The suggestion is the newest patch of the requested minor, or else the newest Talos that runs this Kubernetes.
     ['1.8.0', '1.30.1', true, {}, 'Use v1.12.11.'],
-    ['1.8.0', '1.33.2', true, {}, 'Use v1.14.7.'],
-    ['1.8.0', '1.32.0', true, {}, 'Use v1.13.11.'],
-    ['1.7.0', '1.32.0', false, {}, 'Use v1.14.7.'],
-    ['1.13.99', '1.33.2', true, {}, 'Use v1.13.11 or v1.14.7.'],
-    ['latest', '1.36.0', true, {}, 'Use v1.14.7.'],
+    ['1.8.0', '1.33.2', true, {}, 'Use v1.14.9.'],
+    ['1.8.0', '1.32.0', true, {}, 'Use v1.13.14.'],
+    ['1.7.0', '1.32.0', false, {}, 'Use v1.14.9.'],
+    ['1.13.99', '1.33.2', true, {}, 'Use v1.13.14 or v1.14.9.'],
+    ['latest', '1.36.0', true, {}, 'Use v1.14.9.'],
     ['1.8.0', '1.36.0', true, { talosVersions: ['1.11.6', '1.13.8'] }, 'Use v1.13.8.'],
     [
       '1.8.0',
@@ -119,7 +119,7 @@ describe('create', () => {
       '1.30.1',
       true,
       { endOfSupport: 'refuse' },
-      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.11 with Kubernetes 1.31 to 1.36.',
+      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.14 with Kubernetes 1.31 to 1.36.',
     ],
     [
       '1.13.9',
@@ -137,19 +137,39 @@ describe('create', () => {
   );
 
   test.each([
-    ['1.12.11', '1.35.0', 'Use v1.14.7.'],
+    ['1.12.11', '1.35.0', 'Use v1.14.9.'],
     [
       '1.12.11',
       '1.30.1',
-      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.11 with Kubernetes 1.31 to 1.36.',
+      'No supported and available Talos release runs Kubernetes 1.30.1: use v1.13.14 with Kubernetes 1.31 to 1.36.',
     ],
   ])(
     'Talos %s with Kubernetes %s gets an end-of-support warning that suggests: %s',
     (talosVersion, kubernetesVersion, remedy) => {
       const { warnings } = checkCreate({ talosVersion, kubernetesVersion }, context(true));
-      expect(warnings[0]).toMatchObject({ code: 'TALOS_END_OF_SUPPORT', remedy });
+      expect(warnings.find(({ code }) => code === 'TALOS_END_OF_SUPPORT')).toMatchObject({ remedy });
     },
   );
+
+  test.each([
+    ['1.13.12', '1.36.8', /become its admin.*can hang at boot/, 'Use v1.14.9.'],
+    ['1.13.14', '1.36.8', /become its admin; fixed in 1.14.8.$/, 'Use v1.14.9.'],
+    [
+      '1.13.14',
+      '1.31.14',
+      /become its admin/,
+      'No available Talos release runs Kubernetes 1.31.14: use v1.14.9 with Kubernetes 1.33 to 1.37.',
+    ],
+    ['1.14.4', '1.36.8', /become its admin.*can hang at boot/, 'Use v1.14.9.'],
+    ['1.14.7', '1.36.8', /become its admin; fixed in 1.14.8.$/, 'Use v1.14.9.'],
+  ])('Talos %s with Kubernetes %s gets the caution %s', (talosVersion, kubernetesVersion, reason, remedy) => {
+    const { warnings } = checkCreate({ talosVersion, kubernetesVersion }, context(true));
+    expect(warnings[0]).toMatchObject({
+      code: 'TALOS_CAUTION',
+      reason: expect.stringMatching(reason),
+      remedy,
+    });
+  });
 
   test('a tier or tenant policy can only restrict the allowed versions', () => {
     const narrow = narrowPolicy(DEFAULT_VERSION_POLICY, {
@@ -240,13 +260,14 @@ describe('change of Talos', () => {
   test.each([
     ['1.11.6', '1.12.99', '1.33.2', 'Use v1.12.11.'],
     ['1.11.6', '1.12.11', '1.33.2', 'Upgrade to the next minor version soon.'],
-    ['1.12.10', '1.12.11', '1.33.2', 'Use v1.13.11.'],
+    ['1.12.10', '1.12.11', '1.33.2', 'Use v1.13.14.'],
   ])('from %s to %s with Kubernetes %s suggests: %s', (from, to, kubernetesVersion, remedy) => {
     const found = checkChange(
       { from: { talosVersion: from, kubernetesVersion }, to: { talosVersion: to, kubernetesVersion } },
       context(true),
     );
-    expect([...found.violations, ...found.warnings]).toMatchObject([{ remedy }]);
+    const others = found.warnings.filter(({ code }) => code !== 'TALOS_CAUTION');
+    expect([...found.violations, ...others]).toMatchObject([{ remedy }]);
   });
 
   test.each([
@@ -328,8 +349,8 @@ test('every shipped release has no invalid date and supports its default Kuberne
     const lenient = context(false, { allowPrereleases: true });
     expect(said(checkCreate(pair, lenient))).toBe(version === '1.13.1' ? 'TALOS_WITHDRAWN' : 'allowed');
   }
-  expect(latestOfMinor(SHIPPED_RELEASES, '1.13')?.version).toBe('1.13.11');
-  expect(latestOfMinor(SHIPPED_RELEASES, '1.14')?.version).toBe('1.14.7');
+  expect(latestOfMinor(SHIPPED_RELEASES, '1.13')?.version).toBe('1.13.14');
+  expect(latestOfMinor(SHIPPED_RELEASES, '1.14')?.version).toBe('1.14.9');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.13.9')).toBe('2026-09-03');
   expect(supportEndedOn(SHIPPED_RELEASES, '1.14.0')).toBeUndefined();
 });
@@ -365,8 +386,7 @@ describe('a caution about upgrades', () => {
     const releases = SHIPPED_RELEASES.releases.map((one) =>
       one.version === '1.13.6' ? { ...one, upgradeCaution } : one,
     );
-    expect(
-      cautioned(from, to, { ...context(true), catalogue: { ...SHIPPED_RELEASES, releases } }),
-    ).toHaveLength(count);
+    const reasons = cautioned(from, to, { ...context(true), catalogue: { ...SHIPPED_RELEASES, releases } });
+    expect(reasons.filter((reason) => reason.includes('it breaks'))).toHaveLength(count);
   });
 });

@@ -4,6 +4,7 @@ import type { KubernetesRelease } from './kubernetes-releases';
 import { SHIPPED_RELEASES } from './shipped-releases';
 import { chooseStarterVersions } from './choose-starter-versions';
 import { DEFAULT_VERSION_POLICY } from './version-policy';
+import { minorOf } from './parse-version';
 
 const context = {
   catalogue: SHIPPED_RELEASES,
@@ -15,7 +16,7 @@ const context = {
 test('without versions, a cluster gets those of the starter template', () => {
   const { talosVersion, kubernetesVersion } = chooseStarterVersions({}, context);
   expect(readFileSync(join(__dirname, '../../../templates/managed-xs.yaml'), 'utf8')).toContain(
-    `kubernetes:\n  version: v${kubernetesVersion}\ntalos:\n  version: v${talosVersion}\n`,
+    `kubernetes:\n  version: v${minorOf(kubernetesVersion)}\ntalos:\n  version: v${minorOf(talosVersion)}\n`,
   );
 });
 
@@ -54,10 +55,10 @@ test("a minor version of Talos that cannot run the starter's Kubernetes is kept,
 });
 
 test('a newer patch release that was discovered becomes the default, unless the policy excludes it', () => {
-  const found = { version: '1.14.9', releasedOn: '2026-11-01', defaultKubernetes: '1.37.0', etcd: '3.7.1' };
+  const found = { version: '1.14.30', releasedOn: '2026-11-01', defaultKubernetes: '1.37.0', etcd: '3.7.1' };
   const catalogue = { ...SHIPPED_RELEASES, releases: [...SHIPPED_RELEASES.releases, found] };
   const policy = { ...DEFAULT_VERSION_POLICY, talosVersions: ['1.13.9', '1.14.1'] };
-  expect(chooseStarterVersions({}, { ...context, catalogue }).talosVersion).toBe('1.14.9');
+  expect(chooseStarterVersions({}, { ...context, catalogue }).talosVersion).toBe('1.14.30');
   expect(chooseStarterVersions({}, { ...context, catalogue, policy }).talosVersion).toBe('1.14.1');
 });
 

@@ -3,8 +3,8 @@ import { listRemedies, runs, type Offer } from './offer-talos';
 import { compareVersions, minorOf } from './parse-version';
 import type { VersionContext, VersionPair } from './version-verdict';
 
-/** The versions of the shipped templates. Talos 1.13 runs this Kubernetes too. */
-export const STARTER_VERSIONS: VersionPair = { talosVersion: '1.14.7', kubernetesVersion: '1.36.8' };
+/** The newest releases of the minor versions that the shipped templates follow. Talos 1.13 runs this Kubernetes too. */
+export const STARTER_VERSIONS: VersionPair = { talosVersion: '1.14.9', kubernetesVersion: '1.36.8' };
 
 /**
  * Fills in the versions of a new cluster: the newest offered patch releases of the starters' minor versions. If the policy

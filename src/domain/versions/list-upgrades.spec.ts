@@ -21,8 +21,8 @@ test('lists newer patches and the next minor as allowed, and later minors with t
     context(true),
   );
   expect(said(talos)).toEqual([
-    '1.14.7 MINOR_SKIPPED 1.12.11',
-    '1.13.11 MINOR_SKIPPED 1.12.11',
+    '1.14.9 MINOR_SKIPPED 1.12.11',
+    '1.13.14 MINOR_SKIPPED 1.12.11',
     ...Array.from({ length: 12 }, (_, patch) => `1.12.${11 - patch} allowed`),
     '1.11.6 allowed',
     '1.11.5 allowed',
@@ -45,21 +45,21 @@ test.each([
   // Each row has the cluster's versions, its newest Talos and Kubernetes targets, and the fix for the first refusal.
   {
     at: ['1.12.11', '1.30.1'],
-    talos: '1.14.7 MINOR_SKIPPED 1.13.11',
+    talos: '1.14.9 MINOR_SKIPPED 1.13.14',
     kubernetes: '1.37.4 MINOR_SKIPPED 1.31.14',
     code: 'KUBERNETES_UNSUPPORTED',
     remedy: 'Upgrade Kubernetes first (1.31 or newer), then Talos.',
   },
   {
     at: ['1.13.8', '1.36.2'],
-    talos: '1.14.7 allowed',
+    talos: '1.14.9 allowed',
     kubernetes: '1.37.4 KUBERNETES_UNSUPPORTED',
     code: 'KUBERNETES_UNSUPPORTED',
-    remedy: 'Choose a version from 1.31 to 1.36, or Talos v1.14.7.',
+    remedy: 'Choose a version from 1.31 to 1.36, or Talos v1.14.9.',
   },
   {
     at: ['1.13.0', '1.36.0'],
-    talos: '1.14.7 allowed',
+    talos: '1.14.9 allowed',
     kubernetes: '1.37.4 KUBERNETES_UNSUPPORTED',
     code: 'TALOS_WITHDRAWN',
     remedy: 'Use v1.13.2.',
@@ -85,9 +85,9 @@ test("a Kubernetes minor that is no Talos release's default is offered as its la
 });
 
 test('the newest versions have no targets, and pre-releases are listed only if allowed', () => {
-  const newest = { talosVersion: '1.14.7', kubernetesVersion: '1.37.4' };
+  const newest = { talosVersion: '1.14.9', kubernetesVersion: '1.37.4' };
   expect(listUpgrades(newest, context(true))).toEqual({ talos: [], kubernetes: [] });
-  const before = { talosVersion: '1.13.11', kubernetesVersion: '1.36.3' };
+  const before = { talosVersion: '1.13.14', kubernetesVersion: '1.36.3' };
   const named = (allowPrereleases: boolean): string[] =>
     said(listUpgrades(before, context(true, { allowPrereleases })).talos).slice(-2);
   expect([named(false), named(true)]).toEqual([
@@ -102,8 +102,8 @@ test('the suggested intermediate version is one that the policy offers', () => {
   const { talos } = listUpgrades(at, context(true, { talosVersions }));
   expect(talos.filter(({ allowed }) => allowed).map(({ version }) => version)).toEqual(['1.12.7']);
   expect(said(talos).slice(0, 3)).toEqual([
-    '1.14.7 MINOR_SKIPPED 1.12.7',
-    '1.13.11 MINOR_SKIPPED 1.12.7',
+    '1.14.9 MINOR_SKIPPED 1.12.7',
+    '1.13.14 MINOR_SKIPPED 1.12.7',
     '1.12.11 TALOS_NOT_OFFERED',
   ]);
 });
@@ -113,23 +113,23 @@ test('a minor that is too new is listed as refused, and allowed targets carry th
     discovered: [{ version: '1.15.0', at: new Date('2027-01-03') }],
     withdrawals: [],
   });
-  const at = { talosVersion: '1.14.7', kubernetesVersion: '1.36.3' };
+  const at = { talosVersion: '1.14.9', kubernetesVersion: '1.36.3' };
   const found = listUpgrades(at, { ...context(true), catalogue });
   expect(said(found.talos)).toEqual(['1.15.0 TALOS_TOO_NEW']);
   const old = { talosVersion: '1.10.8', kubernetesVersion: '1.33.2' };
   const etcd = listUpgrades(old, context(true)).talos.find(({ version }) => version === '1.11.6');
-  expect(etcd).toMatchObject({ allowed: true, warnings: [{ code: 'ETCD_ZOMBIE_MEMBERS' }, {}] });
+  expect(etcd).toMatchObject({ allowed: true, warnings: [{ code: 'ETCD_ZOMBIE_MEMBERS' }, {}, {}] });
 });
 
 test('a target is refused if it would skip a minor for a machine that is still behind', () => {
   const at = {
-    talosVersion: '1.13.11',
+    talosVersion: '1.13.14',
     kubernetesVersion: '1.35.4',
-    observedTalos: ['1.12.11', '1.13.11', ''],
+    observedTalos: ['1.12.11', '1.13.14', ''],
   };
   const { talos } = listUpgrades(at, context(true));
-  expect(said(talos)).toEqual([7, 6, 5, 4, 3, 2, 1, 0].map((patch) => `1.14.${patch} MINOR_SKIPPED`));
-  expect(talos[0]?.refusal?.remedy).toBe('Upgrade to v1.13.11 first.');
+  expect(said(talos)).toEqual([9, 8, 7, 6, 5, 4, 3, 2, 1, 0].map((patch) => `1.14.${patch} MINOR_SKIPPED`));
+  expect(talos[0]?.refusal?.remedy).toBe('Upgrade to v1.13.14 first.');
 });
 
 test.each([

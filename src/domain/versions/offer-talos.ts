@@ -2,7 +2,7 @@
 import { findTalosFault, supportOver, type TalosTarget } from './find-talos-fault';
 import { isWithin, offeredRange, type OfferedRange } from './kubernetes-range';
 import { compareVersions, isPrerelease, minorOf, minorsUp, readVersion } from './parse-version';
-import { isNewestMinor } from './release';
+import { findRelease, isNewestMinor } from './release';
 import type { VersionContext } from './version-verdict';
 
 export interface RefusedTalos extends TalosTarget {
@@ -46,6 +46,21 @@ export const runs = ({ kubernetes }: Offer, kubernetesVersion: string): boolean 
 
 export function offerTalos(target: RefusedTalos, context: VersionContext): string {
   return describe(target, listRemedies(target.from, context), context);
+}
+
+/** Suggests a release without a known issue, or else the newest one, which has the fewest. */
+export function offerSoundTalos(target: RefusedTalos, context: VersionContext): string {
+  const others = listRemedies(target.from, context).filter(({ version }) => version !== target.version);
+  const isSound = (offer: Offer): boolean =>
+    findRelease(context.catalogue, offer.version)?.caution === undefined &&
+    runs(offer, target.kubernetesVersion);
+  if (others.some(isSound)) {
+    return describe(target, others.filter(isSound), context);
+  }
+  const newer = others.filter(({ version }) => compareVersions(version, target.version) > 0);
+  return newer.length === 0
+    ? 'Upgrade as soon as you can to a release that has the fix.'
+    : describe(target, newer, context);
 }
 
 /** Suggests a Talos version that still has community support. */

@@ -3,6 +3,7 @@
  * is accepted. Source: tags, changelogs and the compatibility package of siderolabs/talos.
  */
 import type { ReleaseCatalogue, TalosMinor, TalosRelease, UpgradeCaution } from './release';
+import { talosHas } from './talos-capabilities';
 
 const MINORS: readonly TalosMinor[] = [
   { minor: '1.8', releasedOn: '2024-09-23', kubernetes: { min: '1.26', max: '1.31' } },
@@ -19,7 +20,7 @@ const MINORS: readonly TalosMinor[] = [
 ];
 
 /** Talos version, release date, default Kubernetes version, etcd version. */
-type Row = readonly [string, string | undefined, string, string];
+type Row = readonly [string, string, string, string];
 
 // prettier-ignore
 const ROWS: readonly Row[] = [
@@ -74,19 +75,22 @@ const ROWS: readonly Row[] = [
   ['1.13.7', '2026-07-21', '1.36.2', '3.6.12'],
   ['1.13.8', '2026-08-04', '1.36.2', '3.6.12'],
   ['1.13.9', '2026-08-18', '1.36.3', '3.6.12'],
-  // The source of a release without a date was not read. It is taken to have the defaults of the one before it.
-  ['1.13.10', undefined, '1.36.3', '3.6.14'],
-  ['1.13.11', undefined, '1.36.3', '3.6.14'],
+  ['1.13.10', '2026-09-03', '1.36.3', '3.6.14'],
+  ['1.13.11', '2026-10-01', '1.36.3', '3.6.14'],
+  ['1.13.12', '2026-10-21', '1.36.3', '3.6.14'],
+  ['1.13.13', '2026-11-26', '1.36.3', '3.6.14'],
+  ['1.13.14', '2026-12-17', '1.36.3', '3.6.14'],
   ['1.14.0-rc.1', '2026-08-14', '1.37.0-rc.0', '3.7.1'],
   ['1.14.0', '2026-09-03', '1.37.0', '3.7.1'],
   ['1.14.1', '2026-09-15', '1.37.0', '3.7.1'],
-  // Taken to have the default Kubernetes and the etcd of 1.14.1.
-  ['1.14.2', '2026-09-29', '1.37.0', '3.7.1'],
-  ['1.14.3', undefined, '1.37.0', '3.7.1'],
-  ['1.14.4', undefined, '1.37.0', '3.7.1'],
-  ['1.14.5', undefined, '1.37.0', '3.7.1'],
-  ['1.14.6', undefined, '1.37.0', '3.7.1'],
-  ['1.14.7', undefined, '1.37.0', '3.7.1'],
+  ['1.14.2', '2026-09-29', '1.37.1', '3.7.1'],
+  ['1.14.3', '2026-10-15', '1.37.1', '3.7.2'],
+  ['1.14.4', '2026-10-16', '1.37.1', '3.7.2'],
+  ['1.14.5', '2026-10-26', '1.37.1', '3.7.3'],
+  ['1.14.6', '2026-11-11', '1.37.1', '3.7.3'],
+  ['1.14.7', '2026-11-24', '1.37.1', '3.7.4'],
+  ['1.14.8', '2026-12-09', '1.37.1', '3.7.4'],
+  ['1.14.9', '2026-12-21', '1.37.1', '3.7.5'],
 ];
 
 const WITHDRAWN: Readonly<Record<string, { reason: string; use: string }>> = {
@@ -111,6 +115,22 @@ const CAUTIONS: Readonly<Record<string, string>> = {
   '1.14.1': BOOT_BUG,
 };
 
+const MAINTENANCE_FLAW =
+  'anyone on the network of a linked machine without a config can become its admin; fixed in 1.14.8';
+const NOCLOUD_BUG =
+  'a new machine on Proxmox or KubeVirt can hang at boot (siderolabs/talos#14567); fixed in 1.13.13 and 1.14.5';
+
+function cautionOf(version: string): string {
+  const mayHang = talosHas('mountsMetadataVolume', version) && !talosHas('readsMetadataSafely', version);
+  return [
+    CAUTIONS[version] ?? [],
+    talosHas('bindsMaintenanceToLink', version) ? [] : MAINTENANCE_FLAW,
+    mayHang ? NOCLOUD_BUG : [],
+  ]
+    .flat()
+    .join('. Also, ');
+}
+
 const UPGRADE_CAUTIONS: Readonly<Record<string, UpgradeCaution>> = {
   '1.13.8': {
     extension: 'siderolabs/iscsi-tools',
@@ -123,9 +143,9 @@ const UPGRADE_CAUTIONS: Readonly<Record<string, UpgradeCaution>> = {
 
 function toRelease([version, releasedOn, defaultKubernetes, etcd]: Row): TalosRelease {
   const withdrawn = WITHDRAWN[version];
-  const caution = CAUTIONS[version];
+  const caution = cautionOf(version);
   const upgradeCaution = UPGRADE_CAUTIONS[version];
-  const facts = { version, ...(releasedOn !== undefined && { releasedOn }), defaultKubernetes, etcd };
+  const facts = { version, releasedOn, defaultKubernetes, etcd };
   return {
     ...facts,
     ...(withdrawn && { withdrawn }),

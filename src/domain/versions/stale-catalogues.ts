@@ -2,7 +2,7 @@
 import { DAY_MS } from '../shared/units';
 
 /** The last day for which the built-in releases are complete. Update it with them. */
-const SHIPPED_ON = { Talos: '2026-11-27', Kubernetes: '2026-12-31' } as const;
+const SHIPPED_ON = { Talos: '2026-12-31', Kubernetes: '2026-12-31' } as const;
 const STALE_DAYS = 60;
 
 const TURN_ON = {

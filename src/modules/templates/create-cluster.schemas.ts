@@ -34,10 +34,10 @@ export const createCluster = declareRoute({
         "The workers' class. Defaults to the smallest offered class, or else to the tenant's only class.",
       ),
     talosVersion: Version.describe(
-      'Defaults to that of the starter templates, or to the newest if the version policy excludes it.',
+      'Without it, the cluster follows the minor version of the starter templates, or the newest if the version policy excludes that.',
     ),
     kubernetesVersion: Version.describe(
-      'Defaults to `defaultVersions` of the options, if the Talos version runs it.',
+      'Without it, the cluster follows the minor version in `defaultVersions` of the options, if the Talos version runs it.',
     ),
     labels: z
       .record(z.string().max(1000), z.string().max(16_384))
@@ -48,7 +48,7 @@ export const createCluster = declareRoute({
       .boolean()
       .default(false)
       .describe(
-        "Uses the console's defaults: it follows the patch releases of each version that is not given, runs metrics-server, and has two workers of an offered class if the quota has room.",
+        "Uses the console's defaults: it runs metrics-server, and has two workers of an offered class if the quota has room.",
       ),
   }),
   status: 202,

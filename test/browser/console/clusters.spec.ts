@@ -228,8 +228,8 @@ describe('clusters in the console', () => {
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/demo-ha/upgrades`);
     // `check()` wants it at once, and the choice goes through the address of the page.
-    await page.getByRole('radio', { name: '1.14.7' }).click();
-    await page.getByRole('radio', { name: '1.14.7', checked: true }).waitFor();
+    await page.getByRole('radio', { name: '1.14.9' }).click();
+    await page.getByRole('radio', { name: '1.14.9', checked: true }).waitFor();
     await page.getByRole('button', { name: 'Start upgrade…', exact: true }).click();
     await page
       .getByRole('dialog')
@@ -249,7 +249,7 @@ describe('clusters in the console', () => {
     await page.getByText('The upgrade has already ended').waitFor(LONG);
     await page.getByRole('button', { name: 'Close' }).last().click();
     await goTo(page, 'Machines');
-    await page.getByRole('cell', { name: '1.14.7' }).nth(2).waitFor(LONG);
+    await page.getByRole('cell', { name: '1.14.9' }).nth(2).waitFor(LONG);
     await goTo(page, 'Overview');
     await isReady(page);
   });
@@ -259,7 +259,7 @@ describe('clusters in the console', () => {
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/planned/upgrades`);
     const start = page.getByRole('button', { name: 'Start upgrade…' });
-    await page.getByRole('radio', { name: '1.14.7' }).click();
+    await page.getByRole('radio', { name: '1.14.9' }).click();
     await start.and(page.locator('[aria-disabled="false"]')).waitFor(LONG);
     await page.route('**/upgrade:plan', () => undefined);
     await page.getByRole('radio', { name: '1.37.4' }).click();
@@ -314,7 +314,7 @@ describe('clusters in the console', () => {
 
   test('the Upgrades tab warns of a release that has failed on the cluster', async () => {
     await order('warned');
-    const failed = { from: '1.14.7', at: '2026-06-01T12:00:00Z', earlierFailure: 'a did not work' };
+    const failed = { from: '1.14.9', at: '2026-06-01T12:00:00Z', earlierFailure: 'a did not work' };
     await installation.sql(
       `UPDATE clusters SET maintenance = '${JSON.stringify({ talosReturns: [failed] })}' WHERE name = 'warned'`,
     );

@@ -117,7 +117,7 @@ describe('the console', () => {
       ref.startsWith(name),
     )?.ref;
     await installation.simulator('PUT', '/faults', { machine: machine ?? name, kind: 'roll-back' });
-    const body = JSON.stringify({ talosVersion: 'v1.14.7', allowUnprotected: true });
+    const body = JSON.stringify({ talosVersion: 'v1.14.9', allowUnprotected: true });
     expect(
       (await installation.api(`${path}/upgrade:start?accept=minor`, { method: 'POST', body })).status,
     ).toBe(202);
@@ -139,20 +139,20 @@ describe('the console', () => {
 
     const page = await enter(operatorToken);
     const row = (text: string) => page.getByRole('row').filter({ hasText: text });
-    await row('Talos 1.14.7').getByRole('link').waitFor();
-    expect(await row('Talos 1.14.7').getByRole('cell').allInnerTexts()).toEqual(['None', '1 cluster']);
+    await row('Talos 1.14.9').getByRole('link').waitFor();
+    expect(await row('Talos 1.14.9').getByRole('cell').allInnerTexts()).toEqual(['None', '1 cluster']);
     await row('Talos 1.13.9').getByRole('link').first().click();
-    await row('demo / rolled').getByText('1.13.9 → 1.14.7').waitFor();
+    await row('demo / rolled').getByText('1.13.9 → 1.14.9').waitFor();
     const cells = await row('demo / rolled').getByRole('cell').allInnerTexts();
-    expect(cells.slice(-4)).toEqual(['1.13.9 → 1.14.7', '1.36.3', 'xs', 'embedded']);
+    expect(cells.slice(-4)).toEqual(['1.13.9 → 1.14.9', '1.36.3', 'xs', 'embedded']);
     await page.setViewportSize({ width: 390, height: 844 });
     expect(await isOnFirstScreen(row('demo / rolled').getByText('Available, halted'))).toBe(true);
     await page.setViewportSize({ width: 1280, height: 800 });
     await page.getByRole('link', { name: 'demo / rolled' }).click();
     await goTo(page, 'Timeline');
     await page
-      .getByText('rebooted into Talos v1.13.9 instead of 1.14.7')
-      .or(page.getByText('rebooted into Talos 1.13.9 instead of 1.14.7'))
+      .getByText('rebooted into Talos v1.13.9 instead of 1.14.9')
+      .or(page.getByText('rebooted into Talos 1.13.9 instead of 1.14.9'))
       .waitFor();
     expect(await barriers(page)).toEqual([]);
 
@@ -160,7 +160,7 @@ describe('the console', () => {
     await page.getByRole('group', halt).getByRole('button', { name: 'Retry…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry', exact: true }).click();
     await page.getByRole('group', halt).waitFor({ ...LONG, state: 'detached' });
-    await page.getByText('Talos 1.14.7', { exact: true }).waitFor(LONG);
+    await page.getByText('Talos 1.14.9', { exact: true }).waitFor(LONG);
     await tenant.goto(`${url}/t/demo/clusters/rolled/timeline`);
     await tenant.getByText('a platform operator retried the halted rollout').waitFor();
   });

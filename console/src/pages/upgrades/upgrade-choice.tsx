@@ -110,7 +110,13 @@ function Path({
         </div>
         {offers.map(({ kind, target }) => (
           <div key={kind} className={upgrade.target}>
-            <Targets targets={[target]} note={kind} explained={planned} isPaired={isPaired} />
+            <Targets
+              targets={[target]}
+              cautioned={[target]}
+              note={kind}
+              explained={planned}
+              isPaired={isPaired}
+            />
           </div>
         ))}
         {others.length > 0 && (
@@ -123,6 +129,7 @@ function Path({
                 <Targets
                   key={group[0]?.version}
                   targets={group}
+                  cautioned={group.filter(({ version }) => version === chosen)}
                   explained={[...planned, ...offered]}
                   isPaired={isPaired}
                 />
@@ -138,13 +145,15 @@ function Path({
 interface TargetsProps {
   /** They are all allowed, or all refused in the same way. */
   readonly targets: readonly Target[];
+  /** The targets whose known issues are shown. Every older release of a minor version can have the same one. */
+  readonly cautioned: readonly Target[];
   /** The targets whose refusal is shown elsewhere. */
   readonly explained: readonly Target[];
   readonly note?: string;
   readonly isPaired: boolean;
 }
 
-function Targets({ targets, explained, note, isPaired }: TargetsProps) {
+function Targets({ targets, cautioned, explained, note, isPaired }: TargetsProps) {
   const { reason, remedy = '' } = targets.at(-1) ?? {};
   const isExplained = isPaired || targets.some((one) => explained.map(refusalKey).includes(refusalKey(one)));
   return (
@@ -156,7 +165,7 @@ function Targets({ targets, explained, note, isPaired }: TargetsProps) {
         {note !== undefined && <span className="q-dim">{note}</span>}
       </div>
       {reason !== undefined && !isExplained && <p className="q-dim">{formatViolation({ reason, remedy })}</p>}
-      {cautionsOf(targets).map((caution) => (
+      {cautionsOf(cautioned).map((caution) => (
         <Notice key={caution} tone="warn">
           {caution}
         </Notice>

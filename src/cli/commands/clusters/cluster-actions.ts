@@ -85,10 +85,13 @@ export async function remove(
 export async function upgrades(session: Session, name: string): Promise<void> {
   const found = await session.api.get('clusters/{cluster}/upgrades', { cluster: name });
   await printText(session, found, `cluster/${found.cluster}`, upgradesText);
-  const part = found.talos.targets.some(({ allowed }) => allowed) ? 'talos' : 'kubernetes';
-  const target = found[part].targets.find(
-    ({ allowed, warnings }) => allowed && !warnings.some(({ code }) => code === 'TALOS_CAUTION'),
+  const part = found.talos.targets.some((one) => one.allowed) ? 'talos' : 'kubernetes';
+  const allowed = found[part].targets.filter((one) => one.allowed);
+  const cautions = allowed.map(
+    ({ warnings }) => warnings.filter(({ code }) => code === 'TALOS_CAUTION').length,
   );
+  // Every release of a minor version can have a known issue, and a cluster cannot skip that version.
+  const target = allowed[cautions.indexOf(allowed.length > 1 ? Math.min(...cautions) : 0)];
   const next = target && `--${part} ${target.version}`;
   const flag = found.talosReturn?.allowed === true ? `--talos ${found.talosReturn.version}` : next;
   if (flag !== undefined) {

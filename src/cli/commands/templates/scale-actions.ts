@@ -186,7 +186,7 @@ export async function create(session: Session, name: string, flags: CreateFlags)
     ...versionInputs(flags),
     ...poolInputs('workers', flags),
   ]);
-  if (recommended === undefined && flags.dryRun !== true && isTable(session.format)) {
+  if ((flags.talos ?? flags.kubernetes) !== undefined && flags.dryRun !== true && isTable(session.format)) {
     await hintAtPinnedVersions(session, name);
   }
 }
@@ -198,7 +198,7 @@ async function hintAtPinnedVersions({ api, terminal }: Session, cluster: string)
   const pinned = [...(talos === null ? ['Talos'] : []), ...(kubernetes === null ? ['Kubernetes'] : [])];
   if (pinned.length > 0) {
     terminal.err(
-      `${cluster} gets no patch release of ${pinned.join(' or ')} by itself. A new cluster follows them if you give a minor version, or --recommended and no version.\n`,
+      `${cluster} gets no patch release of ${pinned.join(' or ')} by itself. A new cluster follows them if you give a minor version or none.\n`,
     );
   }
 }

@@ -123,6 +123,14 @@ test('cluster upgrade --dry-run fails for a refused upgrade, and shows no rollou
 test.each([
   [[], 'Next: quorate cluster upgrade shop --kubernetes 1.36.0\n'],
   [[{ version: '1.14.7', allowed: true, warnings: [{ code: 'TALOS_CAUTION', reason: 'It failed.' }] }], ''],
+  [
+    [2, 1].map((count) => ({
+      version: `1.14.${6 + count}`,
+      allowed: true,
+      warnings: Array.from({ length: count }, () => ({ code: 'TALOS_CAUTION', reason: 'It has a flaw.' })),
+    })),
+    'Next: quorate cluster upgrade shop --talos 1.14.7\n',
+  ],
 ])('with the Talos targets %j, cluster upgrades advises %j', async (targets, advice) => {
   const kubernetes = { current: '1.35.0', targets: [{ version: '1.36.0', allowed: true, warnings: [] }] };
   server.on('GET tenants/acme/clusters/shop/upgrades', {

@@ -116,3 +116,19 @@ test.each([
     ]);
   },
 );
+
+test.each([
+  ['1.14.7', 'later', true],
+  ['1.14.8', 'later', false],
+  ['1.14.7', 'same', false],
+])(
+  'after a failed upgrade on Talos %s in the %s boot, one retry is suggested: %s',
+  (talosVersion, bootId, expected) => {
+    const given = living(3)
+      .with({ spec: { ...spec, talosVersion: '1.14.9' } })
+      .marked('a', { upgrade: { ...upgrade, target: '1.14.9', bootId: 'same' } })
+      .seen('a', { talosVersion, bootId });
+    const halts = planCluster(given.build()).stuck.filter(({ cause }) => cause === 'TalosUpgradeFailed');
+    expect(halts.map(({ message }) => message.includes('one retry may help'))).toEqual([expected]);
+  },
+);

@@ -12,6 +12,7 @@ import type { ClusterOrder } from '../create-cluster.schemas';
 import { ManagedCatalogue } from '../managed-catalogue.repository';
 import type { TemplateSource } from '../ports/template-compiler';
 import { usualClass } from '../usual-class';
+import { minorOf } from '../../../domain/versions/parse-version';
 
 const DEFAULT_PROVIDER = 'default';
 const RECOMMENDED_WORKERS = 2;
@@ -54,22 +55,12 @@ export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
     const workers = order.workers ?? (order.recommended ? await this.recommendedWorkers(tenantId, order) : 0);
     const machineClass = order.machineClass ?? (workers > 0 ? await this.defaultClass(tenantId) : undefined);
     const pool = machineClass === undefined ? undefined : { name: 'workers', machineClass, size: workers };
-    const extras = order.recommended ? this.recommended(order, versions) : {};
+    const metricsServer = order.recommended && this.config.values.METRICS_SERVER_NOTICE === undefined;
+    const named = followUnlessGiven(order, versions);
     return {
-      template: starterTemplate({ name, size, provider, pool, labels, ttlSeconds, ...versions, ...extras }),
+      template: starterTemplate({ name, size, provider, pool, labels, ttlSeconds, metricsServer, ...named }),
       files: {},
       fileName: `template of ${name}`,
-    };
-  }
-
-  /** A template that names only a minor version follows its patch releases. */
-  private recommended(order: ClusterOrder, versions: Versions): Versions & Pick<Starter, 'metricsServer'> {
-    const follow = (part: keyof Versions): string =>
-      order[part] === undefined ? versions[part].split('.', 2).join('.') : versions[part];
-    return {
-      talosVersion: follow('talosVersion'),
-      kubernetesVersion: follow('kubernetesVersion'),
-      metricsServer: this.config.values.METRICS_SERVER_NOTICE === undefined,
     };
   }
 
@@ -103,4 +94,11 @@ export class DraftTemplateHandler implements IQueryHandler<DraftTemplate> {
     }
     return chosen;
   }
+}
+
+/** A template that names only a minor version follows its patch releases. */
+function followUnlessGiven(order: ClusterOrder, versions: Versions): Versions {
+  const follow = (part: keyof Versions): string =>
+    order[part] === undefined ? minorOf(versions[part]) : versions[part];
+  return { talosVersion: follow('talosVersion'), kubernetesVersion: follow('kubernetesVersion') };
 }

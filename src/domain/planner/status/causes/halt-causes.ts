@@ -11,10 +11,21 @@ import { OPERATOR_COMMANDS, TENANT_COMMANDS } from '../advised-commands';
 import { adviseOnUpgrade, adviseOnFailure, adviseOnFailedRelease, adviseOnRelease } from '../halt-advice';
 import { tellOperators, tellTenant, tenantActs, platformActs } from '../remedies';
 import { NOTIFY_DELAY_MS, type CauseRules } from './cause-rule';
+import { talosHas } from '../../../versions/talos-capabilities';
 
 const RETRY = 'Fix the cause and retry the rollout, or choose another version.';
 
 const describePause = ({ by, reason }: Hold): string => `paused by ${by}: ${reason}`;
+
+const RETRY_ONCE =
+  '. Before Talos 1.14.8, an error during the shutdown also starts the previous image, so one retry may help';
+
+/** Whether the machine rebooted into its previous image, and that release may have reverted the new one untried. */
+const mayHaveRevertedItself = ({ upgrade, facts }: MachineView): boolean =>
+  upgrade?.failure === 'RolledBack' &&
+  facts?.talosVersion !== undefined &&
+  facts.bootId !== upgrade.bootId &&
+  !talosHas('keepsInstalledSlot', facts.talosVersion);
 
 export const HALT_CAUSES: CauseRules<HaltWait> = {
   Resume: {
@@ -45,7 +56,8 @@ export const HALT_CAUSES: CauseRules<HaltWait> = {
   },
   TalosUpgradeFailed: {
     summary: 'a machine booted its previous image, or did not come back',
-    text: ({ upgrade }) => `the upgrade to ${upgrade.target} failed; the rollout is halted`,
+    text: ({ upgrade, machine }) =>
+      `the upgrade to ${upgrade.target} failed; the rollout is halted${mayHaveRevertedItself(machine) ? RETRY_ONCE : ''}`,
     actor: 'either',
     remedy: RETRY,
     advise: ({ machine }, snapshot) =>
