@@ -135,6 +135,38 @@ describe('onboarding', () => {
   });
 });
 
+test("a destroy ends a first token that is its tenant's only admin", async () => {
+  const platform = await configured(
+    `resource "quorate_tenant" "news" { name = "news" }
+    resource "quorate_token" "only" {
+      tenant = quorate_tenant.news.name
+      name = "only"
+      role = "admin"
+    }`,
+    { QUORATE_TOKEN: operator },
+  );
+  await platform.succeed(APPLY);
+  await platform.succeed(DESTROY);
+  expect((await get('tenants/news')).body.state).toBe('Deleted');
+});
+
+test('a job on GitHub extends the login that the CLI created', async () => {
+  const members = [{ issuer: 'ci', group: 'brief', role: 'viewer', ttlSeconds: 900 }];
+  await api.send('POST', 'tenants', { token: operator, body: { name: 'docs', members } });
+  const env = { ...issuer.githubJob('brief'), QUORATE_TENANT: 'docs', XDG_CACHE_HOME: join(home, 'cache') };
+  const terminal = new FakeTerminal();
+  Object.assign(terminal.env, env, { QUORATE_ENDPOINT: endpoint });
+  terminal.now = Date.now;
+  await terminal.run('whoami');
+  terminal.remove();
+  await api.sql.query(`UPDATE role_bindings SET expires_at = NULL WHERE "group" = 'brief'`);
+  await (await configured('data "quorate_options" "all" {}', env)).succeed('plan');
+  const { rows } = await api.sql.query(
+    `SELECT expires_at - created_at > interval '50 minutes' AS extended FROM api_tokens WHERE subject = 'ci:brief'`,
+  );
+  expect(rows).toEqual([{ extended: true }]);
+});
+
 test('a pull request with a prefix plans a change of another cluster, which it neither applies nor forgets', async () => {
   const members = [
     { issuer: 'ci', group: SUBJECT, role: 'admin' },
