@@ -64,6 +64,7 @@ describe('a support session', () => {
     test.each([
       ['given another role', 'PATCH', '', { role: 'platform-auditor' }],
       ['reissued', 'POST', ':reissue', { role: 'platform-support' }],
+      ['rotated', 'POST', ':rotate', {}],
       ['revoked', 'DELETE', '', undefined],
     ] as const)(
       'is listed as ended and cannot be elevated, if the token is %s',
@@ -92,16 +93,6 @@ describe('a support session', () => {
       const { session } = await openWith(await api.token('platform', 'platform-support', expiry));
       expect(session.expiresAt).toBe(expiry.toISOString());
       expect(await listed(session.id)).toMatchObject({ expiresAt: expiry.toISOString(), endedAt: null });
-    });
-
-    test('stays open if the token is only rotated', async () => {
-      const { name, session } = await openWith(await api.token('platform', 'platform-support'));
-      const rotated = await api.send('POST', `tenants/platform/tokens/${name}:rotate`, {
-        token: staff,
-        body: {},
-      });
-      expect([rotated.status, (await get('clusters/demo', session.token)).status]).toEqual([200, 200]);
-      expect(await listed(session.id)).toMatchObject({ endedAt: null });
     });
   });
 
