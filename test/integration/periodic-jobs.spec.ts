@@ -407,7 +407,7 @@ describe('fleet upgrades in a worker without the api role', () => {
         });
         expect(run.status).toBe(201);
         const started = `SELECT FROM audit_events a, fleet_upgrade_clusters c
-        WHERE a.request_id = $1 AND c.fleet_upgrade_id = $1::uuid AND c.state = 'Upgrading'`;
+        WHERE a.request_id = $1 AND a.object LIKE 'cluster/%' AND c.fleet_upgrade_id = $1::uuid AND c.state = 'Upgrading'`;
         return async () => (await api.sql.query(started, [run.body.id])).rowCount ?? 0;
       },
       expireClaim: () => api.sql.query(`UPDATE fleet_upgrades SET claimed_until = 'epoch'`),

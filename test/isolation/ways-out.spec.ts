@@ -86,7 +86,7 @@ test('an override shows its risk first, and is then recorded for the planner, th
   expect(await column('SELECT is_override FROM machine_marks')).toEqual([true]);
   expect(
     await column("SELECT detail ->> 'overrode' FROM audit_events WHERE action = 'machine.power-cycle'"),
-  ).toEqual(['QuorumAtRisk']);
+  ).toEqual(['QuorumAtRisk', 'QuorumAtRisk']); // in the tenant's log and the platform's
   expect(await column("SELECT message FROM events WHERE reason = 'OperatorAction'")).toEqual([
     expect.stringMatching(
       /power cycle of c, and accepted that it may interrupt the Kubernetes API: ticket 7$/,

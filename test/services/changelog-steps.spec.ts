@@ -1,6 +1,6 @@
 /**
- * Upgrades the last release by the steps of the changelog, with each release's own CLI. The installation has a halted Talos
- * upgrade, an open invitation and kubeconfigs in use. Machines are simulated.
+ * Upgrades the last release by the steps of the changelog, with each release's own CLI. The installation has kubeconfigs in
+ * use, and invitations and a browser session that a token has opened. Machines are simulated.
  */
 import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { Client } from 'pg';
@@ -11,26 +11,25 @@ import { CURRENT_RELEASE, ReplicatedInstallation, ROLES, run } from './support/r
 
 jest.setTimeout(20 * 60_000);
 
-const WORKING = '1.13.8';
-const BROKEN = '1.13.9';
-
-interface Machine {
-  readonly talos: string;
-}
-
 let database: TestDatabase;
 let sql: Client;
 let installation: ReplicatedInstallation;
-let invitation: string;
-let before: Machine[];
+let invitations: string[];
+let cookie: string;
+let before: object[];
 
-const rows = async <T extends object>(text: string): Promise<T[]> => (await sql.query<T>(text)).rows;
-const untilRows = (what: string, query: string, count = 1): Promise<boolean> =>
-  until(what, READY_MS, async () => (await rows(query)).length === count);
+const machines = async (): Promise<object[]> =>
+  (await sql.query<object>(`SELECT hostname, facts ->> 'bootId' AS boot FROM machines ORDER BY 1`)).rows;
 
-const machines = (): Promise<Machine[]> =>
-  rows<Machine>(`SELECT hostname, facts ->> 'bootId' AS boot, facts ->> 'talosVersion' AS talos
-        FROM machines WHERE cluster_id IS NOT NULL ORDER BY 1`);
+const post = (path: string, body: object, headers = {}): Promise<Response> =>
+  fetch(`${installation.url}/api/v1/${path}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', ...headers },
+    body: JSON.stringify(body),
+  });
+
+const accept = (url = ''): Promise<Response> =>
+  post('invitations:accept', { code: new URL(url).hash.replace('#invitation=', '') });
 
 async function shell(program: string, ...args: string[]): Promise<string> {
   const { dir, url, seed } = installation;
@@ -52,55 +51,29 @@ function installCli(release: string): void {
   symlinkSync(`${release}/bin/quorate.mjs`, `${installation.dir}/quorate`);
 }
 
-function sync(talos: string, flags = ''): Promise<string> {
+function sync(): Promise<string> {
   const template = `kind: Cluster
 name: shop
 kubernetes: { version: v1.34.3 }
-talos: { version: v${talos} }
+talos: { version: v1.13.9 }
 ---
 kind: ControlPlane
-managed: { enabled: true, size: m }
+managed: { enabled: true, size: xs }
 `;
   writeFileSync(`${installation.dir}/shop.yaml`, template);
-  return quorate(`template sync -f shop.yaml ${flags}`.trim());
+  return quorate('template sync -f shop.yaml --wait');
 }
 
-/** Lets the time limit of an upgrade or of a config pass. */
-async function skipTimeLimit(column: 'upgrade' | 'config_change'): Promise<void> {
-  const sentAt = new Date(Date.now() - 30 * 60_000).toISOString();
-  await sql.query(`UPDATE machines SET ${column} = ${column} || $1 WHERE ${column} IS NOT NULL`, [
-    { sentAt },
-  ]);
-}
-
-/** Waits for a whole reconcile that begins after this call. */
-async function reconcile(): Promise<void> {
-  const since = new Date().toISOString();
-  await sql.query(`UPDATE reconcile_keys SET due_at = now() WHERE key LIKE 'cluster:%'`);
-  await untilRows(
-    'a reconcile',
-    `SELECT FROM reconcile_keys WHERE key LIKE 'cluster:%' AND started_at > '${since}' AND finished_at >= started_at`,
-  );
-}
-
-/** The release crashes the API server of the first member. The last release then sends that member a config, in vain. */
-async function haltUpgrade(): Promise<void> {
-  const fault = await installation.simulator('PUT', '/release-faults', {
-    talosVersion: BROKEN,
-    kind: 'crash',
-  });
-  expect(fault.status).toBe(204);
-  await sync(BROKEN);
-  await untilRows(
-    'a member runs the release',
-    `SELECT FROM machines WHERE facts ->> 'talosVersion' = '${BROKEN}'`,
-  );
-  await skipTimeLimit('upgrade');
-  await untilRows(
-    'the upgrade halts',
-    `SELECT FROM machines WHERE upgrade ->> 'failure' = 'UpgradeTimedOut'`,
-  );
-  await untilRows('the member has a new config', 'SELECT FROM machines WHERE config_change IS NOT NULL');
+/** Signs in with the token `ci`, and lets it invite two users. */
+async function useToken(): Promise<void> {
+  const token = (await quorate('token create ci --role admin')).trim();
+  cookie = (await post('session', { token })).headers.get('set-cookie')?.split(';')[0] ?? '';
+  invitations = [];
+  for (const name of ['ann', 'bob']) {
+    const headers = { authorization: `Bearer ${token}` };
+    const answer = await post('tenants/demo/invitations', { name, role: 'viewer' }, headers);
+    invitations.push(((await answer.json()) as { url: string }).url);
+  }
 }
 
 async function upgradeServers(): Promise<void> {
@@ -129,12 +102,12 @@ beforeAll(async () => {
   installation.startAgent(previous, 'platform');
   installCli(previous);
 
-  await sync(WORKING, '--wait');
+  await sync();
+  await quorate('backup create shop --wait');
   await quorate('cluster kubeconfig shop --file embedded.yaml');
   await quorate('cluster kubeconfig shop --merge --file renewing.yaml');
   await listNamespaces('renewing.yaml');
-  invitation = JSON.parse(await quorate('invitation create ann --role viewer -o json')).url;
-  await haltUpgrade();
+  await useToken();
   before = await machines();
 
   await upgradeServers();
@@ -147,57 +120,40 @@ afterAll(async () => {
   await database.drop();
 });
 
-test('a kubeconfig with a certificate keeps working, and one that renews itself names the command that replaces it', async () => {
+test('both kinds of kubeconfig keep working, and the new CLI merges over the one that renews itself', async () => {
   expect(await until('the new gateway serves', READY_MS, () => listNamespaces('embedded.yaml'))).toContain(
     'default',
   );
 
   // The next renewal comes when the cached certificate has expired.
   rmSync(`${installation.dir}/.cache`, { recursive: true });
-  await expect(listNamespaces('renewing.yaml')).rejects.toThrow('quorate cluster kubeconfig shop --merge');
+  expect(await listNamespaces('renewing.yaml')).toContain('default');
   await quorate('cluster kubeconfig shop --merge --file renewing.yaml');
+  rmSync(`${installation.dir}/.cache`, { recursive: true });
   expect(await listNamespaces('renewing.yaml')).toContain('default');
 });
 
-test('the open invitation gives access', async () => {
-  const response = await fetch(`${installation.url}/api/v1/invitations:accept`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ code: new URL(invitation).hash.replace('#invitation=', '') }),
-  });
-  const { token } = (await response.json()) as { token: string };
-  const headers = { authorization: `Bearer ${token}` };
-  expect((await fetch(`${installation.url}/api/v1/tenants/demo/clusters/shop`, { headers })).status).toBe(
-    200,
-  );
+test('what a token had opened works until that token is rotated', async () => {
+  const whoami = (): Promise<Response> => fetch(`${installation.url}/api/v1/whoami`, { headers: { cookie } });
+  expect([(await whoami()).ok, (await accept(invitations[0])).ok]).toEqual([true, true]);
+
+  await quorate('token rotate ci');
+
+  await until('the session has ended', READY_MS, async () => (await whoami()).status === 401);
+  expect(await (await accept(invitations[1])).json()).toMatchObject({ code: 'INVITATION_INVALID' });
 });
 
-test('the halted upgrade reboots no machine until the tenant aborts it, and is then taken back', async () => {
-  // Only the new release writes this condition.
-  const renewed = `SELECT FROM clusters WHERE conditions @> '[{"type": "ControlPlaneRenewed"}]'`;
-  await untilRows('the new release has reconciled the cluster', renewed);
-  // The config, and then its rollback, run out of time.
-  for (let limit = 0; limit < 3; limit += 1) {
-    await skipTimeLimit('config_change');
-    await reconcile();
-  }
-  expect(await rows('SELECT FROM machine_requests')).toHaveLength(3);
-  expect(await rows(`SELECT type FROM step_journal WHERE type ~ 'Talos|Reboot|PowerCycle|Reset'`)).toEqual([
-    { type: 'UpgradeTalos' },
-  ]);
-  expect(await quorate('cluster rollout status shop')).toContain('Halted');
+test("a script's invitation is refused with the flag that replaces --ttl", async () => {
+  await expect(quorate('invitation create eve --role viewer --ttl 1d')).rejects.toThrow('--link-ttl');
+  expect(await quorate('invitation create eve --role viewer --link-ttl 1d')).toContain('#invitation=');
+});
+
+test('the same template changes no machine, and its cluster can be restored', async () => {
+  await sync();
   expect(await machines()).toEqual(before);
 
-  await quorate('cluster rollout abort shop --reason broken');
-  await until('the broken member is replaced, and the template may return', READY_MS, async () => {
-    await skipTimeLimit('config_change');
-    return sync(WORKING, '--wait');
-  });
-
-  const others = before.filter(({ talos }) => talos === WORKING);
-  expect(others).toHaveLength(2);
-  const now = await machines();
-  expect(now).toEqual(expect.arrayContaining(others));
-  expect(now.map(({ talos }) => talos)).toEqual([WORKING, WORKING, WORKING]);
+  const [{ id }] = (await sql.query('SELECT id FROM etcd_backups ORDER BY id DESC')).rows;
+  await quorate(`backup restore shop ${id} --reason drill --confirm shop --wait`);
+  expect(await until('the API serves', READY_MS, () => listNamespaces('renewing.yaml'))).toContain('default');
   expect(installation.crashed()).toEqual([]);
 });

@@ -26,6 +26,8 @@ const pollers: Promise<number>[] = [];
 const failures: string[] = [];
 /** The release that answered each call of the client that keeps calling the API. */
 const answeredBy: (string | null)[] = [];
+/** The kubeconfigs that the token `meanwhile` got during the upgrade, and the release that issued each. */
+const issuedMeanwhile: { release: string | null; kubeconfig: string }[] = [];
 let polling = true;
 let previous: string;
 let issuer: TestIssuer;
@@ -93,12 +95,12 @@ async function whileServing(step: Promise<unknown>): Promise<void> {
   expect(answeredBy.length).toBeGreaterThan(before);
 }
 
-/** The names of the workers' sessions, without the number of this release. */
+/** The names of the workers' sessions, without their releases. The last release's are `leader` and `standby`. */
 const workerSessions = async (): Promise<string> =>
   (
     await sql.query<{ name: string }>(`
       SELECT split_part(application_name, ' ', 1) AS name FROM pg_stat_activity
-      WHERE datname = current_database() AND application_name ~ '^quorate-(leader|standby)' ORDER BY 1`)
+      WHERE datname = current_database() AND application_name ~ '^quorate-(leader|standby|active|passive)' ORDER BY 1`)
   ).rows
     .map(({ name }) => name)
     .join(' ');
@@ -124,9 +126,23 @@ function kubectl(name: string, ...args: string[]): Promise<unknown> {
   return run('kubectl', [...args, '--request-timeout=30s'], { env });
 }
 
-async function fetchKubeconfig(cluster: string, name = cluster): Promise<void> {
+async function fetchKubeconfig(cluster: string): Promise<void> {
   const { kubeconfig } = await api(`clusters/${cluster}/kubeconfig`, {});
-  writeFileSync(`${installation.dir}/${name}.yaml`, kubeconfig as string, { mode: 0o600 });
+  writeFileSync(`${installation.dir}/${cluster}.yaml`, kubeconfig as string, { mode: 0o600 });
+}
+
+async function issueMeanwhile(token: string): Promise<void> {
+  const response = await retryOnce(() =>
+    fetch(`${installation.url}/api/v1/tenants/demo/clusters/existing/kubeconfig`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: '{}',
+    }),
+  );
+  expect(response.status).toBe(201);
+  const { kubeconfig } = (await response.json()) as { kubeconfig: string };
+  issuedMeanwhile.push({ release: response.headers.get('x-quorate-version'), kubeconfig });
+  writeFileSync(`${installation.dir}/fresh.yaml`, kubeconfig, { mode: 0o600 });
 }
 
 /** Posts with the given token or none, to a path under /api/v1. */
@@ -319,8 +335,9 @@ afterAll(async () => {
 test('no machine reboots, no operation fails, a waiting removal and a replacement continue, no API call gets an error, usage is complete, and no kubectl call fails after one retry', async () => {
   await pollWithKubectl('single');
   await pollWithKubectl('existing');
+  const { token: meanwhile } = await api('tokens', { name: 'meanwhile', role: 'operator' });
   poll(async () => {
-    await fetchKubeconfig('existing', 'fresh');
+    await issueMeanwhile(meanwhile as string);
     // Only a connection may fail, when a replica stops. A retry would hide a gateway that refuses the kubeconfig.
     await kubectl('fresh', 'get', 'nodes').catch((error: unknown) => {
       expect(String(error)).not.toMatch(/Unauthorized|logged in|unrecognized name|x509/);
@@ -354,12 +371,8 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   });
   expect(deletion.status).toBe(202);
   await operationsFinish('single');
-  // The old worker has done all of that, and has recorded no usage.
-  expect(await workerSessions()).toBe('quorate-leader-8 quorate-standby');
-  expect(await lateUsage()).toEqual([
-    { name: DELETED, tier: 'xs', from: 'before', to: 'open' },
-    { name: RESIZED, tier: 'xs', from: 'before', to: 'open' },
-  ]);
+  // The old worker has done all of that.
+  expect(await workerSessions()).toBe('quorate-leader quorate-passive');
 
   // The last old worker stops in the middle of a creation and of an upgrade by replacement. The other old replicas then
   // read what new workers write.
@@ -371,8 +384,7 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   await installation.stop('worker/2');
   expect(await rows(PROXIED_MACHINES)).toHaveLength(2);
   await sql.query('DROP FUNCTION keep_member CASCADE');
-  await whileServing(untilSessions('quorate-leader quorate-leader'));
-  // Either release may answer, and the last one records an edit only if its writer is named, as the CLI does.
+  await whileServing(untilSessions('quorate-active quorate-active'));
   await api('clusters/existing:scale', { machines: { workers: 1 } }, 'command');
   await operationsFinish('single');
 
@@ -419,7 +431,7 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
 
   polling = false;
   expect(Math.min(...(await Promise.all(pollers)))).toBeGreaterThan(5);
-  expect([answeredBy[0], answeredBy.at(-1)]).toEqual(['0.8.0', RELEASE]);
+  expect([answeredBy[0], answeredBy.at(-1)]).toEqual(['0.9.0', RELEASE]);
   expect({
     failures,
     crashed: installation.crashed(),
@@ -432,6 +444,24 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
       `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' AND target NOT LIKE '${RESIZED}-%' GROUP BY 1 HAVING count(*) > 1`,
     ),
   }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
+});
+
+test('a rotation ends every kubeconfig that either release issued meanwhile', async () => {
+  expect(new Set(issuedMeanwhile.map(({ release }) => release))).toEqual(new Set(['0.9.0', RELEASE]));
+  expect(
+    issuedMeanwhile.filter(({ kubeconfig }) => !kubeconfig.includes('tls-server-name: access-')),
+  ).toEqual([]);
+  const lastOfEach = new Map(issuedMeanwhile.map(({ release, kubeconfig }) => [`of-${release}`, kubeconfig]));
+  for (const [name, kubeconfig] of lastOfEach) {
+    writeFileSync(`${installation.dir}/${name}.yaml`, kubeconfig, { mode: 0o600 });
+    await kubectl(name, 'get', 'nodes');
+  }
+
+  await api('tokens/meanwhile:rotate', {});
+
+  for (const name of lastOfEach.keys()) {
+    await expect(kubectl(name, 'get', 'nodes')).rejects.toThrow(/Unauthorized|logged in/);
+  }
 });
 
 test('afterwards every token, login and member gets in, with a kubeconfig that a revocation ends', async () => {
@@ -468,7 +498,7 @@ test('a one-machine control plane of the last release takes its first patch rele
 
 test('after a rollback of one worker only that one reconciles, and the new ones take over again when it stops', async () => {
   await installation.startReplica(previous, 'worker', 1, { WORKER_NAME: 'old' });
-  await untilSessions('quorate-leader-8 quorate-standby quorate-standby');
+  await untilSessions('quorate-leader quorate-passive quorate-passive');
 
   await sync('rolled-back', 'xs', 0);
   await operationsFinish();

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { DirectoryBackupStore } from '../../src/infrastructure/backup/directory-backup-store';
 import { WrappingKey } from '../../src/infrastructure/secrets/envelope';
+import { AuditArchive } from '../../src/reconcile/backup/audit-archive';
 import { JournalArchive } from '../../src/reconcile/backup/journal-archive';
 import { PlatformArchive } from '../../src/reconcile/backup/platform-archive';
 import { readHead, readLines, type RecordLine } from '../../src/reconcile/backup/platform-records-format';
@@ -35,7 +36,9 @@ export function openFixture(release: string): ReleasedFixture {
 async function* linesOf({ archive }: ReleasedFixture): AsyncGenerator<RecordLine> {
   const lines = readLines(archive.read((await archive.list())[0]?.id ?? ''));
   const { journal } = await readHead(lines);
-  yield* lines;
+  yield* new AuditArchive(archive).expand(lines, (gap) => {
+    throw new Error(gap);
+  });
   for await (const entry of journal === undefined ? [] : new JournalArchive(archive).read(journal)) {
     if ('gap' in entry) {
       throw new Error(entry.gap);

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { belongsInPlatformLog, platformCopy } from '../../domain/audit/platform-copy';
+import { belongsInPlatformLog, platformCopy } from '../../domain/operator-view/platform-copy';
 import type { Prisma } from '../../generated/prisma/client';
 import { chainHash, NO_ROWS, type AuditFacts, type AuditHead } from '../audit-chain';
 import { AuditLog, type AuditEntry } from '../audit-log';

@@ -1,6 +1,6 @@
 /** Which entries of a tenant's audit log the platform's log has too, and in what form. */
-import { auditDetailForOperators, isOfPlatform } from '../operator-view/audit-entries';
-import { READ_ACTIONS } from './audit-reads';
+import { auditDetailForOperators, isOfPlatform } from './audit-entries';
+import { READ_ACTIONS } from '../audit/audit-reads';
 
 interface Entry {
   readonly actor: string;
