@@ -135,7 +135,7 @@ export type EtcdWait = Readonly<
 export type RestoreWait = Readonly<
   | { cause: 'Backup' | 'BackupFailing'; before: string }
   | { cause: 'BackupAwaitsEtcd' | 'BackupRunning' | 'BackupStore' }
-  | { cause: 'Fencing' | 'RestoreWipe' | 'RestoreRunning' | 'ProtectedFromRestore' }
+  | { cause: 'Fencing' | 'RestoreWipe' | 'RestoreRunning' | 'ProtectedFromRestore' | 'RestoreWipesVolumes' }
   | { cause: 'RestoreCheck' | 'RestoreAwaitsRelease' }
   | { cause: 'RestoreCannotRead'; failure: ReadFailure }
   | { cause: 'RestoreCleanup'; stale: 'bootstrap tokens' | 'client CAs' }

@@ -13,6 +13,7 @@ import { whyKeepData } from '../observe/etcd/last-copy';
 import { findUnfenced, hasWipeBegun, unwipedMachines } from '../observe/etcd/observe-restore';
 import { REPAIR_WAIT_MS } from './plan-repair';
 import { survivorOf } from '../observe/etcd/backup-survivor';
+import { mayHoldVolumes } from '../../storage/local-volumes';
 
 export function planPairRecovery(snapshot: ClusterSnapshot): Decision {
   const pair = findBrokenPair(snapshot);
@@ -34,6 +35,7 @@ export function rebuildsFromSurvivor(snapshot: ClusterSnapshot): boolean {
     pair?.isDataComplete === true &&
     mayRepair(snapshot, pair.lost) &&
     !isProtected(pair.other) &&
+    !mayHoldVolumes(snapshot.cluster, pair.other) &&
     isOff(pair.lost) &&
     backup?.failures === 0 &&
     spec.features.backupIntervalSeconds > 0
@@ -107,6 +109,10 @@ function rebuild(
   const hasAllWrites = isDataComplete && restoreFrom !== undefined && restoreFrom.takenAt >= since;
   if (!hasAllWrites || !isOff(lost) || whyKeepData(snapshot, lost) !== undefined) {
     return NOTHING;
+  }
+  // No API server can tell whether it has claimed volumes.
+  if (mayHoldVolumes(snapshot.cluster, other)) {
+    return waitFor({ on: other.hostname, cause: 'RestoreWipesVolumes' });
   }
   if (isProtected(other)) {
     return waitFor({ on: other.hostname, cause: 'ProtectedFromRestore' });

@@ -303,6 +303,11 @@ describe('one of two voters is lost:', () => {
         .machine('c', 'installing', { configAppliedAt: ago(60_000) }),
       [],
     ],
+    [
+      'the other is not wiped if it may have local volumes',
+      broken('gone', 'absent').with({ managed: false }),
+      [],
+    ],
     ['the other is not wiped if it is protected', broken('gone', 'absent').marked('a', { kept: word }), []],
   ]);
 

@@ -110,6 +110,13 @@ export const RESTORE_CAUSES: CauseRules<RestoreWait> = {
     text: ({ lacking }) => `the restore is waiting for ${lacking} to get the current CA`,
     actor: 'nobody',
   },
+  RestoreWipesVolumes: {
+    summary: 'the machine may have local volumes, so only a restore that a person requests wipes it',
+    actor: 'tenant',
+    remedy: 'Start the lost machine, or copy the data that you need and restore the newest backup.',
+    stuck: 'never',
+    notifyAfterMs: 0,
+  },
   ProtectedFromRestore: {
     summary: 'the machine is protected, so it is not wiped for a restore',
     actor: 'either',
