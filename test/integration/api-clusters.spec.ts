@@ -166,8 +166,8 @@ describe('clusters', () => {
       'state=Deleting': 'b',
       'state=Ready,Deleting': 'ab',
       [`talosVersion=${talos}`]: 'abc',
-      'talosVersion=0.0.1': '',
-      'kubernetesVersion=0.0.1': '',
+      'talosVersion=1.8.0': '',
+      'kubernetesVersion=1.26.0': '',
     };
     for (const [query, found] of Object.entries(table)) {
       expect([query, (await names(query)).join('')]).toEqual([query, found]);

@@ -26,6 +26,7 @@ describe('clusters without workers', () => {
     const interrupted = await example();
     interrupted.edit('cluster.yaml', 'name: shop', `name: ${name}`);
     interrupted.edit('cluster.yaml', 'v1.34', version);
+    interrupted.edit('cluster.yaml', 'v1.14', 'v1.13');
     interrupted.edit('cluster.yaml', 'size: 2', 'size: 0');
     await withoutAgent(async () => {
       const run = interrupted.start(APPLY);

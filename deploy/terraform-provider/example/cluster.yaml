@@ -3,7 +3,7 @@ name: shop
 kubernetes:
   version: v1.34
 talos:
-  version: v1.13
+  version: v1.14
 ---
 kind: ControlPlane
 managed:
