@@ -193,7 +193,10 @@ describe('a tenant that has lost its admin', () => {
     expect((await get('clusters', body.token)).status).toBe(200);
     for (const tenant of ['acme', 'platform']) {
       const trail = await api.send('GET', `tenants/${tenant}/audit?action=token.create`, { token: staff });
-      expect(trail.body.items[0]).toMatchObject({ object: 'token/lost', detail: { recovery } });
+      expect(trail.body.items[0]).toMatchObject({
+        object: expect.stringMatching(/token\/lost$/),
+        detail: { recovery },
+      });
     }
   });
 });

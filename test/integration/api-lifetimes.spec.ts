@@ -168,10 +168,7 @@ describe('the job', () => {
     ['Suspended', () => asStaff('tenants/acme:suspend', reason), () => asStaff('tenants/acme:resume')],
   ];
 
-  test.each([
-    ...HOLDS,
-    ['PlatformRestored', () => set(`recovery = '{}'`), () => set('recovery = NULL')],
-  ])(
+  test.each([...HOLDS, ['PlatformRestored', () => set(`recovery = '{}'`), () => set('recovery = NULL')]])(
     'reports a cluster that is %s at its end, and notifies again afterwards',
     async (blocker, begin, lift) => {
       await begin();

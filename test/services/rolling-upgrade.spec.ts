@@ -219,7 +219,8 @@ kind: Workers
 machineClass: { name: small, size: ${workers} }
 drainTimeout: 1h
 `;
-  await api('templates:sync', { template });
+  // A pool without workers needs the consent to wipe them.
+  await api(`templates:sync${workers === 0 ? '?accept=destroy' : ''}`, { template });
 }
 
 const untilNoRows = (what: string, query: string): Promise<boolean> =>

@@ -126,7 +126,10 @@ ${process.getuid?.() === 0 ? 'user = nobody' : ''}
   await expect(check(await pooled('session'))).resolves.toBeUndefined();
   await restartWith({ ...transactions, ...direct });
   // The worker checks through the pooler, and gives way to a worker of 0.9.0 until that has stopped.
-  const other = new Client({ connectionString: DATABASE_SYSTEM_URL, application_name: 'quorate-leader release 0.9.0' });
+  const other = new Client({
+    connectionString: DATABASE_SYSTEM_URL,
+    application_name: 'quorate-leader release 0.9.0',
+  });
   await other.connect();
   const onStandby = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'quorate-passive%'`;
   await until('the standby', async () => (await world.sql.query(onStandby)).rowCount === 1, LIMIT_MS).finally(

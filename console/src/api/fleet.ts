@@ -30,7 +30,11 @@ export const fleetClustersQuery = (request: FleetListParams) =>
     POLLED,
   );
 
-export const fleetOperationsQuery = (kind: string | undefined) =>
+export type OperationKind = NonNullable<
+  paths['/api/v1/fleet/operations']['get']['parameters']['query']
+>['kind'];
+
+export const fleetOperationsQuery = (kind: OperationKind) =>
   pagedQuery(
     [PLATFORM, 'FleetOperation', kind],
     (page, signal) => api.GET('/api/v1/fleet/operations', { params: { query: { ...page, kind } }, signal }),

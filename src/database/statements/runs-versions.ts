@@ -1,15 +1,6 @@
 import type { RunningVersions } from '../../domain/versions/running-versions';
-import type { VersionFilter, VersionTerm } from '../../domain/versions/version-filter';
+import type { VersionFilter, VersionFilters, VersionTerm } from '../../domain/versions/version-filter';
 import { Prisma } from '../../generated/prisma/client';
-
-export interface VersionFilters {
-  /** The template's versions. */
-  readonly talosVersion?: VersionFilter | undefined;
-  readonly kubernetesVersion?: VersionFilter | undefined;
-  /** The versions of any machine. */
-  readonly runningTalosVersion?: VersionFilter | undefined;
-  readonly runningKubernetesVersion?: VersionFilter | undefined;
-}
 
 /** `versions` is a JSON array. */
 function hasTerm(versions: Prisma.Sql, term: VersionTerm): Prisma.Sql {

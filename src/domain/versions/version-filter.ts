@@ -12,6 +12,15 @@ export type VersionTerm =
 /** A cluster matches if any term does. */
 export type VersionFilter = readonly VersionTerm[];
 
+export interface VersionFilters {
+  /** The template's versions. */
+  readonly talosVersion?: VersionFilter | undefined;
+  readonly kubernetesVersion?: VersionFilter | undefined;
+  /** The versions of any machine. */
+  readonly runningTalosVersion?: VersionFilter | undefined;
+  readonly runningKubernetesVersion?: VersionFilter | undefined;
+}
+
 function readTerm(text: string): VersionTerm | undefined {
   if (text === UNKNOWN_VERSION) {
     return { kind: 'unknown' };

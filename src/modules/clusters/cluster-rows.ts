@@ -1,5 +1,5 @@
 import type { TransferProgress } from '../../domain/backups/transfer-progress';
-import type { VersionFilters } from '../../database/statements/runs-versions';
+import type { VersionFilters } from '../../domain/versions/version-filter';
 import type { LastRestore } from '../../domain/backups/find-lost-writes';
 import type { BackupSpec } from '../../domain/clusters/backup-interval';
 import type { ClusterSpec, MachineSetSpec } from '../../domain/clusters/cluster-spec';

@@ -10,7 +10,8 @@ import { cutPage, type Page, type PageRequest } from '../../platform/http/paging
 import type { ClusterGroup } from '../clusters/cluster-rows';
 import type { StoredVerdict } from '../../domain/planner/model/verdict';
 import type { RunningVersions } from '../../domain/versions/running-versions';
-import { runsVersions, type VersionFilters } from '../../database/statements/runs-versions';
+import type { VersionFilters } from '../../domain/versions/version-filter';
+import { runsVersions } from '../../database/statements/runs-versions';
 import { currentVerdict, IS_PLANNED, VERDICT_STATUS } from '../../database/statements/verdict-status';
 import { BOOT_BLOCKED } from '../../domain/planner/observe/health/unhealthy-machines';
 import { VOLUME_FAILED, VOLUMES_UNKNOWN } from '../../domain/planner/status/volume-status';

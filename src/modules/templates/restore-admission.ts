@@ -13,9 +13,7 @@ const EXPORT = { resource: 'cluster', verb: 'export' } as const;
 /** Admits a sync that creates a cluster from a backup. Onto the tenant's own machines, that can be an export. */
 @Injectable()
 export class RestoreAdmission {
-  constructor(
-    private readonly gate: ExportGate,
-  ) {}
+  constructor(private readonly gate: ExportGate) {}
 
   async admit(tx: TenantTx, { source, spec }: SyncPlan, role: AccessRole | undefined): Promise<void> {
     if (source !== undefined && isExport(source, spec)) {

@@ -1,6 +1,6 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
-import { fleetOperationsQuery, type FleetOperation } from '../../api/fleet';
+import { fleetOperationsQuery, type FleetOperation, type OperationKind } from '../../api/fleet';
 import { ClusterLink } from '../../ui/cluster-link';
 import { nameOfKind } from '../../ui/format';
 import { DataTable, type Column } from '../../ui/lists/data-table';
@@ -27,7 +27,7 @@ const columns: readonly Column<FleetOperation>[] = [
 /** Lists the operations that a duration on the fleet page links to. */
 export function FleetOperationsPage() {
   const [{ kind }] = useUrlState(['kind']);
-  const found = useInfiniteQuery(fleetOperationsQuery(kind));
+  const found = useInfiniteQuery(fleetOperationsQuery(kind as OperationKind));
 
   return (
     <Page
