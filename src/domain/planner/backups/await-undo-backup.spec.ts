@@ -168,3 +168,32 @@ test('BackedUp is judged by a lengthened interval, and names it', () => {
 test('no backup counts as missed right after an old one was restored', () => {
   expect(backedUp({}, ago(1))).toMatchObject({ status: 'True', reason: 'Due' });
 });
+
+test.each<[string, boolean, Partial<BackupView>, Partial<ClusterSnapshot['cluster']>]>([
+  ['its safety backup is still running', false, { askedAt: ago(19), runningSince: ago(19) }, { restore }],
+  [
+    'its wipe has just begun',
+    false,
+    {},
+    { restore: { ...restore, begunAt: ago(1) }, bootstrappedAt: undefined },
+  ],
+  [
+    'its upload has just ended',
+    false,
+    {},
+    { restore: { ...restore, begunAt: ago(18) }, bootstrappedAt: ago(1) },
+  ],
+  [
+    'its wipe began 18 minutes ago',
+    true,
+    {},
+    { restore: { ...restore, begunAt: ago(18) }, bootstrappedAt: undefined },
+  ],
+])('20 minutes after its check, if %s, a restore is stuck: %s', (_, expected, backup, more) => {
+  const { stuck } = planCluster(
+    cluster(backup, { spec: withInterval(3600), ...more })
+      .machine('a', 'ready')
+      .build(),
+  );
+  expect(stuck.some(({ cause }) => cause === 'RestoreRunning')).toBe(expected);
+});

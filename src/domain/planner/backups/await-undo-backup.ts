@@ -54,6 +54,10 @@ function stateOfAttempts(snapshot: ClusterSnapshot, askedAt: Date, idleSince: Da
   return keepsFailing || hasTimedOut(snapshot, idleSince, LIMIT_MS) ? 'Failed' : 'Running';
 }
 
+/** The backup has limits of its own, so those of its restore rest meanwhile. */
+export const isUndoBackupUnderWay = (snapshot: ClusterSnapshot, restore: RestoreView): boolean =>
+  ['Running', 'Taken'].includes(undoBackupState(snapshot, restore));
+
 /** Whether a healthy etcd may be wiped only once it is backed up. */
 export const needsUndoBackup = (
   { cluster }: ClusterSnapshot,

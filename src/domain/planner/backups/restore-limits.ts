@@ -8,7 +8,7 @@ import { hasWipeBegun, REBUILD_ACTOR, unwipedMachines } from '../observe/etcd/ob
 import { isWaitingRestore } from '../observe/etcd/waiting-restore';
 import { hasTimedOut } from '../observe/health/has-timed-out';
 import { hasConfig } from '../observe/health/machine-health';
-import { UNDO_FRESH_MS, undoBackupState, whyUnprotected } from './await-undo-backup';
+import { isUndoBackupUnderWay, UNDO_FRESH_MS, whyUnprotected } from './await-undo-backup';
 
 /** How long the backup may stay unreadable. */
 export const READ_LIMIT_MS = 15 * MINUTE_MS;
@@ -74,7 +74,7 @@ function whyLate(snapshot: ClusterSnapshot, restore: RestoreView): string | unde
   const { readFailure, preparingSince, checkedAt } = restore;
   // Verifying a large backup takes time, which does not count once it has succeeded.
   const since = preparingSince && (checkedAt ?? preparingSince);
-  const isBackingUp = ['Running', 'Taken'].includes(undoBackupState(snapshot, restore));
+  const isBackingUp = isUndoBackupUnderWay(snapshot, restore);
   if (since === undefined || isBackingUp || !hasTimedOut(snapshot, since, WAIT_LIMIT_MS)) {
     return undefined;
   }

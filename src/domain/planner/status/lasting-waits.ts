@@ -19,6 +19,8 @@ import { lateRenewal } from './stuck-renewal';
 import { failedRollouts } from './stuck-rollouts';
 import { heldRotation } from './stuck-rotation';
 import { failedSuccessors } from './stuck-successors';
+import { isUndoBackupUnderWay } from '../backups/await-undo-backup';
+import { latestOf } from '../../shared/latest-of';
 import type { Wait } from '../model/wait';
 import { activeMachines } from '../observe/supply/member-machines';
 
@@ -63,15 +65,20 @@ function withoutQuorum(snapshot: ClusterSnapshot): Wait[] {
     : [{ on: snapshot.cluster.name, cause: 'Restore', ...loss }];
 }
 
-function restoring({ cluster: { name: on, restore, deleteRequestedAt } }: ClusterSnapshot): Wait[] {
+/** The time of a transfer does not count: one that stops making progress fails. */
+function restoring(snapshot: ClusterSnapshot): Wait[] {
+  const { name: on, restore, deleteRequestedAt, bootstrappedAt } = snapshot.cluster;
   if (restore === undefined || deleteRequestedAt !== undefined) {
     return [];
   }
   // The time in which the backup could not be read has its own cause.
-  const { readFailure: failure, at, checkedAt = at } = restore;
-  return failure === undefined
-    ? [{ on, cause: 'RestoreRunning', since: checkedAt }]
-    : [{ on, cause: 'RestoreCannotRead', since: failure.since, failure }];
+  const { readFailure: failure, at, checkedAt, begunAt } = restore;
+  if (failure !== undefined) {
+    return [{ on, cause: 'RestoreCannotRead', since: failure.since, failure }];
+  }
+  return begunAt === undefined && isUndoBackupUnderWay(snapshot, restore)
+    ? []
+    : [{ on, cause: 'RestoreRunning', since: latestOf(at, checkedAt, begunAt, bootstrappedAt) }];
 }
 
 function blocked(snapshot: ClusterSnapshot): Wait[] {
