@@ -104,7 +104,7 @@ export function adviseOnLoss(snapshot: ClusterSnapshot): Remedy {
     return tellTenant(managed ? 'platform' : 'tenant', doubtful);
   }
   const { newest } = backup ?? {};
-  const first = `${managed ? '' : 'Recover the machines if you can. '}${adviseStarting(snapshot)}`;
+  const first = `${managed ? '' : 'Recover the machines if you can, because a restore wipes the volumes on their system disks. '}${adviseStarting(snapshot)}`;
   const restore =
     newest === undefined
       ? tellTenant(

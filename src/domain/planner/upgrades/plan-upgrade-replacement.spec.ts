@@ -238,6 +238,15 @@ describe('one of two voters is lost:', () => {
         power: { askedAt: LATE, report: { state, at: LATE } },
       })
       .members(also('b'));
+  test('on a self-hosted control plane, stuck has the restore and warns of its wipe', () => {
+    expect(planCluster(broken('gone', 'absent').with({ managed: false }).build()).stuck).toContainEqual(
+      expect.objectContaining({
+        action: expect.stringContaining('wipes the volumes'),
+        command: expect.stringContaining('backup restore'),
+      }),
+    );
+  });
+
   const cycled = { repair: { action: 'PowerCycle', at: ago(6 * 60_000) } } as const;
   const older = { backup: { failures: 0, newest: { id: 'b0', takenAt: T0 } } };
   table([
