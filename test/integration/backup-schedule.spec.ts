@@ -203,6 +203,16 @@ test('a running backup shows its bytes until it ends', async () => {
   expect((await stateOf(id)).transfer).toBeUndefined();
 });
 
+test('a backup records how long it took', async () => {
+  const id = await addCluster();
+  const task = await claim(id);
+  const now = (): Date => (world.pass(MINUTE), world.now());
+  await takeBackup({ ...world.tools(), now }, task, new Transfer());
+  const { newest, verifiedAt, tookMs } = await stateOf(id);
+  expect(tookMs).toBe(Number(verifiedAt) - Number(newest?.takenAt));
+  expect(tookMs).toBeGreaterThan(0);
+});
+
 describe('etcd maintenance', () => {
   async function record(id: string, more: Partial<EtcdUpkeep>): Promise<void> {
     const at = world.now();
@@ -232,8 +242,10 @@ describe('etcd maintenance', () => {
   test('of a full etcd cancels the running backup, and holds back the next until the round ends', async () => {
     const id = await addCluster();
     const running = await claim(id);
-    await record(id, { quotaBytes: 1 });
     const progress = { phase: 'snapshot', bytes: 5, at: world.now() } as const;
+    await world.repository.extend(running, new Date(world.now().getTime() + MINUTE), progress);
+    await record(id, { quotaBytes: 1 });
+    expect((await stateOf(id)).transfer).toBeUndefined();
     expect(await world.repository.extend(running, world.now(), progress)).toBe(false);
     const { backup, etcdUpkeep } = (await rowsFor(id)).cluster;
     expect([backup?.runningSince, etcdUpkeep?.backupCancelledAt]).toEqual([undefined, world.now()]);

@@ -8,6 +8,7 @@ import { excludesBackupsUntil } from '../../domain/planner/etcd/upkeep-round';
 import type { EtcdUpkeep } from '../../domain/planner/model/stored/etcd';
 import { DomainError } from '../../domain/shared/errors';
 import type { ClusterRow } from '../../reconcile/cluster/cluster-rows';
+import { showTransfer } from './backup-status';
 import { json } from './json-columns';
 
 type Tx = Prisma.TransactionClient;
@@ -24,6 +25,9 @@ export async function writeEtcdUpkeep(tx: Tx, cluster: Cluster, round: EtcdUpkee
     });
   }
   const hasCancelled = until !== undefined && (await takeClaim(tx, cluster, round, until));
+  if (hasCancelled) {
+    await showTransfer(tx, cluster, { transfer: null });
+  }
   const etcdUpkeep = json({ ...round, ...(hasCancelled && { backupCancelledAt: round.updatedAt }) });
   await tx.cluster.update({
     where: { id },

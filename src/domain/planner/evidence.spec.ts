@@ -261,3 +261,14 @@ test.each([
     .marked('c', tried('RestartKubelet'));
   expect(actions(probed(given, 'c', [{ ready: false, kubernetesReady: false }, 600]))).toEqual(expected);
 });
+
+test.each([
+  [1, 'UpgradeTalos'],
+  [80, 'AskForBackup'],
+])('%i minutes after a backup that outlasted its interval, an upgrade plans %s', (minutes, expected) => {
+  const newest = { id: 'slow', takenAt: ago((90 + minutes) * MINUTE) };
+  const given = backedUp(3)
+    .with({ backup: { failures: 0, newest, tookMs: 90 * MINUTE } })
+    .seen('b', { talosVersion: '1.13.8' });
+  expect(actions(given)).toEqual([expected]);
+});

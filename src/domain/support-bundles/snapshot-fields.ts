@@ -188,6 +188,7 @@ const CLUSTER_FIELDS: AllFields<ClusterView> = {
     survivor: { machineId: NAME, askedAt: VALUE },
     runningSince: VALUE,
     failedAt: VALUE,
+    tookMs: VALUE,
     transfer: { phase: WORD, bytes: VALUE, at: VALUE },
     restoreTransfer: { phase: WORD, bytes: VALUE, at: VALUE },
     verifiedAt: VALUE,

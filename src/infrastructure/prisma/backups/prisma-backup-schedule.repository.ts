@@ -192,6 +192,7 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
       await mergeBackupStatus(tx, clusterId, {
         newest: { id, takenAt },
         verifiedAt,
+        tookMs: verifiedAt.getTime() - takenAt.getTime(),
         failures: 0,
         lastFailure: null,
         transfer: null,

@@ -9,6 +9,8 @@ export const BackupStatus = z.object({
   newest: z.object({ id: z.string(), takenAt: z.date() }).optional(),
   /** When the latest backup was finished. */
   verifiedAt: z.date().optional(),
+  /** How long the latest successful backup took. */
+  tookMs: z.number().optional(),
   /** The number of failed backup attempts since the newest backup. */
   failures: z.number().optional(),
   /** When the latest attempt began and why it failed. A backup clears it. */

@@ -18,8 +18,14 @@ export function backupAgeOf({ now, cluster }: ClusterSnapshot): BackupAge {
   };
 }
 
-/** True when disrupting the only etcd member risks less than one backup interval of data. */
-export const hasFreshBackup = (snapshot: ClusterSnapshot): boolean => coversLoss(backupAgeOf(snapshot));
+/**
+ * True when disrupting the only etcd member risks less than one backup interval of data. The time that a backup takes
+ * does not count, or one that outlasts its interval would never be fresh.
+ */
+export function hasFreshBackup(snapshot: ClusterSnapshot): boolean {
+  const now = new Date(snapshot.now.getTime() - (snapshot.cluster.backup?.tookMs ?? 0));
+  return coversLoss({ ...backupAgeOf(snapshot), now });
+}
 
 /**
  * Chooses the backup for an automatic rebuild of a one-machine control plane: the newest. If the machine is only
