@@ -96,6 +96,7 @@ describe('clusters in the console', () => {
     await page.getByRole('cell', { name: /backed up$/ }).waitFor(LONG);
     await page.getByRole('button', { name: 'Restore…' }).first().click();
     await page.getByRole('radio', { name: 'This cluster (kept)' }).check();
+    await page.getByText(/the restore fails and changes nothing/).waitFor();
     expect(await page.getByRole('button', { name: 'Wipe and restore' }).isDisabled()).toBe(true);
     expect(await barriers(page)).toEqual([]);
     await page.getByRole('radio', { name: 'A new cluster' }).check();

@@ -1,11 +1,8 @@
-import { api, unwrap } from '../../api/client';
+import { api } from '../../api/client';
 import type { ClusterRef } from '../../api/cluster';
 import type { ButtonChoices } from '../../ui/forms/action-button';
 import { ConfirmButton } from '../../ui/forms/confirm-dialog';
-import { DRY_RUN, DryRun } from '../../ui/forms/dry-run';
-import { PROTECTED, RestoreWaiver } from './restore-waiver';
-
-const RESTORE = '/api/v1/tenants/{tenant}/clusters/{cluster}:restore';
+import { PROTECTED, RESTORE, RestorePreview } from './restore-preview';
 
 /** Restores a cluster's newest verified backup in place, after showing what is lost. */
 export function RestoreNewest({
@@ -16,7 +13,6 @@ export function RestoreNewest({
   ...button
 }: ClusterRef & ButtonChoices & { backup: string; isOperator?: boolean }) {
   const path = { tenant, cluster };
-  const params = { path, query: DRY_RUN.query };
   return (
     <ConfirmButton
       // A newer backup needs its own preview.
@@ -33,15 +29,9 @@ export function RestoreNewest({
         api.POST(RESTORE, { params: { path }, body: { backup, reason, ...values } })
       }
     >
-      {({ field, values: { allowUnprotected } }) => (
+      {({ field, values }) => (
         <>
-          <DryRun
-            key={String(allowUnprotected)}
-            run={() =>
-              unwrap(api.POST(RESTORE, { params, body: { ...DRY_RUN.body, backup, allowUnprotected } }))
-            }
-          />
-          <RestoreWaiver {...field('allowUnprotected')} />
+          <RestorePreview {...path} {...values} backup={backup} waiver={field('allowUnprotected')} />
           {isOperator && <p className="q-dim">The tenant is notified, and sees your reason.</p>}
         </>
       )}

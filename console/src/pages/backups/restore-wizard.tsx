@@ -10,7 +10,7 @@ import { Notice } from '../../ui/notice';
 import { Moment } from '../../ui/time';
 import { useCluster } from '../clusters/cluster-context';
 import { minorOf } from '../releases/support-ends';
-import { PROTECTED, RestoreWaiver, type RestoreTerms } from './restore-waiver';
+import { PROTECTED, RESTORE, RestorePreview, type RestoreTerms } from './restore-preview';
 import classes from './restore-wizard.module.css';
 
 export function RestoreButton({ backup }: { backup: Backup }) {
@@ -20,7 +20,7 @@ export function RestoreButton({ backup }: { backup: Backup }) {
   const [target, setTarget] = useState(cannotCreate === undefined ? 'new' : 'in-place');
   const navigate = useNavigate();
   const restore = async ({ reason, values }: { reason: string; values: RestoreTerms }): Promise<void> => {
-    await api.POST('/api/v1/tenants/{tenant}/clusters/{cluster}:restore', {
+    await api.POST(RESTORE, {
       params: { path: { tenant, cluster } },
       body: { backup: backup.id, reason, ...values },
     });
@@ -39,7 +39,7 @@ export function RestoreButton({ backup }: { backup: Backup }) {
       initial={PROTECTED}
       {...question}
     >
-      {({ field }) => (
+      {({ field, values }) => (
         <>
           <p>
             Restore the backup taken at <Moment at={backup.takenAt} />, with Kubernetes{' '}
@@ -65,11 +65,19 @@ export function RestoreButton({ backup }: { backup: Backup }) {
               <Radio
                 value="in-place"
                 label={`This cluster (${cluster})`}
-                description="Backs up etcd if it is healthy, then wipes the control plane. Changes made since the backup are lost, and the Kubernetes API is unavailable during the restore."
+                description="Wipes the control plane. Changes made since the backup are lost."
               />
             </div>
           </Radio.Group>
-          {target !== 'new' && <RestoreWaiver {...field('allowUnprotected')} />}
+          {target !== 'new' && (
+            <RestorePreview
+              tenant={tenant}
+              cluster={cluster}
+              backup={backup.id}
+              {...values}
+              waiver={field('allowUnprotected')}
+            />
+          )}
         </>
       )}
     </ConfirmButton>

@@ -132,7 +132,7 @@ export async function restore(
   }
   await confirmName(session.terminal, cluster, flags, {
     doing: 'restoring',
-    danger: `This wipes the control plane of ${cluster}. Changes made since the backup are lost.`,
+    danger: `This wipes the control plane of ${cluster}, with any volumes on its system disks. Changes made since the backup are lost.`,
   });
   return finishOperation(session, await session.api.post('clusters/{cluster}:restore', input), flags);
 }
