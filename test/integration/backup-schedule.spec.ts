@@ -203,6 +203,23 @@ test('a running backup shows its bytes until it ends', async () => {
   expect((await stateOf(id)).transfer).toBeUndefined();
 });
 
+test.each(['restore', 'deletion'] as const)(
+  "the backup before a %s is listed as awaited, although many of its tenant's were due earlier",
+  async (reason) => {
+    const [id = '', ...others] = await world.addClusters(`t${(tenants += 1)}`, 10);
+    for (const other of others) {
+      await askForBackup(world.prisma, (await rowsFor(other)).cluster, 'request', world.now());
+    }
+    world.pass(MINUTE);
+    await askForBackup(world.prisma, (await rowsFor(id)).cluster, reason, world.now());
+    const due = await world.repository.listDue(world.now());
+    const awaited = due.filter(
+      ({ clusterId, isAwaited }) => isAwaited && [id, ...others].includes(clusterId),
+    );
+    expect(awaited.map(({ clusterId }) => clusterId)).toEqual([id]);
+  },
+);
+
 test('a backup records how long it took', async () => {
   const id = await addCluster();
   const task = await claim(id);

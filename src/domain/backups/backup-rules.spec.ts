@@ -125,6 +125,23 @@ test('four long backups of managed control planes leave their slots to another t
   expect(chooseBackups(due, running, { total: 4, perTenant: 2 }, now)).toEqual(due);
 });
 
+test.each([
+  ['a slow one', [HOUR], ['awaited']],
+  ['a quick one', [0], []],
+  ['two slow ones', [HOUR, HOUR], []],
+])(
+  "beside %s of its tenant's, a backup that a restore awaits gets at most one spare slot",
+  (_, ages, expected) => {
+    const running = ages.map((ms) => ({ tenantId: 't', managed: false, startedAt: ago(ms), transfer }));
+    const due = [
+      { clusterId: 'scheduled', tenantId: 't', dueAt: ago(HOUR) },
+      { clusterId: 'awaited', tenantId: 't', dueAt: now, isAwaited: true },
+    ];
+    const chosen = chooseBackups(due, running, { total: 8, perTenant: 1 }, now);
+    expect(chosen.map(({ clusterId }) => clusterId)).toEqual(expected);
+  },
+);
+
 test('with every place for slow backups taken for hours, a large backup starts, and displaces the slowest', () => {
   const trickling = Array.from({ length: 32 }, (_, index) => ({
     tenantId: `t${index}`,

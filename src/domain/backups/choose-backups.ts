@@ -10,6 +10,8 @@ export interface DueBackup {
   readonly clusterId: string;
   readonly tenantId: string;
   readonly dueAt: Date;
+  /** A restore or a deletion waits for it, and gives it up if it does not start in time. */
+  readonly isAwaited?: boolean;
 }
 
 export interface RunningBackup {
@@ -54,7 +56,9 @@ export function chooseBackups<T extends DueBackup>(
   for (const backup of [...due].sort((a, b) => a.dueAt.getTime() - b.dueAt.getTime())) {
     const ofTenant = taken.get(backup.tenantId) ?? 0;
     const mayBeSlow = slowTenants.has(backup.tenantId);
-    if (chosen.length < free && ofTenant < perTenant && (!mayBeSlow || roomForSlow > 0)) {
+    // The tenant's slow backups can keep its slots for hours.
+    const hasSpare = backup.isAwaited === true && slow.some(({ tenantId }) => tenantId === backup.tenantId);
+    if (chosen.length < free && ofTenant < perTenant + Number(hasSpare) && (!mayBeSlow || roomForSlow > 0)) {
       taken.set(backup.tenantId, ofTenant + 1);
       roomForSlow -= mayBeSlow ? 1 : 0;
       chosen.push(backup);

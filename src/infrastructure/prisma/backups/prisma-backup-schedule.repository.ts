@@ -76,16 +76,16 @@ export class PrismaBackupScheduleRepository extends BackupScheduleRepository {
   /** Lists due backups in two batches, for tenant buckets and the platform's store, so that neither starves the other. */
   listDue(now: Date): Promise<DueSchedule[]> {
     return this.prisma.$queryRaw<DueSchedule[]>`
-      SELECT "clusterId", "tenantId", "dueAt", external FROM (
+      SELECT "clusterId", "tenantId", "dueAt", external, "isAwaited" FROM (
         SELECT due.*, row_number() OVER (PARTITION BY external ORDER BY turn, "dueAt") AS place FROM (
-          SELECT s.cluster_id AS "clusterId", s.tenant_id AS "tenantId", s.due_at AS "dueAt", a.external,
-                 row_number() OVER (PARTITION BY s.tenant_id, a.external ORDER BY s.due_at) AS turn
+          SELECT s.cluster_id AS "clusterId", s.tenant_id AS "tenantId", s.due_at AS "dueAt", a.external, a."isAwaited",
+                 row_number() OVER (PARTITION BY s.tenant_id, a.external ORDER BY a."isAwaited" DESC, s.due_at) AS turn
           FROM backup_schedules s JOIN clusters c ON c.id = s.cluster_id
           CROSS JOIN LATERAL (SELECT
             EXISTS (SELECT FROM backup_buckets b WHERE b.tenant_id = c.tenant_id AND b.left_at IS NULL)
             AND NOT EXISTS (SELECT FROM machine_sets m
                             WHERE m.cluster_id = c.id AND m.role = 'control-plane' AND m.source_kind = 'managed')
-            AS external) a
+            AS external, s.reason IN ('restore', 'deletion') AS "isAwaited") a
           WHERE s.due_at <= ${now} AND (s.claimed_until IS NULL OR s.claimed_until < ${now})
             AND c.bootstrapped_at IS NOT NULL
         ) due WHERE turn <= ${SEEN_PER_TENANT}
