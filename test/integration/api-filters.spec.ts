@@ -75,6 +75,7 @@ describe.each(['talosVersion', 'runningTalosVersion'])('%s', (name) => {
     ['1.14.x', [`/query/${name}`]],
     ['>1.13.9', [`/query/${name}`]],
     ['1.34.3', [`/query/${name}`]],
+    ['1.13.9,1.41.10', [`/query/${name}`]],
   ])('%s gives %j', async (value, expected) => {
     const query = `${name}=${encodeURIComponent(value)}`;
     expect([await list(`fleet/clusters?${query}`), await list(`tenants/acme/clusters?${query}`)]).toEqual([
@@ -88,7 +89,8 @@ test.each([
   'tenants/acme/backups?cluster=old',
   'tenants/acme/stuck?cluster=old',
   'tenants/acme/audit?action=token.revoke',
-  'tenants/acme/audit?object=token/ci',
+  'tenants/acme/audit?object=cluster/old&outcome=denied',
+  'tenants/acme/audit?object=machine/worker-1',
   'fleet/clusters?waitsFor=QuorumLost',
   'fleet/clusters?waitsFor=DiscoveryUnreachable',
   'fleet/clusters?state=Degraded,Deleting',
@@ -97,6 +99,33 @@ test.each([
   'fleet/kernel-logs?tenant=globex&cluster=old',
 ])('%s can match, and gives an empty list', async (url) => {
   expect(await list(url)).toEqual([]);
+});
+
+test.each(['backups', 'backups:summary', 'events', 'operations', 'stuck'])(
+  '%s of a cluster that does not exist is not found, like the cluster',
+  async (path) => {
+    expect(await list(`tenants/acme/${path}?cluster=banana`)).toEqual(['CLUSTER_NOT_FOUND']);
+  },
+);
+
+test.each([
+  ['acme', 'object', 'cluster/odl'],
+  ['acme', 'object', 'token/banana'],
+  ['acme', 'session', '01a2ffbf-c648-724c-8a62-63cdb4b908b6'],
+  ['platform', 'object', 'cluster/old'],
+  ['platform', 'object', 'tenant/acme/cluster/odl'],
+])('the audit log of %s refuses the %s %s', async (tenant, name, value) => {
+  expect(await list(`tenants/${tenant}/audit?${name}=${value}`, operator)).toEqual([`/query/${name}`]);
+});
+
+test("an operator's name without platform: is refused in a tenant's log, where it matches nothing", async () => {
+  const body = { name: 'olga', role: 'platform-admin' };
+  const { token } = (await api.send('POST', 'tenants/platform/tokens', { token: operator, body })).body;
+  const support = { reason: 'the API server is slow', clusters: ['old'] };
+  await api.send('POST', 'tenants/acme/support-sessions', { token, body: support });
+  expect(await list('tenants/acme/audit?actor=platform:olga')).toHaveLength(1);
+  expect(await list('tenants/acme/audit?actor=olga')).toEqual(['/query/actor']);
+  expect(await list('tenants/platform/audit?actor=olga&outcome=denied', operator)).toEqual([]);
 });
 
 test('a host without machines is known once it is closed, and a period must not be reversed', async () => {
@@ -115,7 +144,7 @@ test('a filter does not tell whether a cluster or a provider exists that the cal
     expect(await list(`tenants/acme/${path}?cluster=ten`, token)).toEqual(
       await list(`tenants/acme/${path}?cluster=banana`, token),
     );
-    expect(await list(`tenants/globex/${path}?cluster=ten`, other)).toEqual(['/query/cluster']);
+    expect(await list(`tenants/globex/${path}?cluster=ten`, other)).toEqual(['CLUSTER_NOT_FOUND']);
   }
   expect(await list(`tenants/acme/machines?provider=${HIDDEN_PROVIDER}`)).toEqual(['/query/provider']);
 });

@@ -1,9 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { SystemPrisma } from '../../database/prisma/prisma-clients';
 import { clientOf } from '../../database/prisma/prisma-tenant-unit-of-work';
-import { isIndexed } from '../../database/statements/audit-indexes';
+import { isIndexed, type IndexedColumn } from '../../database/statements/audit-indexes';
 import type { TenantTx } from '../../database/tenant-unit-of-work';
-import { actorsNamed } from '../../domain/access/staff-actor';
 import { Prisma } from '../../generated/prisma/client';
 
 const ONLY_ID = { id: true } as const;
@@ -30,12 +29,15 @@ export class FilterTargetRepository {
     return (await clientOf(tx).provider.count({ where: { name } })) > 0;
   }
 
-  /** Every login has an audit entry, but a token may have none. */
-  async hasActor(tx: TenantTx, name: string): Promise<boolean> {
+  async hasToken(tx: TenantTx, name: string): Promise<boolean> {
+    return (await clientOf(tx).apiToken.count({ where: { name, subject: null } })) > 0;
+  }
+
+  /** Whether some entry of the audit log has one of the values. */
+  async hasEntry(tx: TenantTx, column: IndexedColumn, values: readonly string[]): Promise<boolean> {
     const rows = await clientOf(tx).$queryRaw<unknown[]>`
-      SELECT 1 WHERE EXISTS (SELECT FROM api_tokens WHERE name = ${name.replace(/^token:/, '')})
-        OR EXISTS (SELECT FROM audit_events WHERE tenant_id = ${tx.tenantId}::uuid
-                   AND actor = ANY (${actorsNamed(name, true)}::text[]) AND ${Prisma.raw(isIndexed('actor'))})`;
+      SELECT 1 FROM audit_events WHERE tenant_id = ${tx.tenantId}::uuid
+        AND ${Prisma.raw(column)} = ANY (${[...values]}::text[]) AND ${Prisma.raw(isIndexed(column))} LIMIT 1`;
     return rows.length > 0;
   }
 

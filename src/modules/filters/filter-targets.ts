@@ -1,17 +1,18 @@
 import { Injectable } from '@nestjs/common';
 import { TenantUnitOfWork, type TenantTx } from '../../database/tenant-unit-of-work';
+import type { TenantRef } from '../../domain/access/principal';
+import { actorsNamed } from '../../domain/access/staff-actor';
 import { isAuditAction, isAuditObject } from '../../domain/audit/audit-actions';
 import { isWaitReason } from '../../domain/planner/status/causes/wait-reasons';
 import type { RunningVersions } from '../../domain/versions/running-versions';
 import { namesKnownMinors, parseVersionFilter } from '../../domain/versions/version-filter';
 import type { FilterTarget } from '../../platform/http/filters';
-import { isUuid } from '../../platform/http/names';
 import { FilterTargetRepository } from './filter-target.repository';
 
 interface TargetRule {
-  /** Completes "must be". */
-  readonly expected: string;
-  readonly exists: (value: string, tenantId: string) => boolean | Promise<boolean>;
+  /** Completes "must be". Absent for a tenant's cluster, which has the same error as in a path. */
+  readonly expected?: string;
+  readonly exists: (value: string, tenant: TenantRef) => boolean | Promise<boolean>;
 }
 
 const versionRule = (part: keyof RunningVersions, name: string): TargetRule => ({
@@ -26,16 +27,25 @@ export class FilterTargets {
 
   constructor(work: TenantUnitOfWork, repository: FilterTargetRepository) {
     const inTenant =
-      (has: (tx: TenantTx, name: string) => Promise<boolean>): TargetRule['exists'] =>
-      (name, tenantId) =>
-        work.run(tenantId, (tx) => has(tx, name));
+      (has: (tx: TenantTx, name: string, tenant: TenantRef) => Promise<boolean>): TargetRule['exists'] =>
+      (name, tenant) =>
+        work.run(tenant.id, (tx) => has(tx, name, tenant));
+    // People type the names of these objects. One of another kind needs only its form.
+    const named = new Map<string, (tx: TenantTx, name: string) => boolean | Promise<boolean>>([
+      ['cluster', (tx, name) => repository.hasCluster(tx, name)],
+      ['provider', (tx, name) => repository.hasProvider(tx, name)],
+      ['token', (tx, name) => repository.hasToken(tx, name)],
+      ['tenant', () => false],
+    ]);
+    const hasObject = async (tx: TenantTx, object: string): Promise<boolean> => {
+      const [kind = '', ...rest] = object.split('/');
+      const has = rest.length === 0 ? undefined : named.get(kind);
+      const exists = has === undefined ? isAuditObject(object) : await has(tx, rest.join('/'));
+      return exists || repository.hasEntry(tx, 'object', [object]);
+    };
     this.rules = {
-      cluster: {
-        expected: 'the name of a cluster, as quorate cluster list shows it',
-        exists: inTenant((tx, name) => repository.hasCluster(tx, name)),
-      },
+      cluster: { exists: inTenant((tx, name) => repository.hasCluster(tx, name)) },
       'backup-cluster': {
-        expected: 'the name of a cluster, or of a deleted one that has backups',
         exists: inTenant(
           async (tx, name) => (await repository.hasCluster(tx, name)) || repository.hasBackupsOf(tx, name),
         ),
@@ -62,12 +72,25 @@ export class FilterTargets {
       },
       'wait-reason': { expected: 'a reason as quorate fleet status shows it', exists: isWaitReason },
       'audit-actor': {
-        expected: 'the name of a token, or an actor of some entry, as in user:corp:alice@example.com',
-        exists: inTenant((tx, name) => repository.hasActor(tx, name)),
+        expected:
+          'the name of a token, or an actor of some entry, as in user:corp:alice@example.com or platform:operator',
+        // Every login has an entry, but a token may have none.
+        exists: inTenant(
+          async (tx, name, tenant) =>
+            (await repository.hasToken(tx, name.replace(/^token:/, ''))) ||
+            repository.hasEntry(tx, 'actor', actorsNamed(name, tenant.name === 'platform')),
+        ),
       },
       'audit-action': { expected: 'an action, such as cluster.delete', exists: isAuditAction },
-      'audit-object': { expected: 'a kind and a name, such as cluster/shop', exists: isAuditObject },
-      'support-session': { expected: 'the ID of a support session', exists: isUuid },
+      'audit-object': {
+        expected:
+          "the kind and name of something that exists or has an entry, such as cluster/shop, or tenant/acme/cluster/shop in the platform's log",
+        exists: inTenant(hasObject),
+      },
+      'support-session': {
+        expected: 'the ID of a support session',
+        exists: inTenant((tx, id) => repository.hasEntry(tx, 'object', [`support-session/${id}`])),
+      },
       'talos-version': versionRule('talos', 'Talos'),
       'kubernetes-version': versionRule('kubernetes', 'Kubernetes'),
     };

@@ -2,6 +2,7 @@ import { Injectable, type CallHandler, type ExecutionContext, type NestIntercept
 import type { FastifyRequest } from 'fastify';
 import { lastValueFrom, of, type Observable } from 'rxjs';
 import type { z } from 'zod';
+import { clusterNotFound } from '../../domain/access/cluster-not-found';
 import { DomainError, type Violation } from '../../domain/shared/errors';
 import { FILTER_TARGETS } from '../../platform/http/filters';
 import { requestContext } from '../../platform/http/request-context';
@@ -12,7 +13,7 @@ const hasItems = (answer: unknown): boolean => Boolean((answer as { items?: unkn
 
 /**
  * Refuses a filter that names nothing. Only an empty list is checked, so a filter still finds what is left of a deleted
- * object, and what another release has stored.
+ * object, and what another release has stored. Several values are always checked, because a right one hides a wrong one.
  */
 @Injectable()
 export class FilterInterceptor implements NestInterceptor {
@@ -32,18 +33,22 @@ export class FilterInterceptor implements NestInterceptor {
       return next.handle();
     }
     const answer: unknown = await lastValueFrom(next.handle());
-    const { tenant } = requestContext(request);
+    const { principal, tenant } = requestContext(request);
     const violations: Violation[] = [];
-    for (const { name, target, value } of hasItems(answer) ? [] : filters) {
+    for (const { name, target, value } of filters) {
       const { expected, exists } = this.targets.rules[target];
-      if (!(await exists(value, tenant.id))) {
-        violations.push({
-          path: `/query/${name}`,
-          code: 'FIELD_INVALID',
-          reason: `must be ${expected}`,
-          remedy: '',
-        });
+      if ((hasItems(answer) && !value.includes(',')) || (await exists(value, tenant))) {
+        continue;
       }
+      if (expected === undefined) {
+        throw clusterNotFound(value, principal.clusters);
+      }
+      violations.push({
+        path: `/query/${name}`,
+        code: 'FIELD_INVALID',
+        reason: `must be ${expected}`,
+        remedy: '',
+      });
     }
     if (violations.length > 0) {
       throw new DomainError('invalid', 'REQUEST_INVALID', 'the filter cannot match anything', { violations });
