@@ -90,6 +90,19 @@ describe('the console', () => {
     expect(await page.getByLabel('Resource').inputValue()).toBe('');
   });
 
+  test('explains a half-typed filter of the audit log by its label, without an alert', async () => {
+    const page = await enter(undefined, /status of 422/);
+    await page.getByRole('link', { name: 'Audit', exact: true }).click();
+    await page.getByLabel('Resource').fill('clu');
+    await page.getByText(/^Resource must be/).waitFor();
+    expect(await page.getByRole('alert').count()).toBe(0);
+    await page.getByLabel('Resource').fill('');
+    await page
+      .getByRole('row', { name: /browser-session\.open/ })
+      .first()
+      .waitFor();
+  });
+
   test('shows a long action in the audit log up to its verb', async () => {
     const action = 'support.cluster-machine.power-cycle';
     const page = await enter();

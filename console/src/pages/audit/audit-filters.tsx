@@ -1,6 +1,11 @@
 import { Button, NativeSelect, TextInput } from '@mantine/core';
+import { asProblem, fieldOf } from '../../api/problem';
+import { labelOfField } from '../../ui/format';
 import { useTypedFilter } from '../../ui/lists/use-typed-filter';
 import { Notice } from '../../ui/notice';
+import { Empty } from '../../ui/page';
+import { fieldSentence } from '../../ui/problem-notice';
+import { useShowsError } from '../../ui/shown-errors';
 import classes from './audit.module.css';
 
 export const FILTERS = ['actor', 'action', 'object', 'outcome', 'reads', 'session'] as const;
@@ -46,6 +51,19 @@ export function AuditFilters({ values, set }: { values: Values; set: (change: Va
       )}
     </>
   );
+}
+
+export const isRefusedFilter = (error: Error | null): error is Error =>
+  error !== null && asProblem(error).violations.some(fieldOf);
+
+/** Every name is refused until it is typed to its end, so this is no alert. */
+export function RefusedFilters({ error }: { error: Error }) {
+  useShowsError(error);
+  const sentences = asProblem(error).violations.map((violation) => {
+    const field = fieldOf(violation) ?? '';
+    return fieldSentence(field === 'object' ? 'Resource' : labelOfField(field), violation);
+  });
+  return <Empty title="No entry can match these filters">{sentences.join(' ')}</Empty>;
 }
 
 interface TextFilterProps {

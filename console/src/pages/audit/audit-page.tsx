@@ -11,7 +11,7 @@ import { grouped } from '../../ui/format';
 import { Notice } from '../../ui/notice';
 import { Empty, Page, Section } from '../../ui/page';
 import { useUrlState } from '../../ui/use-url-state';
-import { AuditFilters, FILTERS } from './audit-filters';
+import { AuditFilters, FILTERS, isRefusedFilter, RefusedFilters } from './audit-filters';
 import { AuditTable } from './audit-table';
 
 export function AuditPage() {
@@ -47,16 +47,20 @@ export function AuditPage() {
     >
       <AuditFilters values={url} set={setUrl} />
       <Section title={showsReads ? 'All entries' : 'Changes and denials'}>
-        <AuditTable
-          tenant={tenant}
-          query={list}
-          foldsReads={!showsReads}
-          empty={
-            <Empty title="No entries match the filters">
-              Filters require an exact match{!showsReads && ', and reads are hidden'}.
-            </Empty>
-          }
-        />
+        {isRefusedFilter(list.error) ? (
+          <RefusedFilters error={list.error} />
+        ) : (
+          <AuditTable
+            tenant={tenant}
+            query={list}
+            foldsReads={!showsReads}
+            empty={
+              <Empty title="No entries match the filters">
+                Filters require an exact match{!showsReads && ', and reads are hidden'}.
+              </Empty>
+            }
+          />
+        )}
       </Section>
     </Page>
   );
