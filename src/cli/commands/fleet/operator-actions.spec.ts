@@ -452,3 +452,19 @@ test('fleet status shows running versions beside wanted ones, and fleet clusters
   await terminal.run('fleet', 'clusters', '--talos', '1.8.1', '--signal', 'quorum-lost');
   expect(server.asked.at(-1)?.path).toMatch(/signal=inquorate.*runningTalosVersion=1.8.1/);
 });
+
+test.each([
+  ['--talos', '/query/runningTalosVersion'],
+  ['--kubernetes', '/query/runningKubernetesVersion'],
+  ['--health', '/query/verdict/0'],
+  ['--state', '/query/state/0'],
+  ['--selector', '/query/labelSelector'],
+])('fleet clusters names %s if the server refuses %s', async (flag, path) => {
+  const errors = [{ path, code: 'FIELD_INVALID', reason: 'must be another', remedy: '' }];
+  server.on('GET fleet/clusters', {
+    status: 422,
+    body: { code: 'REQUEST_INVALID', title: 'Invalid', errors },
+  });
+  expect(await terminal.run('fleet', 'clusters', flag, 'banana')).toBe(1);
+  expect(terminal.stderr).toContain(`${flag}: must be another`);
+});
