@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from 'pg';
+import { NEWEST_PLATFORM_REVISION } from '../../src/domain/platform-config/platform-config';
 import { RELEASE } from '../../src/platform/release';
 import { READY_MS, until } from '../e2e/support/installation';
 import { freeBasePort } from '../support/free-port';
@@ -409,6 +410,7 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
     { generation: 1 },
   ]);
   await operationsFinish();
+  await untilRows('the platform config is rolled out', `SELECT FROM fleet_upgrades WHERE state = 'Succeeded'`);
   await untilNoRows(
     'the new release has updated every cluster',
     `SELECT name, state, explain FROM clusters
@@ -418,8 +420,8 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   expect(await boots()).toEqual(booted);
   expect(await rows(PROXIED_MACHINES)).toEqual(successor);
   expect(await upgradeSteps(PROXIED)).toEqual([{ type: 'BeginUpgradeReplacement' }]);
-  expect(await proxiedRevision()).toEqual([{ revision: PREVIOUS_REVISION }]);
-  expect(await rows('SELECT name, state FROM fleet_upgrade_clusters')).toEqual([]);
+  expect(await proxiedRevision()).toEqual([{ revision: NEWEST_PLATFORM_REVISION }]);
+  expect(await rows('SELECT name, state FROM fleet_upgrade_clusters')).toEqual([{ name: `demo/${PROXIED}`, state: 'Done' }]);
   expect(await rows(`SELECT cluster_name FROM usage_periods WHERE ended_at IS NULL ORDER BY 1`)).toEqual(
     await rows('SELECT name AS cluster_name FROM clusters ORDER BY 1'),
   );
@@ -440,9 +442,9 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
     operations: await rows(
       `SELECT cluster_name, state, message, error FROM operations WHERE state <> 'Succeeded'`,
     ),
-    // Each machine gets one config, at its creation. Only a resize changes it.
+    // Each machine gets one config, at its creation. Only a resize changes it, and the staged rollout does so once.
     reconfigured: await rows(
-      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' AND target NOT LIKE '${RESIZED}-%' GROUP BY 1 HAVING count(*) > 1`,
+      `SELECT target FROM step_journal WHERE type = 'ApplyConfig' AND outcome = 'done' AND target NOT LIKE '${RESIZED}-%' GROUP BY 1 HAVING count(*) > CASE WHEN target LIKE '${PROXIED}-%' THEN 2 ELSE 1 END`,
     ),
   }).toEqual({ reconfigured: [], failures: [], crashed: [], errors: [], operations: [] });
 });
