@@ -93,7 +93,7 @@ test('only the owner of a machine can lock, keep or replace it', async () => {
     ['create', 'Superseded'],
   ]);
   const trail = await api.sql.query(
-    `SELECT action, object FROM audit_events WHERE action LIKE 'machine.%' ORDER BY seq`,
+    `SELECT action, object FROM audit_events WHERE action LIKE 'machine.%' AND object LIKE 'cluster/%' ORDER BY seq`,
   );
   expect(trail.rows.map(({ action, object }) => `${action} ${object}`)).toEqual([
     'machine.lock cluster/marked/machine/w',

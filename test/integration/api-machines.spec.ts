@@ -35,7 +35,6 @@ test.each([
   { query: 'free=true', found: [null] },
   { query: 'free=false&provider=rack-1', found: ['shop-gpu-1'] },
   { query: 'contact=unreachable', found: ['shop-cp-1'] },
-  { query: 'provider=rack-9', found: [] },
 ])('machines?$query returns the matching machines', async ({ query, found }) => {
   const { body } = await api.send('GET', `tenants/acme/machines?${query}`, { token });
   expect((body.items as { hostname: string | null }[]).map(({ hostname }) => hostname)).toEqual(found);

@@ -31,7 +31,7 @@ test.each([
 );
 
 test.each([
-  [{}, {}, { follows: null, metrics: null, workers: 0 }],
+  [{}, {}, { follows: ['talosVersion', 'kubernetesVersion'], metrics: null, workers: 0 }],
   [{ recommended: true }, {}, { follows: ['talosVersion', 'kubernetesVersion'], metrics: true, workers: 1 }],
   [
     { recommended: true, talosVersion: '1.13.9', workers: 0 },

@@ -13,6 +13,7 @@ const MIGRATIONS = [
   '20270101171501_usage_of_changed_resizes',
   '20270105060001_usage_of_undone_resizes',
   '20270108170000_usage_without_triggers',
+  '20270110120000_end_of_release_8',
 ];
 const OWNER = `o_${randomBytes(6).toString('hex')}`;
 const TEMPLATE = `${OWNER}_template`;

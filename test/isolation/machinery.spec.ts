@@ -118,10 +118,12 @@ describe('request sets', () => {
     ['tenant=acme&cluster=shop', 1],
     [`provider=${HIDDEN_PROVIDER}`, 1],
     ['tenant=globex&cluster=shop', 0],
-    ['cluster=other', 0],
-    ['provider=own-metal', 0],
   ])('the filter %s finds %i', async (filter, count) => {
     expect((await get('staff', `fleet/request-sets?${filter}`)).body.items).toHaveLength(count);
+  });
+
+  test.each(['cluster=other', 'provider=own-metal'])('the filter %s is refused', async (filter) => {
+    expect((await get('staff', `fleet/request-sets?${filter}`)).body.code).toBe('REQUEST_INVALID');
   });
 
   test('fleet request-sets prints a row for each request, and only those of the tenant that it names', async () => {

@@ -410,7 +410,10 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
     { generation: 1 },
   ]);
   await operationsFinish();
-  await untilRows('the platform config is rolled out', `SELECT FROM fleet_upgrades WHERE state = 'Succeeded'`);
+  await untilRows(
+    'the platform config is rolled out',
+    `SELECT FROM fleet_upgrades WHERE state = 'Succeeded'`,
+  );
   await untilNoRows(
     'the new release has updated every cluster',
     `SELECT name, state, explain FROM clusters
@@ -421,7 +424,9 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   expect(await rows(PROXIED_MACHINES)).toEqual(successor);
   expect(await upgradeSteps(PROXIED)).toEqual([{ type: 'BeginUpgradeReplacement' }]);
   expect(await proxiedRevision()).toEqual([{ revision: NEWEST_PLATFORM_REVISION }]);
-  expect(await rows('SELECT name, state FROM fleet_upgrade_clusters')).toEqual([{ name: `demo/${PROXIED}`, state: 'Done' }]);
+  expect(await rows('SELECT name, state FROM fleet_upgrade_clusters')).toEqual([
+    { name: `demo/${PROXIED}`, state: 'Done' },
+  ]);
   expect(await rows(`SELECT cluster_name FROM usage_periods WHERE ended_at IS NULL ORDER BY 1`)).toEqual(
     await rows('SELECT name AS cluster_name FROM clusters ORDER BY 1'),
   );

@@ -330,7 +330,7 @@ export const VARIANTS: Readonly<Record<string, Variants>> = {
   ),
   backUpCluster: [{ body: { reason: 'before a change' } }],
   moveControlPlane: [{ body: { overrideWindow: true } }],
-  restoreCluster: async ({ params }) => [{ body: { backup: params['backup'] } }],
+  restoreCluster: async ({ params }) => [{ body: { backup: params['backup'], allowUnprotected: true } }],
   cancelRestore: [{ refusal: 'NOTHING_TO_CANCEL' }],
   rotateCa: [{ body: { graceSeconds: 60, replaceDiscoveryIdentity: true, replaceSigningKey: false } }],
   terminateCluster: afterCall('suspendTenant', {}, { body: { force: true, allowUnprotected: true } }),
