@@ -30,7 +30,7 @@ let terminal: FakeTerminal;
 beforeEach(async () => {
   server = await FakeApiServer.start();
   server.on(PREPARE, { status: 202, body: { askedAt: '2026-12-17T08:00:00.000Z' } });
-  server.on('GET tenants/acme/clusters/shop', { body: { backup: { lastFailure: null } } });
+  server.on('GET tenants/acme/clusters/shop', { body: { backup: { lastFailure: null, transfer: null } } });
   server.on('POST tenants/acme/backups/wanted:export', { status: 201, body: EXPORT });
   server.on('GET backup-downloads/qd_code', { body: SNAPSHOT });
   listed(backup('wanted', 9));
