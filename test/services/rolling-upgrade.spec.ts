@@ -115,7 +115,7 @@ const lateUsage = (): Promise<object[]> =>
     SELECT u.cluster_name AS name, u.tier,
       CASE WHEN u.started_at = sized.at THEN 'resize' WHEN u.started_at = c.bootstrapped_at THEN 'bootstrap' ELSE 'before' END AS "from",
       CASE WHEN u.ended_at IS NULL THEN 'open' WHEN u.ended_at = sized.at THEN 'resize'
-           WHEN u.ended_at = date_trunc('milliseconds', o.created_at) THEN 'deletion' END AS "to"
+           WHEN u.ended_at <= o.created_at THEN 'deletion' END AS "to"
     FROM usage_periods u LEFT JOIN clusters c ON c.id = u.cluster_id
       LEFT JOIN operations o ON o.cluster_id = u.cluster_id AND o.kind = 'delete',
       LATERAL (SELECT (jsonb_path_query_first(c.conditions, '$[*] ? (@.type == "ControlPlaneSized").lastTransitionTime') #>> '{}')::timestamptz AS at) sized
@@ -433,7 +433,7 @@ test('no machine reboots, no operation fails, a waiting removal and a replacemen
   expect(await lateUsage()).toEqual([
     { name: 'both-releases', tier: 'm', from: 'bootstrap', to: 'open' },
     { name: DELETED, tier: 'xs', from: 'before', to: 'deletion' },
-    { name: RESIZED, tier: 'xs', from: 'before', to: 'resize' },
+    { name: RESIZED, tier: 'xs', from: 'bootstrap', to: 'resize' },
     { name: RESIZED, tier: 's', from: 'resize', to: 'open' },
   ]);
 

@@ -63,9 +63,9 @@ describe('navigation in the console', () => {
     expect(await page.getByRole('textbox', { name: 'Name' }).inputValue()).toBe('listed');
     expect(new URL(page.url()).search).toBe('?search=listed');
     // A saved view can outlive the version that it filters by.
-    await page.goto(`${installation.quickstart.url}/t/demo/clusters?talosVersion=1.2.3`);
+    await page.goto(`${installation.quickstart.url}/t/demo/clusters?talosVersion=1.8.3`);
     await page.getByText('No clusters match the filters').waitFor();
-    expect(await page.getByRole('combobox', { name: 'Wanted Talos version' }).inputValue()).toBe('1.2.3');
+    expect(await page.getByRole('combobox', { name: 'Wanted Talos version' }).inputValue()).toBe('1.8.3');
   });
 
   test('a disabled action explains itself on keyboard focus and cannot be triggered', async () => {
