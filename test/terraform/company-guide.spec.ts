@@ -183,7 +183,7 @@ test('a bad patch stops at dev, also after an operator has resumed the rollout',
   expect((await clusters()).slice(1)).toMatchObject([{ talos: '1.14.8' }, { talos: '1.14.8' }]);
   const [show = ''] = /^quorate cluster window show.*$/m.exec(GUIDE) ?? [];
   expect(await main(show)).toMatch(
-    /Talos 1\.14\.7 is held, .* the earlier cluster dev\n.*window release prod/,
+    /Talos 1\.14\.9 is held, .* the earlier cluster dev\n.*window release prod/,
   );
 });
 

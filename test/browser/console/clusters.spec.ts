@@ -322,7 +322,7 @@ describe('clusters in the console', () => {
     const page = await enter();
     await page.goto(`${installation.quickstart.url}/t/demo/clusters/warned/upgrades`);
     const warning = page.getByRole('region', { name: 'Talos' }).locator('[data-tone="warn"]');
-    await warning.getByText(/Talos 1\.14\.7 failed: a did not work/).waitFor(LONG);
+    await warning.getByText(/Talos 1\.14\.9 failed: a did not work/).waitFor(LONG);
     expect(await barriers(page)).toEqual([]);
     await installation.api('/tenants/demo/clusters/warned', { method: 'DELETE' });
   });
